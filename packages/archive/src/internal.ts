@@ -8,6 +8,7 @@ export { stopReplay } from './client/replay/replay.ts';
 export { replayFields, replicationFields } from './client/replay/replay-params.ts';
 export { archiveSettings } from './server/config/archive-config.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
+export { copyRange } from './storage/segment-store.ts';
 export { type StoredMessage, type StoredRecording, storedRecordings } from './storage/stored-recordings.ts';
 export { localTime } from './tools/local-time.ts';
 export { sbeText } from './tools/sbe-text.ts';

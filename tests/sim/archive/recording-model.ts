@@ -4,6 +4,7 @@
 import type { CounterReference } from '@aeron/archive/recorder/guarded-counter';
 import { FrameCursor } from '@aeron/archive/storage/frame-cursor';
 import type { RecordingDescriptor } from '@aeron/archive/storage/recording-descriptor';
+import { SegmentStore } from '@aeron/archive/storage/segment-store';
 import type { StorageStage } from '@aeron/archive/testing/storage-stage';
 import type { SentFrame, TestStream } from '@aeron/archive/testing/test-stream';
 import { alignFrame } from '@aeron/codecs/internal';
@@ -78,7 +79,7 @@ export class RecordingModel {
     if (stopPosition < this.#survivingPosition) {
       throw new Error(`lost data: ${facts}`);
     }
-    const cursor = new FrameCursor(files, directory, descriptor, startPosition);
+    const cursor = new FrameCursor(new SegmentStore(files, directory), descriptor, startPosition);
     let index = 0;
     while (cursor.endPosition < stopPosition && cursor.next()) {
       const frame = frameOf(cursor);

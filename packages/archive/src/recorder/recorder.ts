@@ -15,7 +15,6 @@ import {
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
-import { DurablePositions } from './durable-positions.ts';
 import { isOutOfSpace } from './next-segment.ts';
 import type {
   ArchiveFailure,
@@ -23,10 +22,10 @@ import type {
   RecorderReply,
   RecordingWarning,
   StartRecordingCommand,
+  SyncedRecording,
 } from './recorder-commands.ts';
 import { type RecordingDependencies, RecordingSession } from './recording-session.ts';
-import type { SyncDependencies } from './recording-sync.ts';
-import { SpaceWatch } from './space-watch.ts';
+import { RecordingSync, type SyncDependencies } from './recording-sync.ts';
 
 const COMMANDS_PER_CYCLE = 10;
 /**
@@ -61,17 +60,17 @@ export interface RecorderQueues {
 
 export class Recorder implements Agent {
   readonly roleName = 'archive-recorder';
-  readonly #dependencies: RecordingDependencies;
+  readonly #dependencies: RecordingDependencies & RecorderDependencies;
   readonly #queues: RecorderQueues;
   readonly #onError: ErrorHandler;
-  readonly #hasThreadToItself: RecorderDependencies['hasThreadToItself'];
-  readonly #durable: DurablePositions;
-  readonly #space: SpaceWatch;
+  /** The syncs by recording id, also of recordings that have stopped. */
+  readonly #syncs = new Map<number, RecordingSync>();
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   /** Replaced and never changed, so that a session may end during a loop. */
   #sessions: readonly RecordingSession[] = [];
   #lastWatchNs = 0;
   #nextWatchNs = 0;
+  #isSpaceLow = false;
 
   /** @param onError takes errors that concern no client. */
   constructor(dependencies: RecorderDependencies, queues: RecorderQueues, onError: ErrorHandler) {
@@ -90,15 +89,6 @@ export class Recorder implements Agent {
     };
     this.#queues = queues;
     this.#onError = onError;
-    this.#hasThreadToItself = dependencies.hasThreadToItself;
-    this.#space = new SpaceWatch(dependencies.files, dependencies.config);
-    this.#durable = new DurablePositions(
-      { store, config: dependencies.config },
-      {
-        onDurable: (reply) => queues.replies.send(reply),
-        onSyncFailed: (recordingId, error) => this.#onSyncFailed(recordingId, error),
-      },
-    );
   }
 
   get isDormant(): boolean {
@@ -106,13 +96,17 @@ export class Recorder implements Agent {
   }
 
   get longestParkNs(): number {
-    return this.#durable.nextDeadlineNs - this.#dependencies.clock.nanoTime();
+    let nextNs = Number.POSITIVE_INFINITY;
+    for (const sync of this.#syncs.values()) {
+      nextNs = Math.min(nextNs, sync.nextDeadlineNs);
+    }
+    return nextNs - this.#dependencies.clock.nanoTime();
   }
 
   hasPendingWork(): boolean {
     return (
       !this.#queues.commands.isEmpty ||
-      !this.#durable.isIdle ||
+      this.#syncs.size > 0 ||
       this.#sessions.length > 0 ||
       this.#dependencies.clock.nanoTime() >= this.#nextWatchNs
     );
@@ -123,7 +117,9 @@ export class Recorder implements Agent {
     this.#queues.replies.flush();
     let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
     workCount += this.#recordAll(nowNs);
-    workCount += this.#durable.doWork(nowNs);
+    for (const sync of this.#syncs.values()) {
+      workCount += this.#pollSync(sync, nowNs);
+    }
     for (const session of this.#sessions) {
       session.publishPosition(nowNs);
       if (session.sync.isDone) {
@@ -144,7 +140,12 @@ export class Recorder implements Agent {
 
   onClose(): void {
     for (const { sync } of this.#sessions.filter(({ awaitsSync }) => awaitsSync)) {
-      this.#durable.finishNow(sync);
+      try {
+        sync.finishNow();
+        this.#reportDurable(sync);
+      } catch (error) {
+        this.#failSync(sync, error);
+      }
     }
     for (const session of this.#sessions) {
       this.#end(session);
@@ -157,7 +158,7 @@ export class Recorder implements Agent {
       return;
     }
     if (command.type === 'syncRecording') {
-      this.#durable.track(command, command.position).request();
+      this.#syncOf(command, command.position).request();
       return;
     }
     const session = this.#find(command.recordingId);
@@ -168,13 +169,13 @@ export class Recorder implements Agent {
 
   #start(command: StartRecordingCommand): void {
     const { recordingId, joinPosition } = command;
-    const sync = this.#durable.track(command, joinPosition);
+    const sync = this.#syncOf(command, joinPosition);
     try {
       this.#sessions = [...this.#sessions, new RecordingSession(command, this.#dependencies, sync)];
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
-        this.#durable.fail(sync, error); // clearing the tail syncs the file
+        this.#failSync(sync, error); // clearing the tail syncs the file
       }
       const failure = failureOf(error);
       this.#warnIfFull(failure);
@@ -188,7 +189,7 @@ export class Recorder implements Agent {
 
   /** Gives each session a turn, and further turns while frames keep coming. @returns bytes recorded. */
   #recordAll(nowNs: number): number {
-    const mayGoOn = this.#hasThreadToItself?.() === true;
+    const mayGoOn = this.#dependencies.hasThreadToItself?.() === true;
     let totalLength = 0;
     let emptyPolls = 0;
     let isLate = false;
@@ -233,7 +234,7 @@ export class Recorder implements Agent {
       }
       this.#dependencies.store.clearTail(sync.recording, position);
     } catch (error) {
-      this.#durable.fail(sync, error); // clearing the tail syncs the file
+      this.#failSync(sync, error); // clearing the tail syncs the file
     }
   }
 
@@ -250,14 +251,52 @@ export class Recorder implements Agent {
     this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
+  /** Finds or creates the sync of a recording. @param position a lower bound of the written position. */
+  #syncOf(recording: SyncedRecording, position: number): RecordingSync {
+    const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#dependencies, recording);
+    this.#syncs.set(recording.recordingId, sync);
+    sync.update(recording, position);
+    return sync;
+  }
+
+  /** @returns the work count. */
+  #pollSync(sync: RecordingSync, nowNs: number): number {
+    try {
+      const { checkpointPosition } = sync;
+      let workCount = sync.doWork(nowNs);
+      if (sync.checkpointPosition > checkpointPosition) {
+        workCount++;
+        this.#reportDurable(sync);
+      }
+      if (sync.isDone) {
+        this.#syncs.delete(sync.recording.recordingId);
+      }
+      return workCount;
+    } catch (error) {
+      this.#failSync(sync, error);
+      return 1;
+    }
+  }
+
+  #reportDurable({ recording: { recordingId, revision }, durablePosition: position }: RecordingSync): void {
+    this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
+  }
+
   /**
-   * After a failed sync the operating system may drop the unwritten data. The recording ends, so that it has no gap.
+   * After a failed sync the operating system may drop the unwritten data. Another sync could succeed nevertheless, so
+   * none is tried. The recording ends, so that it has no gap.
    */
-  #onSyncFailed(recordingId: number, error: Error): void {
+  #failSync(sync: RecordingSync, error: unknown): void {
+    const { recordingId } = sync.recording;
+    sync.retractConfirmation();
+    if (sync.durablePosition > sync.checkpointPosition) {
+      this.#reportDurable(sync);
+    }
+    this.#syncs.delete(recordingId);
     this.#queues.replies.send({ type: 'syncFailed', recordingId });
     const session = this.#find(recordingId);
     if (session === undefined) {
-      this.#onError(error);
+      this.#onError(toError(error));
     } else {
       session.failure ??= failureOf(error);
       this.#end(session);
@@ -266,10 +305,10 @@ export class Recorder implements Agent {
 
   #watch(): void {
     this.#dependencies.fileIo?.publish();
-    this.#watchSpace(this.#sessions.some((session) => session.isSpaceShort));
+    this.#watchSpace(this.#sessions.some((session) => session.writer.isSpaceShort));
     for (const session of this.#sessions) {
       this.#attempt(() => {
-        const segmentFile = session.restoreDeletedSegment();
+        const segmentFile = session.writer.restoreDeletedSegment();
         if (segmentFile !== undefined) {
           this.#warn({ kind: 'segmentRestored', recordingId: session.recordingId, segmentFile });
         }
@@ -289,11 +328,16 @@ export class Recorder implements Agent {
     }
   }
 
+  /** Warns when space has become low, and when it has recovered. @param isShort whether a recording lacks space. */
   #watchSpace(isShort: boolean): void {
+    const { config, files } = this.#dependencies;
+    const thresholdBytes = config.lowStorageSpaceThreshold;
     this.#attempt(() => {
-      const warning = this.#space.check(isShort);
-      if (warning !== undefined) {
-        this.#warn(warning);
+      const usableBytes = files.usableSpace(config.archiveDirectoryName);
+      const isLow = isShort || usableBytes <= thresholdBytes;
+      if (isLow !== this.#isSpaceLow) {
+        this.#isSpaceLow = isLow;
+        this.#warn({ kind: 'lowSpace', usableBytes, thresholdBytes, isLow });
       }
     });
   }

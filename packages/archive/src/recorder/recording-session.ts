@@ -9,20 +9,31 @@
 
 import {
   computeTermOffsetFromPosition,
+  consumedStepLength,
   DATA_HEADER_BLOCK_LENGTH,
   endOfStreamPosition,
   indexByPosition,
   isPaddingFrame,
   LogBuffers,
+  logTopic,
   scanTermBlock,
 } from '@aeron/codecs/internal';
-import { AeronError, type AtomicBuffer, type FileMapper } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  announcedCounterTopic,
+  type CountersReader,
+  type FileMapper,
+  type Topic,
+  type WakeFile,
+  type Watch,
+  type WatchSet,
+} from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
 import { GuardedCounter } from './guarded-counter.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
 import type { RecordingSync } from './recording-sync.ts';
-import { RecordingTopics, type TopicDependencies } from './recording-topics.ts';
 import { type SegmentDependencies, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
@@ -31,7 +42,10 @@ const END_CHECK_INTERVAL_NS = 50_000;
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
 /** The dependencies that all recordings share. */
-export interface RecordingDependencies extends SegmentDependencies, TopicDependencies {
+export interface RecordingDependencies extends SegmentDependencies {
+  readonly counters: CountersReader;
+  readonly wakeFile?: WakeFile | undefined;
+  readonly watches?: WatchSet | undefined;
   readonly mapper: FileMapper;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength'>;
@@ -39,45 +53,52 @@ export interface RecordingDependencies extends SegmentDependencies, TopicDepende
 
 export class RecordingSession {
   readonly sync: RecordingSync;
+  readonly writer: SegmentWriter;
   /** Whether data counts as recorded only once it is durable. */
   readonly awaitsSync: boolean;
+  /** Whether the stream has ended or the image has gone. */
+  isEnded = false;
   /** The reason why it ends early. */
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
   writtenNs = Number.NEGATIVE_INFINITY;
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
-  readonly #writer: SegmentWriter;
-  readonly #topics: RecordingTopics;
+  /** Wakes those who wait for the counter `rec-pos`. */
+  readonly #recorded: Topic;
+  /** Wakes the publisher each time the subscriber position has advanced by a step. */
+  readonly #consumed: Topic;
+  readonly #stepLength: number;
+  /** Wakes the recorder for new data. */
+  readonly #data: Watch | undefined;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
   #publishedPosition: number;
-  #isEnded = false;
   #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
   constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync) {
     const { joinPosition, segmentFileLength } = command;
+    const { counters, mapper, wakeFile, watches } = dependencies;
     this.sync = sync;
     this.awaitsSync = command.syncLevel > 0;
     this.#publishedPosition = joinPosition;
     this.#dependencies = dependencies;
-    this.#subscriberPosition = new GuardedCounter(dependencies.counters, command.subscriberPosition);
-    this.#recordingPosition = new GuardedCounter(dependencies.counters, command.recordingPosition);
-    this.#log = LogBuffers.map(
-      dependencies.mapper,
-      command.logFile,
-      dependencies.wakeFile ? 'read-write' : 'read-only',
-    );
+    this.#subscriberPosition = new GuardedCounter(counters, command.subscriberPosition);
+    this.#recordingPosition = new GuardedCounter(counters, command.recordingPosition);
+    this.#log = LogBuffers.map(mapper, command.logFile, wakeFile ? 'read-write' : 'read-only');
+    const { metadata, termLength } = this.#log;
     try {
-      const termBufferLength = this.#log.termLength;
-      checkSegmentLength(segmentFileLength, termBufferLength);
-      this.#writer = new SegmentWriter(dependencies, command, joinPosition, command.protection?.epoch);
+      checkSegmentLength(segmentFileLength, termLength);
+      this.writer = new SegmentWriter(dependencies, command, joinPosition, command.protection?.epoch);
     } catch (error) {
       this.#log.close();
       throw error;
     }
-    this.#topics = new RecordingTopics(dependencies, this.#log.metadata, command.recordingPosition.counterId);
+    this.#recorded = announcedCounterTopic(wakeFile, counters, command.recordingPosition.counterId);
+    this.#consumed = logTopic(wakeFile, metadata, 'consumed');
+    this.#stepLength = consumedStepLength(metadata);
+    this.#data = watches?.add(logTopic(wakeFile, metadata, 'data'));
   }
 
   get recordingId(): number {
@@ -86,12 +107,7 @@ export class RecordingSession {
 
   /** Everything before it counts as recorded. */
   get position(): number {
-    return this.awaitsSync ? this.sync.durablePosition : this.#writer.position;
-  }
-
-  /** Whether the stream has ended or the image has gone. */
-  get isEnded(): boolean {
-    return this.#isEnded;
+    return this.awaitsSync ? this.sync.durablePosition : this.writer.position;
   }
 
   /**
@@ -101,7 +117,7 @@ export class RecordingSession {
    * @throws Error of the file system. What was recorded before stays intact.
    */
   doWork(nowNs: number): number {
-    const writer = this.#writer;
+    const { writer } = this;
     const { position } = writer;
     if (this.sync.isStopped || position - this.position > MAX_UNSYNCED_LENGTH) {
       return 0;
@@ -113,7 +129,7 @@ export class RecordingSession {
     if (length === 0) {
       if (nowNs >= this.#nextEndCheckNs) {
         this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
-        this.#isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+        this.isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
       }
       return 0;
     }
@@ -124,8 +140,10 @@ export class RecordingSession {
     const endNs = clock.nanoTime();
     this.sync.writtenPosition = writer.position;
     this.publishPosition(endNs);
-    this.#isEnded = !this.#subscriberPosition.set(writer.position, endNs);
-    this.#topics.onConsumed(offset, length);
+    this.isEnded = !this.#subscriberPosition.set(writer.position, endNs);
+    if ((offset ^ (offset + length)) >= this.#stepLength) {
+      this.#consumed.signal(); // only after the subscriber position has passed the block
+    }
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
     return length;
@@ -137,28 +155,14 @@ export class RecordingSession {
     if (position > this.#publishedPosition) {
       this.#publishedPosition = position;
       this.#recordingPosition.set(position, nowNs);
-      this.#topics.recorded.signal();
+      this.#recorded.signal();
     }
-  }
-
-  /** Whether the disk has no room for the next segment. */
-  get isSpaceShort(): boolean {
-    return this.#writer.isSpaceShort;
-  }
-
-  /** If somebody deleted the current segment file, writes it again. @returns its path in that case. */
-  restoreDeletedSegment(): string | undefined {
-    if (!this.#writer.isSegmentDeleted) {
-      return undefined;
-    }
-    this.#writer.restoreSegment();
-    return this.#writer.segmentFile;
   }
 
   close(): void {
-    this.#topics.close();
+    this.#data?.close();
     this.#log.close();
-    this.#writer.close(); // last, because it throws if the disk fails
+    this.writer.close(); // last, because it throws if the disk fails
   }
 }
 

@@ -13,7 +13,7 @@
  *   on the disk          written               on the disk          written
  * ```
  */
-import { assert, type FileSync, type OpenFile } from '@aeron/core/internal';
+import { assert, type FileSync, type OpenFile, startFileSync, withOpenFile } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
@@ -189,19 +189,13 @@ export class RecordingSync {
     const { recordingId, segmentFileLength } = this.recording;
     const basePosition = segmentBasePosition(this.recording, this.#syncedPosition);
     this.#syncEnd = Math.min(basePosition + segmentFileLength, this.writtenPosition);
-    let segment: OpenFile;
+    let sync: FileSync;
     try {
-      segment = store.open(recordingId, basePosition, 'read-write');
+      sync = startFileSync(store.files, store.pathOf(recordingId, basePosition), this.#syncLevel > 1);
     } catch (error) {
       return this.#skipMissingSegment(error);
     }
-    try {
-      const sync = segment.startSync(this.#syncLevel > 1);
-      const isNamed = this.#syncEnd <= this.#namedEnd;
-      this.#syncs = isNamed ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
-    } finally {
-      segment.close();
-    }
+    this.#syncs = this.#syncEnd <= this.#namedEnd ? [sync] : [sync, store.files.startDirectorySync(store.directory)];
     return 1;
   }
 
@@ -261,18 +255,16 @@ export class RecordingSync {
 
   /** Writes the confirmation of a protected recording. It opens the file each time, in case it was replaced. */
   #note<Result>(position: number, sync?: (file: OpenFile) => Result): Result | undefined {
-    if (this.#protection === undefined) {
+    const protection = this.#protection;
+    if (protection === undefined) {
       return undefined;
     }
     const { files, directory } = this.#dependencies.store;
-    const file = files.open(commitFilePath(directory, this.recording.recordingId), 'open-or-create');
-    try {
+    return withOpenFile(files, commitFilePath(directory, this.recording.recordingId), 'open-or-create', (file) => {
       this.#notedPosition = Math.max(this.#notedPosition, position); // before the write, which may fail halfway
-      file.write(0, putConfirmation(sector, { ...this.#protection, position }), 0, SECTOR_LENGTH);
+      file.write(0, putConfirmation(sector, { ...protection, position }), 0, SECTOR_LENGTH);
       return sync?.(file);
-    } finally {
-      file.close();
-    }
+    });
   }
 
   #checkpoint(nowNs: number): void {

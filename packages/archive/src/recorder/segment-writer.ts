@@ -12,8 +12,7 @@ import { putFrameChecksums } from '../checksum/frame-checksums.ts';
 import { storePayloadChecksums } from '../checksum/payload-checksums.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
-import { copyRange, type SegmentStore } from '../storage/segment-store.ts';
-import { clearTail, hasDataAfter } from '../storage/segment-tail.ts';
+import { clearTail, copyRange, type SegmentStore } from '../storage/segment-store.ts';
 import { NextSegment } from './next-segment.ts';
 
 /** The dependencies that all writers share. */
@@ -57,19 +56,9 @@ export class SegmentWriter {
     return this.#position;
   }
 
-  /** Path of the segment that is being written. */
-  get segmentFile(): string {
-    return this.#pathOf(this.#basePosition);
-  }
-
   /** Whether the disk has no room for the next segment. */
   get isSpaceShort(): boolean {
     return this.#next?.isSpaceShort === true;
-  }
-
-  /** Whether somebody has deleted the segment that is being written. */
-  get isSegmentDeleted(): boolean {
-    return this.#file.linkCount() === 0;
   }
 
   /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */
@@ -95,10 +84,15 @@ export class SegmentWriter {
   }
 
   /**
-   * Writes the current segment again after its file was deleted. The content can be read as long as the old file is
-   * open. The copy is synced, because a part of it may already count as durable.
+   * Writes the current segment again if somebody has deleted its file. The content can be read as long as the old file
+   * is open. The copy is synced, because a part of it may already count as durable.
+   *
+   * @returns its path in that case.
    */
-  restoreSegment(): void {
+  restoreDeletedSegment(): string | undefined {
+    if (this.#file.linkCount() > 0) {
+      return undefined;
+    }
     this.#dependencies.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
     const file = this.#create(this.#basePosition);
     try {
@@ -107,11 +101,12 @@ export class SegmentWriter {
       this.#dependencies.files.syncDirectory(this.#dependencies.store.directory);
     } catch (error) {
       file.close();
-      this.#dependencies.files.deleteFile(this.segmentFile); // or the next attempt would find it
+      this.#dependencies.files.deleteFile(file.path); // or the next attempt would find it
       throw error;
     }
     this.#file.close();
     this.#file = file;
+    return file.path;
   }
 
   close(): void {
@@ -172,9 +167,7 @@ export class SegmentWriter {
       file.close();
       throw new AeronError('FILE_ACCESS', `segment file exists already and has data: path=${path} offset=${offset}`);
     }
-    if (hasDataAfter(file, offset) || file.length() < this.#recording.segmentFileLength) {
-      clearTail(file, offset, this.#recording.segmentFileLength);
-    }
+    clearTail(file, offset, this.#recording.segmentFileLength);
     return file;
   }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
-import { type Files, type Platform, replaceIfUnreadable, toError } from '@aeron/core/internal';
+import { type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
 import type { ArchiveEvents } from '../events/archive-events.ts';
 import { Catalog } from '../storage/catalog.ts';
@@ -11,7 +11,6 @@ import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts'
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import type { ArchiveConfig } from './config/archive-config.ts';
-import { finishChange } from './segments/finish-changes.ts';
 import { PendingChanges } from './segments/pending-changes.ts';
 import type { ArchiveHooks } from './threads/archive-setup.ts';
 
@@ -58,12 +57,8 @@ export function openStorage(
   try {
     const store = new SegmentStore(files, archiveDirectoryName);
     const commitFiles = restoreCatalog(catalog, store, notice);
-    const pendingChanges = new PendingChanges(files, archiveDirectoryName);
-    const dependencies = { files, archiveDirectory: archiveDirectoryName, catalog };
-    for (const change of pendingChanges.takeUnfinished(notice)) {
-      notice(finished(() => finishChange(change, dependencies)));
-    }
-    pendingChanges.forgetUnfinished();
+    const pendingChanges = new PendingChanges(store);
+    pendingChanges.finish(catalog, notice);
     for (const { recordingId, offset, reason } of catalog.problems) {
       notice(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
     }
@@ -147,15 +142,6 @@ function weakSettingsNotice(config: ArchiveConfig, notice: ArchiveHooks['notice'
 function deleteRecordings(files: Files, archiveDirectory: string): void {
   for (const name of files.list(archiveDirectory).filter((each) => !each.startsWith(MARK_FILES_PREFIX))) {
     files.deleteTree(`${archiveDirectory}/${name}`);
-  }
-}
-
-/** One change that can't be finished does not keep the archive from starting. */
-function finished(finish: () => string): string {
-  try {
-    return finish();
-  } catch (error) {
-    return `a change of segment files could not be finished: ${toError(error).message}`;
   }
 }
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The file of a catalog, with a copy of its content in memory. A change applies to both or to neither. */
+
+import { CatalogHeaderFlyweight } from '@aeron/codecs/archive';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import {
   AeronError,
   AtomicBuffer,
@@ -9,8 +12,15 @@ import {
   syncNamesAbove,
   writeReplacement,
 } from '@aeron/core/internal';
+import { ArchiveError } from '../errors/archive-error.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import { CATALOG_FILE_NAME } from './catalog-layout.ts';
+import {
+  ARCHIVE_FILES_VERSION,
+  CATALOG_FILE_NAME,
+  CATALOG_HEADER_LENGTH,
+  ENTRY_ALIGNMENT,
+  MAX_RECORDING_ID,
+} from './catalog-layout.ts';
 
 /** The location, the initial length and the sync level of the catalog. */
 export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalogCapacity' | 'catalogFileSyncLevel'>;
@@ -23,6 +33,8 @@ export type CatalogSync = 'configured' | 'always' | 'later' | 'never';
 
 /** Offsets are int32 in the reference. */
 const MAX_CAPACITY = 2 ** 31 - 1;
+
+const headerFlyweight = new CatalogHeaderFlyweight();
 
 export class CatalogFile {
   readonly #files: Files;
@@ -53,7 +65,8 @@ export class CatalogFile {
     try {
       const capacity = Math.max(this.#file.length(), config.catalogCapacity);
       this.#file.truncate(capacity);
-      this.#content = readAll(this.#file, capacity);
+      this.#content = AtomicBuffer.allocate(capacity);
+      this.#file.read(0, this.#content.bytes, 0, capacity);
     } catch (error) {
       this.#file.close();
       throw error;
@@ -63,6 +76,36 @@ export class CatalogFile {
   /** A copy of the whole file. Changes go through `change`. */
   get content(): AtomicBuffer {
     return this.#content;
+  }
+
+  /** Valid until the next call. */
+  get header(): CatalogHeaderFlyweight {
+    return headerFlyweight.wrapWithoutHeader(this.#content, 0);
+  }
+
+  /**
+   * Writes the header of a new catalog, or checks the one that is there.
+   *
+   * @param isOwnVersion whether other files show that the directory has our version. Then another header is damage.
+   * @throws ArchiveError if an incompatible version wrote it.
+   */
+  initialiseHeader(isOwnVersion: boolean): void {
+    const { version, length, alignment, nextRecordingId } = this.header;
+    const isCompatible = majorVersion(version) === majorVersion(ARCHIVE_FILES_VERSION) && alignment > 0;
+    const hasValidId = nextRecordingId >= 0 && nextRecordingId < MAX_RECORDING_ID / 2;
+    const isUsual = isCompatible && hasValidId && alignment === ENTRY_ALIGNMENT && length === CATALOG_HEADER_LENGTH;
+    if (version === 0 || (isOwnVersion && !isUsual)) {
+      this.change(0, CATALOG_HEADER_LENGTH, () =>
+        this.header.set({
+          version: ARCHIVE_FILES_VERSION,
+          length: CATALOG_HEADER_LENGTH,
+          nextRecordingId: hasValidId ? nextRecordingId : 0,
+          alignment: ENTRY_ALIGNMENT,
+        }),
+      );
+    } else if (!isCompatible) {
+      throw new ArchiveError('GENERIC', `incompatible catalog file version: ${formatVersion(version)}`);
+    }
   }
 
   /**
@@ -262,10 +305,4 @@ export class CatalogFile {
     }
     this.#isInDoubt = true;
   }
-}
-
-function readAll(file: OpenFile, capacity: number): AtomicBuffer {
-  const content = AtomicBuffer.allocate(capacity);
-  file.read(0, content.bytes, 0, capacity);
-  return content;
 }

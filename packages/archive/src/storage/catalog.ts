@@ -17,7 +17,6 @@ import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../errors/archive-error.ts';
 import { type CatalogConfig, CatalogFile, type CatalogSync, type OnCatalogResize } from './catalog-file.ts';
-import { headerOf, initialiseHeader } from './catalog-header.ts';
 import { type CatalogFilter, CatalogIndex, findById, indexFrom } from './catalog-index.ts';
 import {
   CATALOG_HEADER_LENGTH,
@@ -70,7 +69,7 @@ export interface CatalogDependencies {
   readonly checksum?: Checksum | undefined;
   /** Changes when the machine restarts. If given, recovery after a crash is exact; see recovery.ts. */
   readonly bootId?: string | undefined;
-  /** See `initialiseHeader`. */
+  /** See `CatalogFile.initialiseHeader`. */
   readonly isOwnVersion?: boolean;
   readonly onResize?: OnCatalogResize;
 }
@@ -100,11 +99,14 @@ export class Catalog {
     this.#boot = bootTag(bootId);
     this.#file = new CatalogFile(files, config, onResize);
     try {
-      initialiseHeader(this.#file, isOwnVersion);
+      this.#file.initialiseHeader(isOwnVersion);
       const { entries, problems } = scanCatalog(this.#file.content);
       this.#entries = entries;
       this.problems = problems;
-      this.#repair();
+      this.nextRecordingId = (entries.at(-1)?.recordingId ?? -1) + 1;
+      if (problems.some(({ recordingId }) => recordingId === undefined)) {
+        this.#rewrite(entries); // the reference reads no further than the first gap that damage has left
+      }
       for (const entry of this.#entries) {
         this.#put(entry);
       }
@@ -121,20 +123,16 @@ export class Catalog {
 
   /** Ids below it are taken, also by recordings that are gone. */
   get nextRecordingId(): number {
-    return headerOf(this.#file).nextRecordingId;
+    return this.#file.header.nextRecordingId;
   }
 
   /** Makes sure that no new recording gets an id below this one. */
   set nextRecordingId(recordingId: number) {
     if (recordingId > this.nextRecordingId) {
-      this.#file.change(
-        0,
-        CATALOG_HEADER_LENGTH,
-        () => {
-          headerOf(this.#file).nextRecordingId = recordingId;
-        },
-        'later',
-      );
+      const apply = (): void => {
+        this.#file.header.nextRecordingId = recordingId;
+      };
+      this.#file.change(0, CATALOG_HEADER_LENGTH, apply, 'later');
     }
   }
 
@@ -172,7 +170,7 @@ export class Catalog {
   add(recording: NewRecording): RecordingDescriptor {
     const descriptor = { ...NOTHING_YET, ...recording, recordingId: this.nextRecordingId };
     checkDescriptor(descriptor);
-    const length = entryLength(descriptor, headerOf(this.#file).alignment);
+    const length = entryLength(descriptor, this.#file.header.alignment);
     const offset = endOfEntries(this.#entries);
     this.#file.ensureCapacity(offset + length);
     this.nextRecordingId = descriptor.recordingId + 1;
@@ -292,19 +290,15 @@ export class Catalog {
    * stays rare.
    */
   compactIfWorthwhile(): void {
-    const { content } = this.#file;
-    if (this.#entries.length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count)) {
-      const deleted = this.#entries.filter(({ offset }) => entryState(content, offset) === RecordingState.DELETED);
-      if (deleted.length >= this.#entries.length / 2) {
-        this.compact();
-      }
+    const { length } = this.#entries;
+    if (length >= 2 * Math.max(MIN_COMPACTED_COUNT, this.#index.count) && this.#undeleted().length <= length / 2) {
+      this.compact();
     }
   }
 
   /** Removes DELETED entries. Their ids are not used again. @returns how many there were. */
   compact(): number {
-    const { content } = this.#file;
-    const remaining = this.#entries.filter(({ offset }) => entryState(content, offset) !== RecordingState.DELETED);
+    const remaining = this.#undeleted();
     const removedCount = this.#entries.length - remaining.length;
     if (removedCount > 0) {
       this.#rewrite(remaining);
@@ -317,12 +311,8 @@ export class Catalog {
     this.#file.close();
   }
 
-  /** Closes gaps that damage has left, since the reference reads no further than the first one. */
-  #repair(): void {
-    this.nextRecordingId = (this.#entries.at(-1)?.recordingId ?? -1) + 1;
-    if (this.problems.some(({ recordingId }) => recordingId === undefined)) {
-      this.#rewrite(this.#entries);
-    }
+  #undeleted(): CatalogEntry[] {
+    return this.#entries.filter(({ offset }) => entryState(this.#file.content, offset) !== RecordingState.DELETED);
   }
 
   #entryOf(recordingId: number): CatalogEntry | undefined {
@@ -348,7 +338,7 @@ export class Catalog {
   #roomFor(descriptor: RecordingDescriptor): CatalogEntry {
     const { recordingId } = descriptor;
     const entry = this.#entryOf(recordingId);
-    const length = entryLength(descriptor, headerOf(this.#file).alignment);
+    const length = entryLength(descriptor, this.#file.header.alignment);
     if (entry === undefined || length > entry.length) {
       const others = this.#entries.filter((each) => each !== entry);
       const longer = { recordingId, offset: NO_OFFSET, problem: undefined, ...entry, length };
@@ -362,7 +352,12 @@ export class Catalog {
     descriptor: RecordingDescriptor,
     sync: CatalogSync,
     commitRecord?: CommitRecord,
-    newMark = this.#nextMark(entry, descriptor),
+    newMark = nextMark(
+      readRecoveryMark(this.#file.content, entry),
+      this.#read(entry).stopPosition,
+      descriptor,
+      this.#boot,
+    ),
   ): void {
     const generation = commitRecord === undefined ? 0 : commitRecord.generation + 1;
     const mark = newMark && { ...newMark, generation };
@@ -380,15 +375,6 @@ export class Catalog {
       const durablePosition = this.durablePosition(entry.recordingId);
       this.commitRecords.put({ ...commitRecord, generation, descriptor, durablePosition }, sync === 'always');
     }
-  }
-
-  #nextMark(entry: CatalogEntry, descriptor: RecordingDescriptor): RecoveryMark | undefined {
-    return nextMark(
-      readRecoveryMark(this.#file.content, entry),
-      this.#read(entry).stopPosition,
-      descriptor,
-      this.#boot,
-    );
   }
 
   /** Writes these entries without gaps into a new file that replaces the old one. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commit records of all protected recordings, in memory and in their files. The catalog keeps them up to date. */
 import { RecordingState } from '@aeron/codecs/archive';
-import { type FileSync, type Files, replaceFile, startFileSync, syncFile } from '@aeron/core/internal';
+import { type FileSync, type Files, replaceFile, startFileSync, syncFile, withOpenFile } from '@aeron/core/internal';
 import {
   COMMIT_RECORDS_OFFSET,
   type CommitRecord,
@@ -113,20 +113,22 @@ export class CommitRecords {
 
   #append(record: CommitRecord): void {
     const line = encodeCommitRecord(record);
-    const file = this.#files.open(commitFilePath(this.#directory, record.descriptor.recordingId), 'open-or-create');
-    try {
-      const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
-      if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
-        replaceFile(this.#files, file.path, newFile(line));
-      } else if (file.length() === 0) {
-        file.write(0, newFile(line), 0, COMMIT_RECORDS_OFFSET + line.length);
-      } else {
-        file.write(offset, line, 0, line.length);
-      }
-      this.#written.add(record);
-    } finally {
-      file.close();
-    }
+    withOpenFile(
+      this.#files,
+      commitFilePath(this.#directory, record.descriptor.recordingId),
+      'open-or-create',
+      (file) => {
+        const offset = Math.max(file.length(), COMMIT_RECORDS_OFFSET);
+        if (offset > MAX_FILE_LENGTH && record.descriptor.stopPosition >= 0) {
+          replaceFile(this.#files, file.path, newFile(line));
+        } else if (file.length() === 0) {
+          file.write(0, newFile(line), 0, COMMIT_RECORDS_OFFSET + line.length);
+        } else {
+          file.write(offset, line, 0, line.length);
+        }
+        this.#written.add(record);
+      },
+    );
   }
 }
 

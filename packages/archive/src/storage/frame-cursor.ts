@@ -9,12 +9,12 @@ import {
   DATA_HEADER_TYPE_OFFSET,
   PADDING_FRAME_TYPE,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import { AtomicBuffer } from '@aeron/core/internal';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import { SegmentReader } from './segment-reader.ts';
-import { SegmentStore } from './segment-store.ts';
+import type { SegmentStore } from './segment-store.ts';
 
 const READ_LENGTH = 1024 * 1024;
 
@@ -57,17 +57,11 @@ export class FrameCursor {
    * @param position start of the first frame.
    * @param buffer to read into; one of `createFrameBuffer`, to be used again after the walk.
    */
-  constructor(
-    files: Files,
-    archiveDirectory: string,
-    facts: FrameFacts,
-    position: number,
-    buffer: AtomicBuffer = createFrameBuffer(),
-  ) {
+  constructor(store: SegmentStore, facts: FrameFacts, position: number, buffer: AtomicBuffer = createFrameBuffer()) {
     this.buffer = buffer;
     this.#facts = facts;
     this.#verifier = new FrameVerifier(facts, []);
-    this.#reader = new SegmentReader(new SegmentStore(files, archiveDirectory), facts);
+    this.#reader = new SegmentReader(store, facts);
     this.position = position;
     this.#nextPosition = position;
   }
@@ -126,4 +120,14 @@ export class FrameCursor {
 /** Room for many frames. */
 export function createFrameBuffer(): AtomicBuffer {
   return AtomicBuffer.allocate(READ_LENGTH);
+}
+
+/** @returns the reason why no frame of the recording begins at this position; undefined if one does. */
+export function frameProblem(store: SegmentStore, facts: FrameFacts, position: number): string | undefined {
+  const frame = new FrameCursor(store, facts, position);
+  try {
+    return frame.next() ? undefined : (frame.problem ?? 'the data is missing');
+  } finally {
+    frame.close();
+  }
 }

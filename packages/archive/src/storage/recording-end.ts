@@ -2,12 +2,13 @@
 /** Finds where a recording ends after a restart. It only reads; recovery.ts acts on the result. */
 
 import { alignFrame } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { NO_EPOCH } from '../checksum/epoch-spans.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord, Damage } from './commit-file.ts';
-import type { FrameCursor } from './frame-cursor.ts';
+import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
@@ -21,6 +22,8 @@ export const LATER_EPOCHS = 4096;
 
 /** The generation of a new recording whose commit file was restored from the catalog. */
 const RESTORED_FIRST_GENERATION = 2;
+
+let frameBuffer: AtomicBuffer | undefined;
 
 export interface RestartFacts {
   /** Whether unsynced writes may be lost. */
@@ -149,20 +152,36 @@ export interface IntactEnd {
  * Walks the frames of a recording without protection up to the first one that is not whole. The file system usually
  * tells which blocks were never written. Where it does not, a page of zeros is doubtful, unless a checksum decides.
  *
+ * @param from the walk begins here, or at the start of the recording if that is later.
  * @param mayLackBlocks after a power failure any frame may lack a part, after a kill only the last one.
  * @param checksum that the frames were recorded with, if any.
+ * @returns also the end of the last frame that was looked at.
  */
-export function findIntactEnd(frame: FrameCursor, mayLackBlocks: boolean, checksum: Checksum | undefined): IntactEnd {
+export function findIntactEnd(
+  store: SegmentStore,
+  recording: RecordingDescriptor,
+  from: number,
+  mayLackBlocks = false,
+  checksum?: Checksum,
+): IntactEnd & { readonly frameEnd: number } {
+  frameBuffer ??= createFrameBuffer();
+  const frame = new FrameCursor(store, recording, Math.max(recording.startPosition, from), frameBuffer);
   let doubtfulPosition: number | undefined;
-  while (frame.next() && frame.isWritten !== false) {
-    doubtfulPosition = isDoubtful(frame, checksum) ? frame.position : undefined;
-    if (mayLackBlocks && doubtfulPosition !== undefined) {
-      break;
+  try {
+    while (!(mayLackBlocks && doubtfulPosition !== undefined) && frame.next() && frame.isWritten !== false) {
+      doubtfulPosition = isDoubtful(frame, checksum) ? frame.position : undefined;
     }
+  } finally {
+    frame.close();
   }
   const isIncomplete = doubtfulPosition !== undefined || frame.isWritten === false;
   const damage = isIncomplete ? 'the last frame is incomplete' : frame.problem;
-  return { position: doubtfulPosition ?? frame.position, damage };
+  return { position: doubtfulPosition ?? frame.position, damage, frameEnd: frame.endPosition };
+}
+
+/** The end of the whole frames in the last segment file of an active recording. */
+export function findStopPosition(store: SegmentStore, recording: RecordingDescriptor): number {
+  return findIntactEnd(store, recording, store.list().get(recording.recordingId)?.at(-1) ?? 0).position;
 }
 
 function isDoubtful(frame: FrameCursor, checksum: Checksum | undefined): boolean {

@@ -18,7 +18,6 @@ import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
-import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
 import { findIntactEnd, findProtectedEnd, type IntactEnd, LATER_EPOCHS, type ProtectedEnd } from './recording-end.ts';
 import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
@@ -75,13 +74,9 @@ export function recoverRecordings(catalog: Catalog, dependencies: RecoveryDepend
   // A catalog that was not synced may have forgotten recordings whose files are there.
   catalog.nextRecordingId = [...segments.keys()].reduce((highest, id) => Math.max(highest, id), -1) + 1;
   const recovery = new Recovery(catalog, dependencies);
-  const repairs: RecordingRepair[] = [];
-  for (const descriptor of catalog.matching()) {
-    const repair = recovery.repair(descriptor, segments.get(descriptor.recordingId) ?? []);
-    if (repair !== undefined) {
-      repairs.push(repair);
-    }
-  }
+  const repairs = [...catalog.matching()].flatMap(
+    (descriptor) => recovery.repair(descriptor, segments.get(descriptor.recordingId) ?? []) ?? [],
+  );
   catalog.makeDurable(); // with the directory, in which files may have been deleted
   return repairs;
 }
@@ -91,7 +86,6 @@ class Recovery {
   readonly #dependencies: RecoveryDependencies;
   readonly #store: SegmentStore;
   readonly #boot: number;
-  readonly #buffer = createFrameBuffer();
   readonly #checksum: Checksum | undefined;
 
   constructor(catalog: Catalog, dependencies: RecoveryDependencies) {
@@ -140,7 +134,8 @@ class Recovery {
     const lastSegment = segments.at(-1) ?? 0;
     let end: IntactEnd = { position: oldStopPosition, damage: undefined };
     if (wasActive || (mayLackBlocks && mark.durablePosition < oldStopPosition)) {
-      end = this.#findEnd(descriptor, mayLackBlocks ? mark.durablePosition : lastSegment, mayLackBlocks);
+      const from = mayLackBlocks ? mark.durablePosition : lastSegment;
+      end = findIntactEnd(this.#store, descriptor, from, mayLackBlocks, this.#checksum);
     }
     const stopPosition = wasActive ? end.position : Math.min(end.position, oldStopPosition);
     this.#checkCut(descriptor, end);
@@ -225,17 +220,6 @@ class Recovery {
       const facts = `recordingId=${recordingId} position=${position}: ${damage ?? 'its end is missing'}`;
       const advice = 'Copy its files if you need them, then start once without aeron.archive.recovery.strict.';
       throw new ArchiveError('GENERIC', `recording is damaged: ${facts}. ${advice}`);
-    }
-  }
-
-  #findEnd(descriptor: RecordingDescriptor, from: number, mayLackBlocks: boolean): IntactEnd {
-    const { files, config } = this.#dependencies;
-    const position = Math.max(descriptor.startPosition, from);
-    const frame = new FrameCursor(files, config.archiveDirectoryName, descriptor, position, this.#buffer);
-    try {
-      return findIntactEnd(frame, mayLackBlocks, this.#checksum);
-    } finally {
-      frame.close();
     }
   }
 

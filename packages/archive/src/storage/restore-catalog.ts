@@ -9,9 +9,8 @@ import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/epoch-s
 import type { Catalog } from './catalog.ts';
 import { remainingDamage } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';
-import { FrameCursor } from './frame-cursor.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd } from './recording-end.ts';
+import { findStopPosition } from './recording-end.ts';
 import type { RecoveryMark } from './recovery-mark.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
@@ -293,7 +292,7 @@ function isExtended(
 
 /** The reference may have truncated the recording first, so its frames may begin anywhere. */
 function withExtension(store: SegmentStore, record: CommitRecord, entry: RecordingDescriptor): CommitRecord {
-  const stopPosition = entry.stopPosition === NULL_POSITION ? findEnd(store, entry) : entry.stopPosition;
+  const stopPosition = entry.stopPosition === NULL_POSITION ? findStopPosition(store, entry) : entry.stopPosition;
   const { position } = verifyFrames(store, entry, record.spans, entry.startPosition, stopPosition);
   const first = frameAt(store, entry, position);
   const isDamage =
@@ -308,16 +307,6 @@ function withExtension(store: SegmentStore, record: CommitRecord, entry: Recordi
     spans: joinSpans(record.spans, verifiedEnd, []),
     damage: remainingDamage(record.damage, { stopPosition: verifiedEnd }),
   };
-}
-
-function findEnd(store: SegmentStore, entry: RecordingDescriptor): number {
-  const from = Math.max(entry.startPosition, store.list().get(entry.recordingId)?.at(-1) ?? 0);
-  const frame = new FrameCursor(store.files, store.directory, entry, from);
-  try {
-    return findIntactEnd(frame, false, undefined).position;
-  } finally {
-    frame.close();
-  }
 }
 
 function frameAt(

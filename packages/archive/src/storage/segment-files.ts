@@ -69,12 +69,9 @@ export function listSegments(names: readonly string[]): ReadonlyMap<number, read
   for (const name of names) {
     const segment = parseSegmentFileName(name);
     if (segment !== undefined) {
-      const bases = segments.get(segment.recordingId);
-      if (bases === undefined) {
-        segments.set(segment.recordingId, [segment.basePosition]);
-      } else {
-        bases.push(segment.basePosition);
-      }
+      const bases = segments.get(segment.recordingId) ?? [];
+      bases.push(segment.basePosition);
+      segments.set(segment.recordingId, bases);
     }
   }
   for (const bases of segments.values()) {

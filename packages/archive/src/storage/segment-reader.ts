@@ -1,25 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the frames of one recording from its segment files, in order or from any position. */
 import type { OpenFile } from '@aeron/core/internal';
-import { type RecordingGeometry, type SegmentGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
+import { type RecordingGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 
 export class SegmentReader {
   readonly #store: SegmentStore;
-  readonly #recordingId: number;
-  readonly #geometry: SegmentGeometry;
+  readonly #geometry: RecordingGeometry;
   #file: OpenFile | undefined;
   #basePosition = 0;
 
   constructor(store: SegmentStore, geometry: RecordingGeometry) {
     this.#store = store;
-    this.#recordingId = geometry.recordingId;
     this.#geometry = geometry;
   }
 
   /** Name of the segment that holds `position`, whether it exists or not. */
   nameOf(position: number): string {
-    return segmentFileName(this.#recordingId, segmentBasePosition(this.#geometry, position));
+    return segmentFileName(this.#geometry.recordingId, segmentBasePosition(this.#geometry, position));
   }
 
   /** Opens the segment that holds `position`. @returns false if it does not exist. */
@@ -28,11 +26,11 @@ export class SegmentReader {
     if (this.#file !== undefined && basePosition === this.#basePosition) {
       return true;
     }
-    if (!this.#store.has(this.#recordingId, basePosition)) {
+    if (!this.#store.has(this.#geometry.recordingId, basePosition)) {
       return false;
     }
     this.close();
-    this.#file = this.#store.open(this.#recordingId, basePosition, 'read');
+    this.#file = this.#store.open(this.#geometry.recordingId, basePosition, 'read');
     this.#basePosition = basePosition;
     return true;
   }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The segment files of an archive directory. */
-import type { FileMode, Files, OpenFile } from '@aeron/core/internal';
+import { type FileMode, type Files, type OpenFile, withOpenFile } from '@aeron/core/internal';
 import { listSegments, type RecordingGeometry, segmentBasePosition, segmentFileName } from './segment-files.ts';
-import { removeRemains } from './segment-tail.ts';
 
 const COPY_LENGTH = 1024 * 1024;
+const READ_LENGTH = 64 * 1024;
 
 export class SegmentStore {
   readonly files: Files;
@@ -55,7 +55,10 @@ export class SegmentStore {
     const { recordingId, segmentFileLength } = recording;
     const base = segmentBasePosition(recording, position);
     const path = this.pathOf(recordingId, base);
-    return this.has(recordingId, base) && removeRemains(this.files, path, position - base, segmentFileLength);
+    return (
+      this.has(recordingId, base) &&
+      withOpenFile(this.files, path, 'read-write', (file) => clearTail(file, position - base, segmentFileLength))
+    );
   }
 
   /** Removes the segments that follow the one that holds `position`, durably. The last one goes first. */
@@ -84,13 +87,10 @@ export class SegmentStore {
     }
     const { recordingId, segmentFileLength } = recording;
     for (let base = segmentBasePosition(recording, from); base < to; base += segmentFileLength) {
-      const file = this.open(recordingId, base, 'read-write');
-      try {
+      withOpenFile(this.files, this.pathOf(recordingId, base), 'read-write', (file) => {
         copyRange(file, file, Math.max(from - base, 0), Math.min(to - base, segmentFileLength));
         file.syncData();
-      } finally {
-        file.close();
-      }
+      });
     }
     this.files.syncDirectory(this.directory);
   }
@@ -98,11 +98,44 @@ export class SegmentStore {
 
 /** Copies bytes to the same offsets of a file. Holes stay holes. */
 export function copyRange(source: OpenFile, target: OpenFile, from: number, to: number): void {
-  const end = Math.min(to, source.length());
-  const buffer = new Uint8Array(Math.min(COPY_LENGTH, to - from));
-  for (let offset = source.nextData(from) ?? from; offset < end; offset = source.nextData(offset) ?? offset) {
-    const length = Math.min(buffer.length, Math.min(end, source.nextHole(offset) ?? end) - offset);
-    target.write(offset, buffer, 0, source.read(offset, buffer, 0, length));
+  for (const { offset, bytes } of readChunks(source, from, to, COPY_LENGTH)) {
+    target.write(offset, bytes, 0, bytes.length);
+  }
+}
+
+/**
+ * Makes a segment file zero from `offset` on, and gives the disk space back. An interrupted write, a power failure or a
+ * truncation leaves data there, which a later recovery could mistake for new frames. The change is on the disk when the
+ * call returns: else a power failure could bring old frames back after new ones.
+ *
+ * @returns whether there was any data.
+ */
+export function clearTail(file: OpenFile, offset: number, segmentFileLength: number): boolean {
+  const hasData = hasDataAfter(file, offset);
+  if (hasData || file.length() !== segmentFileLength) {
+    file.truncate(offset);
+    file.truncate(segmentFileLength);
+    file.syncData();
+  }
+  return hasData;
+}
+
+function hasDataAfter(file: OpenFile, offset: number): boolean {
+  for (const { bytes } of readChunks(file, offset, Number.POSITIVE_INFINITY, READ_LENGTH)) {
+    if (bytes.some((byte) => byte !== 0)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/** Reads a range of a file, and skips its holes. The bytes of a chunk are valid until the next one is read. */
+function* readChunks(file: OpenFile, from: number, to: number, chunkLength: number) {
+  const end = Math.min(to, file.length());
+  const buffer = new Uint8Array(Math.min(chunkLength, to - from));
+  for (let offset = file.nextData(from) ?? from; offset < end; offset = file.nextData(offset) ?? offset) {
+    const length = Math.min(buffer.length, Math.min(end, file.nextHole(offset) ?? end) - offset);
+    yield { offset, bytes: buffer.subarray(0, file.read(offset, buffer, 0, length)) };
     offset += length;
   }
 }

@@ -12,6 +12,7 @@ import { CATALOG_FILE_NAME, readEntry, scanCatalog } from './catalog-layout.ts';
 import { readCommitFile } from './commit-file.ts';
 import { FrameCursor } from './frame-cursor.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
+import { SegmentStore } from './segment-store.ts';
 
 /** Its bytes are valid until the next message is read. */
 export interface StoredMessage {
@@ -40,26 +41,27 @@ export function storedRecordings(files: Files, directory: string): Map<number, S
   if (files.kind(path) !== 'file') {
     return undefined;
   }
+  const store = new SegmentStore(files, directory);
   const catalog = new AtomicBuffer(files.read(path));
   return new Map(
     scanCatalog(catalog).entries.map(({ offset, recordingId }) => {
       const recording = readEntry(catalog, offset);
-      const messages = (from: number, to: number) => messagesOf(files, directory, recording, from, to);
+      const messages = (from: number, to: number) => messagesOf(store, recording, from, to);
       return [recordingId, { ...recording, messages }];
     }),
   );
 }
 
 function* messagesOf(
-  files: Files,
-  directory: string,
+  store: SegmentStore,
   recording: RecordingDescriptor,
   from: number,
   to: number,
 ): Generator<StoredMessage> {
+  const { files, directory } = store;
   const { recordingId } = recording;
   const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
-  const frame = new FrameCursor(files, directory, recording, from);
+  const frame = new FrameCursor(store, recording, from);
   let fragments: Uint8Array[] = [];
   try {
     while (frame.endPosition < to) {

@@ -2,6 +2,7 @@
 import type { Platform } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import { segmentFileName } from './segment-files.ts';
+import { SegmentStore } from './segment-store.ts';
 import { positionAtTime, TimeIndexWriter, timeIndexFileName } from './time-index.ts';
 
 const DIRECTORY = '/var/archive';
@@ -28,8 +29,7 @@ describe('the time index of a recording', () => {
   };
 
   const positionAt = (epochMs: number, endPosition = 100_000): number => {
-    const where = { files: platform.files, archiveDirectory: DIRECTORY };
-    return positionAtTime({ ...where, recording: RECORDING, endPosition }, epochMs);
+    return positionAtTime(new SegmentStore(platform.files, DIRECTORY), RECORDING, endPosition, epochMs);
   };
 
   it('tells the last position that was reached before that millisecond', () => {

@@ -47,10 +47,9 @@ export function addChecksums(call: ArchiveToolCall, options: AddChecksumsOptions
 }
 
 function protectFrames(call: ArchiveToolCall, recording: RecordingDescriptor, from: number, checksum: Checksum): void {
-  const { files } = call.ports;
   const value = new DataView(new ArrayBuffer(4));
   const bytes = new Uint8Array(value.buffer);
-  const frame = new FrameCursor(files, call.directory, recording, from);
+  const frame = new FrameCursor(segmentsOf(call), recording, from);
   let file: OpenFile | undefined;
   let filePosition = -1;
   try {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Prints what an archive directory holds. Changes nothing, so it also works on a running archive. */
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/archive';
-import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { findIntactEnd } from '../storage/recording-end.ts';
+import { findStopPosition } from '../storage/recording-end.ts';
 import { isArchiveRunning, readOwner } from './archive-owner.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
 import { localTime } from './local-time.ts';
@@ -83,21 +82,9 @@ function printAbandoned(call: ArchiveToolCall, recordings: readonly RecordingDes
     return;
   }
   for (const recording of active) {
-    const position = computeStopPosition(call, recording);
+    const position = findStopPosition(segmentsOf(call), recording);
     call.print(
       `(recordingId=${recording.recordingId}) active, but its archive is dead: stopPosition=${position} after the next start`,
     );
-  }
-}
-
-/** Finds the end of an active recording's frames in its last segment file. */
-function computeStopPosition({ ports, directory }: ArchiveToolCall, recording: RecordingDescriptor): number {
-  const bases = segmentsOf({ ports, directory }).list().get(recording.recordingId) ?? [];
-  const from = Math.max(recording.startPosition, bases.at(-1) ?? 0);
-  const frame = new FrameCursor(ports.files, directory, recording, from);
-  try {
-    return findIntactEnd(frame, false, undefined).position;
-  } finally {
-    frame.close();
   }
 }

@@ -13,7 +13,7 @@ import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryFacts, readCatalog } from './catalog-view.ts';
 import { descriptorText, printArchive, stateName } from './describe.ts';
-import type { ArchiveToolCall } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
 
 const UNFRAGMENTED = DATA_HEADER_BEGIN_FLAG | DATA_HEADER_END_FLAG;
 
@@ -47,7 +47,7 @@ async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescript
     return;
   }
   const end = stopPosition === NULL_POSITION ? Number.MAX_SAFE_INTEGER : stopPosition;
-  const frame = new FrameCursor(call.ports.files, call.directory, recording, startPosition);
+  const frame = new FrameCursor(segmentsOf(call), recording, startPosition);
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
     printFrame(call, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));

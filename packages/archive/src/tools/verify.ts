@@ -14,7 +14,6 @@ import { createFrameBuffer, FrameCursor } from '../storage/frame-cursor.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
-import { removeRemains } from '../storage/segment-tail.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
 import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
@@ -129,7 +128,7 @@ class Verifier {
 
   #frameProblemOf(recording: RecordingDescriptor, from: number): string | undefined {
     const { recordingId, stopPosition } = recording;
-    const frame = this.#cursor(recording, from);
+    const frame = new FrameCursor(segmentsOf(this.#call), recording, from, this.#buffer);
     let problem: string | undefined;
     let missingData: string | undefined;
     while (problem === undefined && frame.next()) {
@@ -152,28 +151,22 @@ class Verifier {
 
   /** Finds the end of the frames in the last segment. Asks before a frame is cut off that may be incomplete. */
   async #computeStopPosition(recording: RecordingDescriptor): Promise<number> {
-    const { recordingId, startPosition, stopPosition, segmentFileLength } = recording;
+    const { recordingId, startPosition, stopPosition } = recording;
     const lastBase = this.#segments.get(recordingId)?.at(-1);
     if (lastBase === undefined) {
       return startPosition;
     }
-    const frame = this.#cursor(recording, Math.max(startPosition, lastBase));
-    const { position, damage } = findIntactEnd(frame, false, this.#checksum);
-    const { endPosition } = frame;
-    frame.close();
+    const store = segmentsOf(this.#call);
+    const { position, damage, frameEnd } = findIntactEnd(store, recording, lastBase, false, this.#checksum);
     if (damage === undefined) {
       return position;
     }
-    const path = segmentsOf(this.#call).pathOf(recordingId, lastBase);
+    const path = store.pathOf(recordingId, lastBase);
     if (!(await this.#call.confirm(`${damage}: position=${position} file=${path}. Cut it off?`))) {
-      return stopPosition === NULL_POSITION ? endPosition : stopPosition;
+      return stopPosition === NULL_POSITION ? frameEnd : stopPosition;
     }
-    removeRemains(this.#call.ports.files, path, position - lastBase, segmentFileLength);
+    store.clearTail(recording, position);
     return position;
-  }
-
-  #cursor(recording: RecordingDescriptor, position: number): FrameCursor {
-    return new FrameCursor(this.#call.ports.files, this.#call.directory, recording, position, this.#buffer);
   }
 
   #change(recordingId: number, changes: Partial<RecordingDescriptor>): void {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of whole files that survive a power failure. */
-import type { FileSync, Files, OpenFile } from './ports.ts';
+import type { FileMode, FileSync, Files, OpenFile } from './ports.ts';
 
 /** Windows reports a missing permission as EPERM. */
 const REFUSAL_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM']);
@@ -26,24 +26,29 @@ export function* replaceFileInBackground(files: Files, path: string, content: Ui
   yield files.startDirectorySync(directoryOf(path));
 }
 
-/** Forces a file to disk that is not open. */
-export function syncFile(files: Files, path: string): void {
-  const file = files.open(path, 'read-write');
+/** Opens a file for one use, and closes it even if that fails. */
+export function withOpenFile<Result>(
+  files: Files,
+  path: string,
+  mode: FileMode,
+  use: (file: OpenFile) => Result,
+): Result {
+  const file = files.open(path, mode);
   try {
-    file.sync();
+    return use(file);
   } finally {
     file.close();
   }
 }
 
+/** Forces a file to disk that is not open. */
+export function syncFile(files: Files, path: string): void {
+  withOpenFile(files, path, 'read-write', (file) => file.sync());
+}
+
 /** As `OpenFile.startSync`, for a file that is not open. */
 export function startFileSync(files: Files, path: string, includesMetadata = false): FileSync {
-  const file = files.open(path, 'read-write');
-  try {
-    return file.startSync(includesMetadata);
-  } finally {
-    file.close();
-  }
+  return withOpenFile(files, path, 'read-write', (file) => file.startSync(includesMetadata));
 }
 
 /** Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with its content. */

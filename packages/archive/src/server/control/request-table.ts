@@ -28,7 +28,7 @@ import type { RequestedReplay } from '../replay/replays.ts';
 import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
 import { checkDescribable, strippedChannel } from '../rules/channels.ts';
 import { knownRecording, possibleId } from '../rules/known-recording.ts';
-import { startRetention } from '../segments/requested-retention.ts';
+import { startRetention } from '../segments/retention.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import type { ControlRequest } from './control-request.ts';
 
@@ -169,8 +169,7 @@ export const REQUESTS: RequestTable = {
   PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
     const recording = knownRecording(dependencies.catalog, recordingId);
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
-    const where = { files: dependencies.platform.files, archiveDirectory: dependencies.config.archiveDirectoryName };
-    return positionAtTime({ ...where, recording, endPosition }, timestamp);
+    return positionAtTime(dependencies.store, recording, endPosition, timestamp);
   },
 };
 

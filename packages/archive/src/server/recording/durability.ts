@@ -5,7 +5,6 @@ import type { AgentOutbox } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
 import type { Catalog } from '../../storage/catalog.ts';
-import { FrameCursor } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { findIntactEnd } from '../../storage/recording-end.ts';
 import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
@@ -140,14 +139,8 @@ export class Durability {
   #intactEnd(recording: RecordingDescriptor, from: number): number {
     const { catalog, store } = this.#dependencies;
     const commitRecord = catalog.commitRecords.get(recording.recordingId);
-    if (commitRecord !== undefined) {
-      return verifyFrames(store, recording, commitRecord.spans, from, recording.stopPosition).position;
-    }
-    const frame = new FrameCursor(store.files, store.directory, recording, from);
-    try {
-      return findIntactEnd(frame, true, undefined).position;
-    } finally {
-      frame.close();
-    }
+    return commitRecord === undefined
+      ? findIntactEnd(store, recording, from, true).position
+      : verifyFrames(store, recording, commitRecord.spans, from, recording.stopPosition).position;
   }
 }

@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Deletions of segment files that are under way: at most one for each recording. */
+/**
+ * Deletions of segment files that are under way: at most one for each recording. One file is deleted per duty cycle over
+ * all of them, so that thousands of files don't delay other clients.
+ */
+
+import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
+import type { Session } from '../conductor/sessions.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ControlRequest } from '../control/control-request.ts';
 import type { PendingDeletion } from './pending-changes.ts';
-import { type DeletionClient, SegmentDeletion } from './segment-deletion.ts';
+
+/** Receives the DELETE signal, or an error. */
+export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;
@@ -49,7 +58,7 @@ export class Deletions {
 
   /** Deletes files, and tells the client by a DELETE signal when that is done. @returns the number of files. */
   start(request: DeletionClient, plan: DeletionPlan): number {
-    const { recordingId, fileNames, apply, isReady = () => true, prepare = () => undefined } = plan;
+    const { recordingId, fileNames, apply, isReady = () => true, prepare } = plan;
     const { pendingChanges, sessions } = this.#dependencies;
     const change = { type: 'delete', fileNames } as const;
     // First, so that the files are deleted even if the archive is killed right after the catalog has changed.
@@ -60,37 +69,59 @@ export class Deletions {
       pendingChanges.remove(change);
       throw error;
     }
-    const isPrepared = isReady();
-    if (isPrepared) {
-      prepare(); // before the client gets its answer
-    }
-    const blocksOthers = !isPrepared || fileNames.length > 0;
-    const onClosed = (isComplete: boolean): void => {
-      if (blocksOthers) {
-        this.#active.delete(recordingId);
+    let isPrepared = false;
+    let deletedCount = 0;
+    const tryToPrepare = (): boolean => {
+      if (!isPrepared && isReady()) {
+        prepare?.();
+        isPrepared = true;
       }
-      if (isComplete) {
-        pendingChanges.remove(change);
-      }
+      return isPrepared;
     };
-    const takeTurn = (nowNs: number): boolean => {
-      const isFree = nowNs !== this.#lastTurnNs;
-      this.#lastTurnNs = nowNs;
-      return isFree;
-    };
-    const facts = {
-      recordingId,
-      fileNames,
-      isReady,
-      prepare: isPrepared ? () => undefined : prepare,
-      takeTurn,
-      onClosed,
-    };
+    const blocksOthers = !tryToPrepare() || fileNames.length > 0; // if possible, before the client gets its answer
     if (blocksOthers) {
       this.#active.set(recordingId, plan);
     }
-    sessions.add(new SegmentDeletion(this.#dependencies, request, facts));
+    const session: Session = {
+      get isDone() {
+        return isPrepared && deletedCount === fileNames.length;
+      },
+      doWork: (nowNs) => {
+        if (tryToPrepare() && deletedCount < fileNames.length && nowNs !== this.#lastTurnNs) {
+          this.#lastTurnNs = nowNs;
+          this.#delete(request, fileNames[deletedCount++] as string);
+        }
+        return isPrepared ? 1 : 0;
+      },
+      fail: (error) => request.fail(error),
+      close: () => {
+        if (blocksOthers) {
+          this.#active.delete(recordingId);
+        }
+        if (session.isDone) {
+          request.signal('DELETE', recordingId);
+          pendingChanges.remove(change);
+        }
+      },
+    };
+    sessions.add(session);
     return fileNames.length;
+  }
+
+  /** Reports a file that can't be deleted. The deletion goes on with the others. */
+  #delete(request: DeletionClient, fileName: string): void {
+    const { store, onError } = this.#dependencies;
+    const path = `${store.directory}/${fileName}`;
+    try {
+      if (store.files.kind(path) !== 'none') {
+        store.files.deleteFile(path);
+      }
+    } catch (error) {
+      const text = `unable to delete segment file: path=${path}: ${toError(error).message}`;
+      const failure = new ArchiveError('GENERIC', text, { cause: error });
+      request.fail(failure);
+      onError(failure);
+    }
   }
 
   /**

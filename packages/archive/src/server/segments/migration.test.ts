@@ -34,7 +34,7 @@ function start(world: SimulatedWorld) {
   const config = resolveArchiveConfig({ options: { archiveDirectoryName: DIRECTORY } }, platform);
   const events = findEvents(archiveEvents, platform);
   const storage = openStorage(platform, config, { notice: (text) => notices.push(text), events });
-  return { ...storage, files: platform.files, archiveDirectory: DIRECTORY, notices };
+  return { ...storage, files: platform.files, notices };
 }
 
 /** Two recordings: segments 0 and 1, and segment 2. */

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed
- * meanwhile, it finishes them when it starts again.
+ * meanwhile, it finishes them when it starts again. Another archive may have used the directory since.
  */
-import { type Files, replaceFile, toError } from '@aeron/core/internal';
+import { replaceFile, toError } from '@aeron/core/internal';
+import type { Catalog } from '../../storage/catalog.ts';
+import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
+import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
+import { finishMigration, type PendingMigration, type RecordingRange } from './migration.ts';
 
 /** Segment files to be deleted. */
 export interface PendingDeletion {
@@ -12,36 +17,18 @@ export interface PendingDeletion {
   readonly fileNames: readonly string[];
 }
 
-/** The start and the stop position of a recording. */
-export interface RecordingRange {
-  readonly startPosition: number;
-  readonly stopPosition: number;
-}
-
-/** Segment files to be renamed, and what that means for their recordings. */
-export interface PendingMigration {
-  readonly type: 'migrate';
-  /** Names in the archive directory. */
-  readonly renames: readonly (readonly [from: string, to: string])[];
-  readonly recordings: readonly {
-    readonly recordingId: number;
-    readonly before: RecordingRange;
-    readonly after: RecordingRange;
-  }[];
-}
-
 export type PendingChange = PendingDeletion | PendingMigration;
 
 const FILE_NAME = 'archive-pending.json';
 
 export class PendingChanges {
-  readonly #files: Files;
-  readonly #directory: string;
+  readonly #store: SegmentStore;
+  readonly #path: string;
   readonly #changes = new Set<PendingChange>();
 
-  constructor(files: Files, archiveDirectory: string) {
-    this.#files = files;
-    this.#directory = archiveDirectory;
+  constructor(store: SegmentStore) {
+    this.#store = store;
+    this.#path = `${store.directory}/${FILE_NAME}`;
   }
 
   /**
@@ -64,43 +51,70 @@ export class PendingChanges {
     this.#write();
   }
 
-  /**
-   * Returns the unfinished changes of an archive that was killed.
-   *
-   * @param onProblem told if the file can't be read. Its changes are lost then.
-   */
-  takeUnfinished(onProblem: (text: string) => void): readonly PendingChange[] {
-    const path = `${this.#directory}/${FILE_NAME}`;
-    if (this.#files.kind(path) !== 'file') {
+  /** Finishes the changes of an archive that was killed. One that fails does not keep this archive from starting. */
+  finish(catalog: Catalog, notice: (text: string) => void): void {
+    const store = this.#store;
+    for (const change of this.#read(notice)) {
+      try {
+        notice(
+          change.type === 'delete'
+            ? finishDeletion(change, store, catalog)
+            : finishMigration(change, { store, catalog }),
+        );
+      } catch (error) {
+        notice(`a change of segment files could not be finished: ${toError(error).message}`);
+      }
+    }
+    this.#write();
+  }
+
+  /** @param notice told if the file can't be read. Its changes are lost then. */
+  #read(notice: (text: string) => void): readonly PendingChange[] {
+    const { files } = this.#store;
+    if (files.kind(this.#path) !== 'file') {
       return [];
     }
     try {
-      const content: unknown = JSON.parse(new TextDecoder().decode(this.#files.read(path)));
+      const content: unknown = JSON.parse(new TextDecoder().decode(files.read(this.#path)));
       if (!Array.isArray(content) || !content.every(isPendingChange)) {
         throw new Error('unknown content');
       }
       return content;
     } catch (error) {
-      onProblem(`unfinished changes of segment files can't be read: path=${path}: ${toError(error).message}`);
+      notice(`unfinished changes of segment files can't be read: path=${this.#path}: ${toError(error).message}`);
       return [];
     }
   }
 
-  /** Deletes the list of unfinished changes, after all of them were handled. */
-  forgetUnfinished(): void {
-    this.#write();
-  }
-
   #write(): void {
-    const path = `${this.#directory}/${FILE_NAME}`;
-    if (this.#changes.size === 0) {
-      if (this.#files.kind(path) === 'file') {
-        this.#files.deleteFile(path);
-      }
-      return;
+    const { files } = this.#store;
+    if (this.#changes.size > 0) {
+      replaceFile(files, this.#path, new TextEncoder().encode(JSON.stringify([...this.#changes])));
+    } else if (files.kind(this.#path) === 'file') {
+      files.deleteFile(this.#path);
     }
-    replaceFile(this.#files, path, new TextEncoder().encode(JSON.stringify([...this.#changes])));
   }
+}
+
+function finishDeletion({ fileNames }: PendingDeletion, { files, directory }: SegmentStore, catalog: Catalog): string {
+  const left = fileNames.filter((name) => !isInUse(name, catalog));
+  const paths = left.map((name) => `${directory}/${name}`).filter((path) => files.kind(path) === 'file');
+  for (const path of paths) {
+    files.deleteFile(path);
+  }
+  return `finished a deletion of segment files: count=${paths.length}`;
+}
+
+/** Whether a recording has data in this file, so that it must not be deleted any more. */
+function isInUse(name: string, catalog: Catalog): boolean {
+  const segment = parseSegmentFileName(name);
+  const recording = segment && catalog.find(segment.recordingId);
+  if (segment === undefined || recording === undefined) {
+    return false;
+  }
+  const { startPosition, stopPosition } = recording;
+  const isBehindStart = segment.basePosition >= segmentBasePosition(recording, startPosition);
+  return isBehindStart && (stopPosition === NULL_POSITION || segment.basePosition < stopPosition);
 }
 
 function isPendingChange(value: Partial<PendingDeletion> | Partial<PendingMigration> | null): value is PendingChange {

@@ -1,10 +1,81 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Applies the retention limits of the settings at regular intervals, and tells the operator what it deletes. */
+/**
+ * Applies retention limits: those of the settings, and those that a client sends. A pass has small steps, so that the
+ * conductor is not blocked. It deletes by the same operations as a client, so data that is being recorded or replayed
+ * stays.
+ */
+
+import { NULL_VALUE } from '@aeron/client';
+import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  planRetention,
+  type RetainedRecording,
+  type RetentionCut,
+  type RetentionLimits,
+  retainedRecording,
+} from '../../storage/retention-plan.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
+import type { ControlRequest } from '../control/control-request.ts';
 import type { ServerOperations } from '../server-operations.ts';
-import { type RetentionOutcome, type RetentionPass, type RetentionRules, retentionPass } from './retention-pass.ts';
+import type { DeletionClient } from './deletions.ts';
+
+const result = new RetentionResultFlyweight();
+
+/** No client waits for these deletions. Their errors are reported to the operator anyway. */
+const NOBODY: DeletionClient = { fail: () => undefined, signal: () => undefined };
+
+interface RetentionRules extends RetentionLimits {
+  /** Undefined: all streams. */
+  readonly streamIds: readonly number[] | undefined;
+  readonly isDryRun: boolean;
+}
+
+interface RetentionOutcome extends RetentionCut {
+  readonly isDeleted: boolean;
+  /** The reason why the archive could not delete it. */
+  readonly problem?: string;
+}
+
+/** Yields after each step: an outcome, or undefined if the step had none. */
+type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
+
+function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
+  const { catalog } = archive.dependencies;
+  const { segmentTimes } = archive;
+  // Both at the same moment: a recording that has grown since its segments were listed would lose the new ones, too.
+  const segments = segmentTimes.list();
+  const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
+  const recordings = new Map<number, RetainedRecording>();
+  for (const descriptor of descriptors) {
+    const { recordingId, startPosition } = descriptor;
+    const modifiedMs = (basePosition: number): number => segmentTimes.writtenMs(recordingId, basePosition);
+    if (catalog.find(recordingId)?.startPosition === startPosition) {
+      recordings.set(recordingId, retainedRecording(descriptor, segments.get(recordingId), modifiedMs));
+    }
+    yield;
+  }
+  for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
+    // It may have been extended or changed since it was looked at.
+    if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
+      yield rules.isDryRun ? { ...cut, isDeleted: false } : carryOut(archive, cut);
+    }
+  }
+}
+
+function carryOut({ segments }: ServerOperations, cut: RetentionCut): RetentionOutcome {
+  try {
+    if (cut.newStartPosition === undefined) {
+      segments.purge(NOBODY, cut.recordingId);
+    } else {
+      segments.purgeSegments(NOBODY, cut.recordingId, cut.newStartPosition);
+    }
+    return { ...cut, isDeleted: true };
+  } catch (error) {
+    return { ...cut, isDeleted: false, problem: toError(error).message };
+  }
+}
 
 /** Whether the settings have any limit. */
 export function hasRetention(config: ArchiveConfig): boolean {
@@ -12,6 +83,7 @@ export function hasRetention(config: ArchiveConfig): boolean {
   return [retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount].some((limit) => limit !== undefined);
 }
 
+/** Applies the limits of the settings at regular intervals, and tells the operator what it deletes. */
 export class Retention implements Session {
   readonly isDone = false;
   readonly #archive: ServerOperations;
@@ -39,29 +111,24 @@ export class Retention implements Session {
       return 0;
     }
     this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.dependencies.config));
-    if (!this.#step(this.#pass)) {
-      this.#pass = undefined;
-      this.#nextNs = nowNs + retentionIntervalNs;
+    try {
+      const { value, done } = this.#pass.next();
+      if (value !== undefined) {
+        this.#notify(value.recordingId, noticeOf(value));
+      }
+      if (done !== true) {
+        return 1;
+      }
+    } catch (error) {
+      this.#archive.dependencies.onError(toError(error)); // it ends the pass, not the retention
     }
+    this.#pass = undefined;
+    this.#nextNs = nowNs + retentionIntervalNs;
     return 1;
   }
 
   close(): void {
     this.#pass = undefined;
-  }
-
-  /** A failure ends the pass, not the retention. @returns whether the pass goes on. */
-  #step(pass: RetentionPass): boolean {
-    try {
-      const { value, done } = pass.next();
-      if (value !== undefined) {
-        this.#notify(value.recordingId, noticeOf(value));
-      }
-      return done !== true;
-    } catch (error) {
-      this.#archive.dependencies.onError(toError(error));
-      return false;
-    }
   }
 
   #notify(recordingId: number, text: string): void {
@@ -89,4 +156,70 @@ function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, prob
     return `retention will try again to delete: ${what}: ${problem}`;
   }
   return `retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
+}
+
+/** Applies the limits of a client, and lists the affected recordings to it. @throws ArchiveError ACTIVE_LISTING. */
+export function startRetention(
+  message: RetentionRequestFlyweight,
+  archive: ServerOperations,
+  request: ControlRequest,
+): void {
+  const limits = [message.maxAgeMs, message.maxBytes, message.maxCount].map((limit) => (limit < 0 ? undefined : limit));
+  if (limits.every((limit) => limit === undefined)) {
+    request.ok();
+    return;
+  }
+  request.session.checkNotListing();
+  const [maxAgeMs, maxBytes, maxCount] = limits;
+  const streamIds = message.applyStreamId ? [message.streamId] : undefined;
+  const pass = retentionPass(archive, { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun });
+  archive.dependencies.sessions.add(new RequestedRetention(request, pass));
+}
+
+/** Deletes nothing further while a result is not sent, or once the client has gone. */
+class RequestedRetention implements Session {
+  readonly #request: ControlRequest;
+  readonly #pass: RetentionPass;
+  #unsent: RetentionOutcome | undefined;
+  #isComplete = false;
+
+  constructor(request: ControlRequest, pass: RetentionPass) {
+    this.#request = request;
+    this.#pass = pass;
+    request.session.isListing = true;
+  }
+
+  get isDone(): boolean {
+    return this.#isComplete || this.#request.session.isDone;
+  }
+
+  doWork(): number {
+    if (this.isDone || (this.#unsent !== undefined && !this.#trySend(this.#unsent))) {
+      return 0;
+    }
+    const { value, done } = this.#pass.next();
+    this.#unsent = value;
+    if (done === true) {
+      this.#isComplete = true;
+      this.#request.ok();
+    }
+    return 1;
+  }
+
+  fail(error: Error): void {
+    this.#request.fail(error);
+  }
+
+  close(): void {
+    this.#request.session.isListing = false;
+  }
+
+  #trySend({ recordingId, newStartPosition = NULL_VALUE, deletedBytes, isDeleted }: RetentionOutcome): boolean {
+    const { session, correlationId } = this.#request;
+    const fields = { correlationId, recordingId, newStartPosition, length: deletedBytes, isDeleted };
+    return session.responses.tryDescriptor(
+      (buffer, controlSessionId) =>
+        result.wrapAndApplyHeader(buffer, 0).set({ controlSessionId, ...fields }).encodedLength,
+    );
+  }
 }

@@ -7,7 +7,7 @@ import { RecordingState } from '@aeron/codecs/archive';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { adoptEpochs } from '../../storage/commit-record-changes.ts';
-import { FrameCursor } from '../../storage/frame-cursor.ts';
+import { frameProblem } from '../../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
 import { timeIndexFileName } from '../../storage/time-index.ts';
@@ -18,10 +18,9 @@ import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
 import { knownRecording } from '../rules/known-recording.ts';
 import { checkMigration, checkNewStart, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
-import type { Deletions } from './deletions.ts';
+import type { DeletionClient, Deletions } from './deletions.ts';
 import { findDetached } from './detached-segments.ts';
 import { applyMigration, checkFiles, planMigration, undoMigration } from './migration.ts';
-import type { DeletionClient } from './segment-deletion.ts';
 
 export interface SegmentsDependencies {
   readonly recordings: Recordings;
@@ -46,7 +45,7 @@ export class Segments {
    */
   truncate(request: ControlRequest, recordingId: number, position: number): number {
     const { replays, deletions } = this.#operations;
-    const { catalog, durability } = this.#dependencies;
+    const { catalog, durability, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     checkTruncate(recording, position);
     deletions.checkIdle(recordingId);
@@ -55,8 +54,8 @@ export class Segments {
     const keepsSegment = position !== startPosition && position !== basePosition;
     const isAtDamage = position === catalog.commitRecords.get(recordingId)?.damage?.position;
     const cutsSegment = keepsSegment && (position !== stopPosition || isAtDamage);
-    if (cutsSegment && !isAtDamage) {
-      this.#checkFrame(recording, position);
+    if (cutsSegment && !isAtDamage && frameProblem(store, recording, position) !== undefined) {
+      throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
     const stopped = replays.of(recordingId);
     replays.stopAll(recordingId);
@@ -88,7 +87,7 @@ export class Segments {
    */
   purge(request: DeletionClient, recordingId: number): number {
     const { replays, deletions } = this.#operations;
-    const { catalog, platform, config } = this.#dependencies;
+    const { catalog, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     if (replays.of(recordingId).length > 0) {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
@@ -97,7 +96,7 @@ export class Segments {
     deletions.checkIdle(recordingId);
     const segments = this.#fileNames(recordingId, () => true);
     const timeIndex = [timeIndexFileName(recordingId)].filter(
-      (name) => platform.files.kind(`${config.archiveDirectoryName}/${name}`) === 'file',
+      (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
     deletions.start(request, {
       recordingId,
@@ -138,10 +137,10 @@ export class Segments {
 
   /** Adds detached segments to the start of a recording again. @returns their number. @throws ArchiveError. */
   attach(recordingId: number): number {
-    const { catalog, platform, config } = this.#dependencies;
+    const { catalog, store } = this.#dependencies;
     const recording = knownRecording(catalog, recordingId);
     this.#operations.deletions.checkIdle(recordingId);
-    const { startPosition, segmentCount } = findDetached(platform.files, config.archiveDirectoryName, recording);
+    const { startPosition, segmentCount } = findDetached(store, recording);
     if (segmentCount > 0) {
       catalog.update(recordingId, { startPosition });
     }
@@ -155,7 +154,7 @@ export class Segments {
    * @throws ArchiveError if the recordings or their files do not fit together.
    */
   migrate(request: ControlRequest, sourceId: number, destinationId: number): number {
-    const { catalog, platform, config, pendingChanges } = this.#dependencies;
+    const { catalog, durability, pendingChanges, store } = this.#dependencies;
     const { deletions, replays } = this.#operations;
     const source = knownRecording(catalog, sourceId);
     const destination = knownRecording(catalog, destinationId);
@@ -165,16 +164,15 @@ export class Segments {
     }
     checkNotNeeded(replays.of(sourceId), 'invalid migrate: replay in progress');
     const migration = planMigration(source, destination);
-    const dependencies = { files: platform.files, archiveDirectory: config.archiveDirectoryName, catalog };
-    checkFiles(migration, dependencies);
-    this.#dependencies.durability.makeDurable(source);
-    this.#dependencies.durability.onCut(sourceId);
+    checkFiles(migration, store);
+    durability.makeDurable(source);
+    durability.onCut(sourceId);
     adoptEpochs(catalog, source, destination);
     pendingChanges.add(migration);
     try {
-      applyMigration(migration, dependencies);
+      applyMigration(migration, { store, catalog });
     } catch (error) {
-      undoMigration(migration, dependencies); // if this fails too, the change stays pending and the next start finishes it
+      undoMigration(migration, { store, catalog }); // if this fails too, the change stays pending and the next start finishes it
       pendingChanges.remove(migration);
       throw error;
     }
@@ -213,23 +211,11 @@ export class Segments {
     return recording;
   }
 
-  /** @throws ArchiveError unless a frame begins there. */
-  #checkFrame(recording: RecordingDescriptor, position: number): void {
-    const { platform, config } = this.#dependencies;
-    const frame = new FrameCursor(platform.files, config.archiveDirectoryName, recording, position);
-    const isFrame = frame.next();
-    frame.close();
-    if (!isFrame) {
-      const text = `${position} position not aligned to a data header`;
-      throw new ArchiveError('GENERIC', text);
-    }
-  }
-
   /** Files with parts of a recording, also those that an archive had renamed in order to delete them. */
   #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
-    const { platform, config } = this.#dependencies;
+    const { store } = this.#dependencies;
     const prefix = `${recordingId}-`;
-    return platform.files.list(config.archiveDirectoryName).filter((name) => {
+    return store.files.list(store.directory).filter((name) => {
       const segment = name.startsWith(prefix) ? parseSegmentFileName(name.replace(/\.del$/, '')) : undefined;
       return segment !== undefined && isWanted(segment.basePosition);
     });
