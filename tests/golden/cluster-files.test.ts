@@ -45,7 +45,7 @@ describe('recording.log', () => {
   it('of the reference is understood', () => {
     const { files } = newPlatform();
     files.write(`${DIRECTORY}/recording.log`, goldenRow(golden, 'recording.log').bytes);
-    const entries = new RecordingLog(files, DIRECTORY).entries.map((entry) => [
+    const entries = new RecordingLog(files.open(`${DIRECTORY}/recording.log`, 'read')).entries.map((entry) => [
       entry.type,
       entry.recordingId,
       entry.logPosition,
@@ -66,7 +66,7 @@ describe('recording.log', () => {
 
   it('is written as the reference does', () => {
     const platform = newPlatform();
-    const log = new RecordingLog(platform.files, DIRECTORY);
+    const log = new RecordingLog(platform.files.open(`${DIRECTORY}/recording.log`, 'create'));
     log.storeTerm({ recordingId: 3, leadershipTermId: 0, termBaseLogPosition: 0, timestamp: NOW_MS });
     log.appendSnapshot({ ...snapshot, recordingId: 5, serviceId: 0 });
     log.appendSnapshot({ ...snapshot, recordingId: 6, serviceId: -1 });

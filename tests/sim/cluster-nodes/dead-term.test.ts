@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Older archive files bring back an entry that a deposed leader has cut off. It is not one of the next term. */
-import { readRecordingLog } from '@aeron/cluster/files/whole-recording-log';
+import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, hasReported } from './counter-service.ts';
 

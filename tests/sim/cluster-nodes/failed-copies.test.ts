@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Copies of snapshots that were interrupted do not stay in the archive. */
 import { ArchiveClient } from '@aeron/archive';
-import { readRecordingLog } from '@aeron/cluster/files/whole-recording-log';
+import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Damaged files on whole nodes. The kit fails a run in which a node ends, or a service gets a changed entry. */
 import type { ClusterClient } from '@aeron/cluster';
-import { readRecordingLog } from '@aeron/cluster/files/whole-recording-log';
+import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { readProblems } from '@aeron/cluster/status/readiness';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, hasReported } from './counter-service.ts';

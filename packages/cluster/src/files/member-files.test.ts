@@ -3,8 +3,7 @@ import { SimulatedWorld } from '@aeron/core/testing';
 import { MemberFiles } from './member-files.ts';
 import { COPY_NAMES } from './member-record.ts';
 import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME } from './node-state-file.ts';
-import { RECORDING_LOG_NAME, RecordingLog } from './recording-log.ts';
-import { replaceRecordingLog } from './whole-recording-log.ts';
+import { RECORDING_LOG_NAME, RecordingLog, replaceRecordingLog } from './recording-log.ts';
 
 const DIRECTORY = '/cluster';
 const NAMES = [RECORDING_LOG_NAME, NODE_STATE_FILE_NAME, ...COPY_NAMES];
@@ -95,7 +94,7 @@ it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other memb
 
 it('accepts what tools and members of the reference change', () => {
   const { errors, files, member, open, write } = start();
-  const foreign = (): RecordingLog => new RecordingLog(files, DIRECTORY);
+  const foreign = (): RecordingLog => new RecordingLog(files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'read-write'));
   const snapshots = member.recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   foreign().invalidateLatestSnapshots();
   member.scrub();

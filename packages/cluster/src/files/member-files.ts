@@ -17,6 +17,7 @@ import {
   syncFile,
   syncNamesAbove,
   toError,
+  withOpenFile,
 } from '@aeron/core/internal';
 import {
   COPY_NAMES,
@@ -38,6 +39,7 @@ import {
   NODE_STATE_FILE_NAME,
 } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, RecordingLog } from './recording-log.ts';
+import type { RecordingLogEntry } from './recording-log-entry.ts';
 
 const [FIRST_COPY, SECOND_COPY] = COPY_NAMES;
 const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const;
@@ -87,7 +89,7 @@ export class MemberFiles {
     this.#commitPosition = this.#record.commitPosition;
     const path = this.#pathOf(RECORDING_LOG_NAME);
     this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isChanging || this.change({}));
-    this.recordingLog = new RecordingLog(files, directory, this.#logFile);
+    this.recordingLog = new RecordingLog(this.#logFile);
   }
 
   /** The record as of the last change. */
@@ -237,14 +239,10 @@ export class MemberFiles {
   #adoptInvalidations(): void {
     const content = this.#read(RECORDING_LOG_NAME);
     const found = changeOf(content, this.#record) === 'edited' ? (plausibleEntries(content) ?? []) : [];
-    for (const { type, recordingId, logPosition } of found.filter(({ isValid }) => !isValid)) {
-      const entry = this.recordingLog.entries.find(
-        (each) => each.type === type && each.recordingId === recordingId && each.logPosition === logPosition,
-      );
-      if (entry !== undefined) {
-        this.recordingLog.invalidate(entry);
-      }
-    }
+    const keyOf = (entry: RecordingLogEntry): string =>
+      [entry.type, entry.recordingId, entry.logPosition, entry.archiveEndpoint].join();
+    const invalidKeys = new Set(found.filter(({ isValid }) => !isValid).map(keyOf));
+    this.recordingLog.invalidate((entry) => invalidKeys.has(keyOf(entry)));
   }
 
   /** Writes and syncs one file after the other. A write in place takes one sync instead of two, and no free space. */
@@ -283,12 +281,7 @@ export class MemberFiles {
 
   /** Each use opens the file anew, because it may have been replaced. */
   #withFile<Result>(name: Name, mode: 'read' | 'read-write', use: (file: OpenFile) => Result): Result {
-    const file = this.#files.open(this.#pathOf(name), mode);
-    try {
-      return use(file);
-    } finally {
-      file.close();
-    }
+    return withOpenFile(this.#files, this.#pathOf(name), mode, use);
   }
 
   #closeCommitFile(): void {

@@ -2,7 +2,7 @@
 import type { OpenFile } from '@aeron/core/internal';
 
 /** The calls that recording.log makes to its file. */
-export type EntryFile = Pick<OpenFile, 'close' | 'length' | 'path' | 'read' | 'syncData' | 'write'>;
+export type EntryFile = Pick<OpenFile, 'length' | 'path' | 'read' | 'syncData' | 'write'>;
 
 /** Collects writes, so that its owner can store all of them at once. */
 export class MemoryFile implements EntryFile {
@@ -36,9 +36,5 @@ export class MemoryFile implements EntryFile {
     content.set(this.#content);
     content.set(source.subarray(sourceOffset, sourceOffset + length), position);
     this.#content = content;
-  }
-
-  close(): void {
-    // It holds only memory.
   }
 }

@@ -85,7 +85,11 @@ export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogE
 
 /** @returns the bytes of the entry as they are written to the file. */
 export function encodeEntry(entry: RecordingLogEntry): Uint8Array {
-  const buffer = newBuffer(entry);
+  const length = entryLength(entry);
+  if (length > MAX_ENTRY_LENGTH) {
+    throw new RangeError(`entry of the recording log is too long: archiveEndpoint=${entry.archiveEndpoint}`);
+  }
+  const buffer = AtomicBuffer.allocate(length);
   const fields = new RecordingLogEntryFlyweight().wrap(buffer, 0);
   fields.recordingId = entry.recordingId;
   fields.leadershipTermId = entry.leadershipTermId;
@@ -126,12 +130,4 @@ function decodeEndpoint(buffer: AtomicBuffer, offset: number): string {
     throw new RangeError(`endpoint does not fit: length=${length}`);
   }
   return buffer.getAscii(offset + ENDPOINT_OFFSET, length);
-}
-
-function newBuffer(entry: RecordingLogEntry): AtomicBuffer {
-  const length = entryLength(entry);
-  if (length > MAX_ENTRY_LENGTH) {
-    throw new RangeError(`entry of the recording log is too long: archiveEndpoint=${entry.archiveEndpoint}`);
-  }
-  return AtomicBuffer.allocate(length);
 }

@@ -6,7 +6,7 @@ import type { RecordingLogEntry } from './recording-log-entry.ts';
 const DIRECTORY = '/cluster';
 
 function openLog(files = newFiles()) {
-  return { files, log: new RecordingLog(files, DIRECTORY) };
+  return { files, log: new RecordingLog(files.open(`${DIRECTORY}/${RECORDING_LOG_NAME}`, 'open-or-create')) };
 }
 
 function newFiles() {
@@ -83,8 +83,7 @@ describe('the recording log', () => {
       [3, 640, -1],
     ];
     expect(terms(log)).toEqual(expected);
-    log.close();
-    expect(terms(new RecordingLog(files, DIRECTORY))).toEqual(expected);
+    expect(terms(openLog(files).log)).toEqual(expected);
   });
 
   it('opens a term again in which the member takes part again', () => {
@@ -109,8 +108,7 @@ describe('the recording log', () => {
     log.storeTerm(term(0, 0));
     log.storeTerm(term(2, 640));
     log.truncate(0, 576);
-    log.close();
-    const reopened = new RecordingLog(files, DIRECTORY);
+    const reopened = openLog(files).log;
     expect(terms(reopened)).toEqual([[0, 0, 576]]);
     reopened.storeTerm(term(3, 576));
     expect(terms(reopened)).toHaveLength(4);
@@ -144,7 +142,7 @@ describe('the recording log', () => {
     const { length } = log.entries;
     expect(log.invalidateLatestSnapshots()).toBe(true);
     const validPositions = (of: RecordingLog) => of.entries.filter((e) => e.isValid).map((e) => e.logPosition);
-    expect(validPositions(new RecordingLog(files, DIRECTORY))).toEqual([-1, 320, 320]);
+    expect(validPositions(openLog(files).log)).toEqual([-1, 320, 320]);
     log.appendSnapshot({ ...snapshot(960, 0), recordingId: 77 });
     expect(log.entries).toHaveLength(length);
     expect(log.entries.find((e) => e.recordingId === 77)).toMatchObject({ isValid: true, logPosition: 960 });
@@ -156,15 +154,15 @@ describe('the recording log', () => {
     const endpoint = `${'archive-'.repeat(20)}:8010`;
     log.appendStandbySnapshot({ ...snapshot(320, 0), leadershipTermId: 1, archiveEndpoint: endpoint });
     const hasEndpoint = (entry: RecordingLogEntry) => entry.archiveEndpoint === endpoint;
-    expect(new RecordingLog(files, DIRECTORY).entries.some(hasEndpoint)).toBe(true);
+    expect(openLog(files).log.entries.some(hasEndpoint)).toBe(true);
     log.truncate(0, 640);
     log.appendSnapshot(snapshot(640, -1));
-    expect(new RecordingLog(files, DIRECTORY).entries.map((e) => e.type)).toEqual(['TERM', 'SNAPSHOT']);
+    expect(openLog(files).log.entries.map((e) => e.type)).toEqual(['TERM', 'SNAPSHOT']);
   });
 
   it('says what is wrong with a damaged file', () => {
     const files = newFiles();
     files.write(`${DIRECTORY}/recording.log`, new Uint8Array(64).fill(7));
-    expect(() => new RecordingLog(files, DIRECTORY)).toThrow('damaged entry in the recording log: path=/cluster/');
+    expect(() => openLog(files).log).toThrow('damaged entry in the recording log: path=/cluster/');
   });
 });

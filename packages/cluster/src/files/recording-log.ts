@@ -12,7 +12,7 @@ import {
   RECORDING_LOG_ENTRY_ENTRY_TYPE_OFFSET,
   RECORDING_LOG_ENTRY_LOG_POSITION_OFFSET,
 } from '@aeron/codecs/cluster';
-import { AeronError, AtomicBuffer, assert, type Files } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, assert, type Files, replaceFile, withOpenFile } from '@aeron/core/internal';
 import type { EntryFile } from './memory-file.ts';
 import {
   CONSENSUS_MODULE_ID,
@@ -48,27 +48,15 @@ interface StoredEntry {
 export class RecordingLog {
   readonly #file: EntryFile;
   /** Sorted by `compareEntries`. */
-  #stored: StoredEntry[] = [];
+  #stored: StoredEntry[];
 
   /**
-   * Opens the file, or creates an empty one.
-   *
-   * @param file replaces the file on the disk. A member's changes go through `MemberFiles`.
+   * @param file that of a member is in memory, and its changes go through `MemberFiles`.
    * @throws AeronError FILE_ACCESS if it is damaged.
    */
-  constructor(files: Files, clusterDirectory: string, file?: EntryFile) {
-    const path = `${clusterDirectory}/${RECORDING_LOG_NAME}`;
-    const isNew = files.kind(path) === 'none';
-    this.#file = file ?? files.open(path, 'open-or-create');
-    try {
-      if (isNew) {
-        files.syncDirectory(clusterDirectory);
-      }
-      this.#stored = readAll(this.#file);
-    } catch (error) {
-      this.#file.close();
-      throw error;
-    }
+  constructor(file: EntryFile) {
+    this.#file = file;
+    this.#stored = readAll(file);
   }
 
   /** All entries, also invalid ones, in the order of use. See `compareEntries`. */
@@ -79,6 +67,11 @@ export class RecordingLog {
   /** The valid terms, oldest first. */
   get terms(): readonly RecordingLogEntry[] {
     return this.entries.filter(({ type, isValid }) => type === 'TERM' && isValid);
+  }
+
+  /** The valid snapshots in the local archive, oldest first. */
+  get snapshots(): readonly RecordingLogEntry[] {
+    return this.entries.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
   }
 
   /**
@@ -93,15 +86,16 @@ export class RecordingLog {
         last.termBaseLogPosition === termBaseLogPosition,
         `the leadership term is already stored with another base position: leadershipTermId=${leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} new=${termBaseLogPosition}`,
       );
-      this.#writeLogPosition(this.#find(last), OPEN);
+      this.#writeLogPosition(last, OPEN);
       this.sync();
       return;
     }
     this.#checkNewTerm(term, last);
     if (last !== undefined) {
-      this.#writeLogPosition(this.#find(last), termBaseLogPosition);
+      this.#writeLogPosition(last, termBaseLogPosition);
     }
-    const firstTermId = last === undefined ? this.#firstTermId(leadershipTermId) : last.leadershipTermId + 1;
+    // A log without terms begins with term 0, or with that of its snapshot after a start from a snapshot alone.
+    const firstTermId = last === undefined ? (this.snapshots[0]?.leadershipTermId ?? 0) : last.leadershipTermId + 1;
     for (let id = firstTermId; id < leadershipTermId; id++) {
       this.#append({ ...termEntry(term), leadershipTermId: id, logPosition: termBaseLogPosition });
     }
@@ -113,16 +107,12 @@ export class RecordingLog {
   commitLogPosition(leadershipTermId: number, logPosition: number): void {
     const term = this.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `the recording log does not have the term: leadershipTermId=${leadershipTermId}`);
-    this.#writeLogPosition(this.#find(term), logPosition);
+    this.#writeLogPosition(term, logPosition);
   }
 
   /** Ends the log with a term and a position, and removes what is after them. Returns once that is on the disk. */
   truncate(leadershipTermId: number, logPosition: number): void {
-    const isAfter = ({ entry }: StoredEntry): boolean => entry.leadershipTermId > leadershipTermId;
-    for (const stored of this.#stored.filter(isAfter)) {
-      this.#remove(stored);
-    }
-    this.#stored = this.#stored.filter((stored) => !isAfter(stored));
+    this.#remove((entry) => entry.leadershipTermId > leadershipTermId);
     if (this.terms.some((entry) => entry.leadershipTermId === leadershipTermId)) {
       this.commitLogPosition(leadershipTermId, logPosition);
     }
@@ -139,25 +129,24 @@ export class RecordingLog {
     this.#appendSnapshot({ ...snapshot, type: 'STANDBY_SNAPSHOT', isValid: true });
   }
 
-  /** Marks an entry of `entries` as unusable. */
-  invalidate(entry: RecordingLogEntry): void {
-    const stored = this.#find(entry);
-    stored.entry = { ...entry, isValid: false };
-    this.#writeType(stored.offset, entryTypeValue(stored.entry));
+  /** Marks entries as unusable. @returns those that were valid until now. */
+  invalidate(isUnusable: (entry: RecordingLogEntry) => boolean): readonly RecordingLogEntry[] {
+    const found = this.#stored.filter(({ entry }) => entry.isValid && isUnusable(entry));
+    for (const stored of found) {
+      stored.entry = { ...stored.entry, isValid: false };
+      this.#writeType(stored.offset, entryTypeValue(stored.entry));
+    }
+    return found.map(({ entry }) => entry);
   }
 
   /** Removes the snapshots that are in a recording. */
   removeSnapshot(recordingId: number): void {
-    const isIn = ({ entry }: StoredEntry): boolean => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId;
-    for (const stored of this.#stored.filter(isIn)) {
-      this.#remove(stored);
-    }
-    this.#stored = this.#stored.filter((stored) => !isIn(stored));
+    this.#remove((entry) => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId);
   }
 
   /** Removes the snapshots beyond a log position, and syncs. If they were only invalid, a validation would restore them. */
   removeSnapshotsAfter(position: number): void {
-    for (const { type, logPosition, recordingId } of [...this.entries]) {
+    for (const { type, logPosition, recordingId } of this.entries) {
       if (type === 'SNAPSHOT' && logPosition > position) {
         this.removeSnapshot(recordingId);
       }
@@ -171,24 +160,15 @@ export class RecordingLog {
    * @returns false if there are none.
    */
   invalidateLatestSnapshots(): boolean {
-    const snapshots = this.entries.filter(({ type, isValid }) => type !== 'TERM' && isValid);
-    const newest = snapshots
-      .filter(({ serviceId }) => serviceId === CONSENSUS_MODULE_ID)
+    const newest = this.entries
+      .filter(({ type, isValid, serviceId }) => type !== 'TERM' && isValid && serviceId === CONSENSUS_MODULE_ID)
       .reduce((position, entry) => Math.max(position, entry.logPosition), -1);
-    const latest = snapshots.filter(({ logPosition }) => logPosition === newest);
-    for (const entry of latest) {
-      this.invalidate(entry);
-    }
-    return latest.length > 0;
+    return this.invalidate(({ type, logPosition }) => type !== 'TERM' && logPosition === newest).length > 0;
   }
 
   /** Returns once all changes are on the disk. */
   sync(): void {
     this.#file.syncData();
-  }
-
-  close(): void {
-    this.#file.close();
   }
 
   #checkNewTerm({ recordingId, leadershipTermId, termBaseLogPosition }: NewTerm, last?: RecordingLogEntry): void {
@@ -205,12 +185,6 @@ export class RecordingLog {
       `terms must be added in order: leadershipTermId=${last.leadershipTermId} termBaseLogPosition=${last.termBaseLogPosition} ` +
         `newLeadershipTermId=${leadershipTermId} newTermBaseLogPosition=${termBaseLogPosition}`,
     );
-  }
-
-  /** The first term of a log without terms: the snapshot's term after a start from a snapshot alone, otherwise 0. */
-  #firstTermId(leadershipTermId: number): number {
-    const snapshot = this.entries.find(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
-    return Math.min(snapshot?.leadershipTermId ?? 0, leadershipTermId);
   }
 
   #appendSnapshot(snapshot: RecordingLogEntry): void {
@@ -234,14 +208,10 @@ export class RecordingLog {
     this.#stored.sort(compareStored);
   }
 
-  #find(entry: RecordingLogEntry): StoredEntry {
-    const stored = this.#stored.find((each) => each.entry === entry);
+  #writeLogPosition(term: RecordingLogEntry, logPosition: number): void {
+    const stored = this.#stored.find(({ entry }) => entry === term);
     assert(stored !== undefined, 'the entry is not in the recording log, or was changed since');
-    return stored;
-  }
-
-  #writeLogPosition(stored: StoredEntry, logPosition: number): void {
-    if (stored.entry.logPosition !== logPosition) {
+    if (term.logPosition !== logPosition) {
       const value = AtomicBuffer.allocate(8);
       value.putInt64(0, logPosition);
       this.#write(stored.offset + RECORDING_LOG_ENTRY_LOG_POSITION_OFFSET, value.bytes);
@@ -250,10 +220,13 @@ export class RecordingLog {
   }
 
   /** Marks each aligned part of a long entry. Without the entry's length, readers would take the parts for entries. */
-  #remove({ offset, entry }: StoredEntry): void {
-    for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
-      this.#writeType(offset + part, REMOVED);
+  #remove(isRemoved: (entry: RecordingLogEntry) => boolean): void {
+    for (const { offset, entry } of this.#stored.filter((stored) => isRemoved(stored.entry))) {
+      for (let part = 0; part < entryLength(entry); part += ENTRY_ALIGNMENT) {
+        this.#writeType(offset + part, REMOVED);
+      }
     }
+    this.#stored = this.#stored.filter(({ entry }) => !isRemoved(entry));
   }
 
   #writeType(offset: number, value: number): void {
@@ -313,13 +286,8 @@ function readEntry(content: AtomicBuffer, offset: number, path: string): Recordi
     return decodeEntry(content, offset);
   } catch (error) {
     const advice = 'a member repairs the file when it starts';
-    throw new AeronError(
-      'FILE_ACCESS',
-      `damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`,
-      {
-        cause: error,
-      },
-    );
+    const text = `damaged entry in the recording log: path=${path} offset=${offset}; ${advice}`;
+    throw new AeronError('FILE_ACCESS', text, { cause: error });
   }
 }
 
@@ -329,4 +297,32 @@ function compareStored(a: StoredEntry, b: StoredEntry): number {
 
 function alignEntry(length: number): number {
   return Math.ceil(length / ENTRY_ALIGNMENT) * ENTRY_ALIGNMENT;
+}
+
+/** An entry as tools print it. */
+export interface IndexedEntry extends RecordingLogEntry {
+  /** The index in the file. Removed entries count too. */
+  readonly entryIndex: number;
+}
+
+/**
+ * The entries in the order of use. It changes nothing.
+ *
+ * @throws AeronError FILE_ACCESS if the file is missing or damaged.
+ */
+export function readRecordingLog(files: Files, directory: string): IndexedEntry[] {
+  const stored = withOpenFile(files, `${directory}/${RECORDING_LOG_NAME}`, 'read', readAll);
+  const longOnes = stored.filter(({ entry }) => entryLength(entry) > ENTRY_ALIGNMENT);
+  return stored.map(({ entry, offset }) => {
+    const excess = longOnes
+      .filter((long) => long.offset < offset)
+      .reduce((sum, long) => sum + entryLength(long.entry) - ENTRY_ALIGNMENT, 0);
+    return { ...entry, entryIndex: (offset - excess) / ENTRY_ALIGNMENT };
+  });
+}
+
+/** After a crash the directory has either the old file or the new one. */
+export function replaceRecordingLog(files: Files, directory: string, entries: readonly RecordingLogEntry[]): void {
+  const path = `${directory}/${RECORDING_LOG_NAME}`;
+  replaceFile(files, path, Uint8Array.from(entries.flatMap((entry) => [...encodeEntry(entry)])));
 }

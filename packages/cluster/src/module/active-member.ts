@@ -161,8 +161,7 @@ export class ActiveMember {
           serviceLink.post('ReleaseAnswers', { serviceId, logPosition }); // queries can fill the stream
         }
       },
-      transferLeadership: () =>
-        this.maintenance.transferLeadership(-1, { resolve: () => undefined, reject: shared.onError }),
+      transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
     });
     this.#backups = new BackupRequests(sessionDependencies);
     this.#inbox.owners = {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The short requests that the cluster makes to an archive, as tasks. The caller polls the session. */
+/** The requests that the cluster makes to an archive, as tasks. The caller polls the session, or uses `withArchive`. */
 
-import type { RecordingDescriptor } from '@aeron/archive';
-import { settled } from '@aeron/archive/internal';
-import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
-import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
-import { type Task, until, watchProgress } from '@aeron/core/internal';
+import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
+import { listDamage, protectRecordings, settled } from '@aeron/archive/internal';
+import { type ArchiveSession, AsyncConnect, RecordingPos } from '@aeron/archive/low-level';
+import { type Aeron, NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
+import { polling, type Task, toError, until, watchProgress } from '@aeron/core/internal';
+import { restartRequest } from '../restart-request.ts';
 
 const SYNC_QUERY_INTERVAL_NS = 2_000_000;
 const SYNC_TIMEOUT_NS = 60_000_000_000;
@@ -113,4 +114,43 @@ export function* purgeSegments(archive: ArchiveSession, recordingId: number, new
 /** Deletes a stopped recording. */
 export function* purgeRecording(archive: ArchiveSession, recordingId: number): Task<void> {
   yield* settled('PURGE_RECORDING', archive.request('PurgeRecordingRequest', { recordingId }));
+}
+
+/**
+ * Connects to the archive, runs a task, and closes the session, even if the task fails or is cancelled. After a success
+ * it waits for outstanding answers, or the archive would log an error for them.
+ */
+export function* withArchive<Result>(
+  aeron: Aeron,
+  config: ArchiveClientConfig,
+  run: (archive: ArchiveSession) => Task<Result>,
+): Task<Result> {
+  const connecting = new AsyncConnect(aeron, config);
+  let archive: ArchiveSession | undefined;
+  try {
+    archive = yield* until('CONNECT_TO_ARCHIVE', () => connecting.poll());
+    yield* polling(archive, protectRecordings(archive));
+    const result = yield* polling(archive, run(archive));
+    yield* polling(
+      archive,
+      until('AWAIT_ANSWERS', () => !archive?.isAwaited || undefined),
+    );
+    return result;
+  } finally {
+    connecting.close();
+    archive?.close();
+  }
+}
+
+/** Runs a step of the start. If it fails on damage that arose after the verification, the member starts again. */
+export function* restartOnDamage<Result>(archive: ArchiveSession, task: Task<Result>): Task<Result> {
+  const known = JSON.stringify(yield* polling(archive, listDamage(archive)));
+  try {
+    return yield* task;
+  } catch (error) {
+    // Only new damage counts, so that restarts can't go on for ever.
+    const isNew =
+      archive.state === 'CONNECTED' && JSON.stringify(yield* polling(archive, listDamage(archive))) !== known;
+    throw isNew ? restartRequest(toError(error).message) : error;
+  }
 }

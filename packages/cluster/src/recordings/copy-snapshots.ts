@@ -31,18 +31,21 @@ export function* copySnapshots<Snapshot extends { readonly recordingId: number }
   memberFiles: MemberFiles,
 ): Task<Snapshot[]> {
   yield* sweepCopies(archive, memberFiles);
-  const copies: Snapshot[] = [];
+  const copies: Copy[] = [];
   try {
-    for (const snapshot of snapshots) {
+    for (const { recordingId: srcRecordingId } of snapshots) {
       const minRecordingId = ((yield* listRecordings(archive, 0)).at(-1)?.recordingId ?? -1) + 1;
       const sessionId = archive.aeron.platform.host.randomInt32() >>> 1;
       memberFiles.change({ pendingCopies: [...memberFiles.record.pendingCopies, { minRecordingId, sessionId }] });
-      copies.push({ ...snapshot, recordingId: yield* copyRecording(archive, source, snapshot.recordingId, sessionId) });
+      const copy = { srcRecordingId, dstRecordingId: NULL_VALUE, position: NULL_VALUE, hasSynced: false };
+      copies.push(copy);
+      yield* copyRecording(archive, source, copy, sessionId);
     }
-    return copies;
+    return snapshots.map((snapshot, index) => ({ ...snapshot, recordingId: copies[index]?.dstRecordingId }));
   } catch (error) {
-    for (const { recordingId } of copies) {
-      yield* discard(archive, source, recordingId);
+    // Repeated attempts must not fill the disk. If this fails too, a sweep follows.
+    for (const { dstRecordingId } of copies.filter((copy) => copy.dstRecordingId !== NULL_VALUE)) {
+      yield* deleteCopy(archive, dstRecordingId);
     }
     throw error;
   }
@@ -58,18 +61,22 @@ export function* sweepCopies(archive: ArchiveSession, memberFiles: MemberFiles):
       ({ type, recordingId }) => type !== 'STANDBY_SNAPSHOT' && recordingId === id,
     );
     // A copy that is still in use must not prevent a start. The next sweep tries again.
-    if (id === undefined || isStored || (yield* ignoring('TIMEOUT', ignoring('ARCHIVE', deleteCopy(archive, id))))) {
+    if (id === undefined || isStored || (yield* deleteCopy(archive, id))) {
       memberFiles.change({ pendingCopies: memberFiles.record.pendingCopies.filter((each) => each !== pending) });
     }
   }
 }
 
-function* deleteCopy(archive: ArchiveSession, recordingId: number): Task<true> {
+/** @returns undefined if the archive refuses, or the copy does not stop in time. */
+function deleteCopy(archive: ArchiveSession, recordingId: number): Task<true | undefined> {
   const { aeron, config } = archive;
   const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
-  yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
-  yield* purgeRecording(archive, recordingId);
-  return true;
+  function* stopAndPurge(): Task<true> {
+    yield* within(aeron.platform.clock, config.settings.messageTimeoutNs, problem, stopRecording(archive, recordingId));
+    yield* purgeRecording(archive, recordingId);
+    return true;
+  }
+  return ignoring('TIMEOUT', ignoring('ARCHIVE', stopAndPurge()));
 }
 
 function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<RecordingDescriptor[]> {
@@ -85,40 +92,19 @@ function* listRecordings(archive: ArchiveSession, minRecordingId: number): Task<
   }
 }
 
-/** @returns the id of the new recording. @throws AeronError if the copy is incomplete. It is deleted then. */
-function* copyRecording(
-  archive: ArchiveSession,
-  source: CopySource,
-  srcRecordingId: number,
-  sessionId: number,
-): Task<number> {
-  const copy: Copy = { srcRecordingId, dstRecordingId: NULL_VALUE, position: NULL_VALUE, hasSynced: false };
+/** Ends when the copy is durable. @throws AeronError if it is incomplete. */
+function* copyRecording(archive: ArchiveSession, source: CopySource, copy: Copy, sessionId: number): Task<void> {
   try {
     yield* replicate(archive, source, copy, { sessionId });
     if (!copy.hasSynced) {
-      const facts = `recordingId=${srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
+      const facts = `recordingId=${copy.srcRecordingId} source=${source.controlChannel} position=${copy.position}`;
       throw new AeronError('CLUSTER', `the copy of a snapshot is incomplete: ${facts}`);
     }
-    copy.position = yield* awaitStop(archive, source, copy.dstRecordingId);
+    const problem = `timed out waiting for the copy to stop: recordingId=${copy.dstRecordingId}`;
+    const stopping = stoppedPosition(archive, copy.dstRecordingId);
+    copy.position = yield* within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stopping);
     yield* makeDurable(archive, copy.dstRecordingId, copy.position);
-    return copy.dstRecordingId;
-  } catch (error) {
-    if (copy.dstRecordingId !== NULL_VALUE) {
-      yield* discard(archive, source, copy.dstRecordingId);
-    }
-    throw error;
   } finally {
     source.onEnded?.(copy);
   }
-}
-
-function awaitStop(archive: ArchiveSession, source: CopySource, recordingId: number): Task<number> {
-  const problem = `timed out waiting for the copy to stop: recordingId=${recordingId}`;
-  return within(archive.aeron.platform.clock, source.progressTimeoutNs, problem, stoppedPosition(archive, recordingId));
-}
-
-/** Repeated attempts must not fill the disk. If this fails too, the caller reports its error, and a sweep follows. */
-function* discard(archive: ArchiveSession, source: CopySource, recordingId: number): Task<void> {
-  yield* ignoring('TIMEOUT', awaitStop(archive, source, recordingId));
-  yield* ignoring('ARCHIVE', purgeRecording(archive, recordingId));
 }

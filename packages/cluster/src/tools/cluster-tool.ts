@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** cluster-tool as a library. */
 import { AeronError, nodePlatform, type Platform, resolveSettings, type SettingsOptions } from '@aeron/core/internal';
+import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
-import { readRecordingLog } from '../files/whole-recording-log.ts';
 import { COMMANDS, commandHelp } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';

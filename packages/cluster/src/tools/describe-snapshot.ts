@@ -8,8 +8,8 @@
 import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { enumNames } from '../enum-names.ts';
+import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/snapshot-sets.ts';
-import { readRecordingLog } from '../files/whole-recording-log.ts';
 import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';

@@ -4,8 +4,8 @@
  * a new log from the same snapshot.
  */
 
+import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/snapshot-sets.ts';
-import { readRecordingLog } from '../files/whole-recording-log.ts';
 import { withNode } from './live-node.ts';
 import { isStopped } from './mark-files.ts';
 import { isLeader } from './members.ts';

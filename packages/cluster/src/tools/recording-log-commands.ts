@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
-import { AeronError, syncFile } from '@aeron/core/internal';
+import { AeronError, syncFile, withOpenFile } from '@aeron/core/internal';
 import { COPY_NAMES } from '../files/member-record.ts';
-import { RECORDING_LOG_NAME, RecordingLog } from '../files/recording-log.ts';
+import {
+  type IndexedEntry,
+  RECORDING_LOG_NAME,
+  RecordingLog,
+  readRecordingLog,
+  replaceRecordingLog,
+} from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { latestSnapshots, snapshotSets } from '../files/snapshot-sets.ts';
-import { type IndexedEntry, readRecordingLog, replaceRecordingLog } from '../files/whole-recording-log.ts';
 import { fieldsText } from './fields-text.ts';
 import { withNodeArchive } from './live-node.ts';
 import { whileStopped } from './mark-files.ts';
@@ -63,16 +68,13 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
 }
 
 export function invalidateLatestSnapshot({ platform, directory, print }: ClusterToolCall): number {
-  readRecordingLog(platform.files, directory); // throws if there is no file; opening the log would create one
-  const log = new RecordingLog(platform.files, directory);
-  try {
+  return withOpenFile(platform.files, `${directory}/${RECORDING_LOG_NAME}`, 'read-write', (file) => {
+    const log = new RecordingLog(file);
     const isDone = log.invalidateLatestSnapshots();
     log.sync();
     print(` invalidate latest snapshot: ${isDone}`);
     return isDone ? SUCCESS : FAILURE;
-  } finally {
-    log.close();
-  }
+  });
 }
 
 export async function printRecoveryPlan(

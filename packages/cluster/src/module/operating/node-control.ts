@@ -6,11 +6,12 @@
  */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { type Task, toError } from '@aeron/core/internal';
+import type { Task } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
 import { logEvent } from '../member-events.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
+import { TaskQueue } from './task-queue.ts';
 
 const NEUTRAL = 1;
 const REPLICATE_STANDBY_SNAPSHOT = 2;
@@ -22,7 +23,7 @@ export const NODE_TOGGLE = { INACTIVE: 0, NEUTRAL, REPLICATE_STANDBY_SNAPSHOT, V
 export class NodeControl {
   readonly #dependencies: ModuleDependencies;
   readonly #archive: ArchiveSession;
-  #task: Task<void> | undefined;
+  readonly #tasks = new TaskQueue();
 
   constructor(dependencies: ModuleDependencies, archive: ArchiveSession) {
     this.#dependencies = dependencies;
@@ -37,24 +38,16 @@ export class NodeControl {
   /** Call it every few milliseconds while the module is active. */
   poll(): void {
     const { counters, onError } = this.#dependencies;
-    try {
-      if (this.#task?.next().done === true) {
-        this.#task = undefined;
-      }
-    } catch (error) {
-      this.#task = undefined;
-      onError(toError(error));
-    }
+    this.#tasks.poll();
     const requested = counters.nodeControlToggle.get();
     // A request stays in the counter until the one before it is done.
-    if (requested <= NEUTRAL || this.#task !== undefined) {
+    if (requested <= NEUTRAL || !this.#tasks.isEmpty) {
       return;
     }
     counters.nodeControlToggle.set(NEUTRAL);
-    if (requested === VALIDATE_RECORDING_LOG) {
-      this.#task = validateSnapshots(this.#dependencies, this.#archive);
-    } else if (requested === REPLICATE_STANDBY_SNAPSHOT) {
-      this.#task = fetchStandbySnapshots(this.#dependencies, this.#archive);
+    if (requested === VALIDATE_RECORDING_LOG || requested === REPLICATE_STANDBY_SNAPSHOT) {
+      const action = requested === VALIDATE_RECORDING_LOG ? validateSnapshots : fetchStandbySnapshots;
+      this.#tasks.add(action(this.#dependencies, this.#archive), { reject: onError });
     }
   }
 }
@@ -67,15 +60,13 @@ export class NodeControl {
  */
 function* validateSnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
   const { notice, recordingLog } = dependencies;
-  const isCandidate = ({ type, isValid }: (typeof recordingLog.entries)[number]): boolean =>
-    type === 'SNAPSHOT' && isValid;
-  for (const entry of recordingLog.entries.filter(isCandidate)) {
+  for (const entry of recordingLog.snapshots) {
     const { recordingId, logPosition, serviceId } = entry;
     const descriptor = yield* describeRecording(archive, recordingId);
     if (descriptor === undefined && recordingLog.entries.includes(entry)) {
       const entryIndex = recordingLog.entries.indexOf(entry);
       logEvent(dependencies, 'SNAPSHOT_ENTRY_INVALIDATION', { entryIndex, recordingId, logPosition, serviceId });
-      recordingLog.invalidate(entry);
+      recordingLog.invalidate((each) => each === entry);
       notice(
         `snapshot without recording: recordingId=${recordingId} logPosition=${logPosition} serviceId=${serviceId}`,
       );

@@ -36,17 +36,19 @@ export interface PurgeResult {
   readonly awaitedMemberIds: readonly number[];
 }
 
+interface PurgeRequest {
+  readonly snapshotCount: number;
+  readonly isDryRun: boolean;
+  readonly hasReferencePeer: boolean;
+}
+
 /** The answer to a tool must fit one message. */
 const LISTED_MAX = 20;
 
 export function* purge(
   dependencies: LogDependencies,
   survey: DiskSurvey,
-  {
-    snapshotCount,
-    isDryRun,
-    hasReferencePeer,
-  }: { snapshotCount: number; isDryRun: boolean; hasReferencePeer: boolean },
+  { snapshotCount, isDryRun, hasReferencePeer }: PurgeRequest,
 ): Task<PurgeResult> {
   const { archive, config, memberFiles, recording, recordingLog } = dependencies;
   const { recordingId } = recording;
@@ -127,17 +129,11 @@ function* deleteSnapshots(dependencies: LogDependencies, old: readonly Recording
   if (old.length === 0) {
     return;
   }
-  for (const entry of recordingLog.entries.filter((each) => each.isValid && old.includes(each))) {
-    recordingLog.invalidate(entry);
-  }
+  recordingLog.invalidate((entry) => old.includes(entry));
   recordingLog.sync();
   for (const { recordingId } of old) {
     // An invalid entry may be from another archive, in which its id meant something else.
-    if (
-      recordingLog.entries.some(
-        (each) => each.isValid && each.type !== 'STANDBY_SNAPSHOT' && each.recordingId === recordingId,
-      )
-    ) {
+    if ([...recordingLog.terms, ...recordingLog.snapshots].some((each) => each.recordingId === recordingId)) {
       continue;
     }
     if ((yield* describeRecording(archive, recordingId)) !== undefined) {

@@ -3,7 +3,7 @@ import { AeronError, isAeronError, type Task, toError } from '@aeron/core/intern
 
 /** Receives the result of a task. */
 export interface Outcome<Result> {
-  resolve(result: Result): void;
+  resolve?(result: Result): void;
   reject(error: Error): void;
 }
 
@@ -46,7 +46,7 @@ export class TaskQueue {
     }
     if (step.done === true) {
       this.#jobs.shift();
-      job.outcome.resolve(step.value);
+      job.outcome.resolve?.(step.value);
     }
   }
 

@@ -119,7 +119,7 @@ export class DiskSurvey {
       const snapshots = usableSets(entries, { startPosition, stopPosition: recording.position }, config.serviceCount)
         .filter((_, index, sets) => index === 0 || index >= sets.length - NEWEST_SETS)
         .flatMap(({ moduleRecordingId, serviceRecordingIds }) => [...serviceRecordingIds, moduleRecordingId])
-        .flatMap((id) => entries.filter((each) => each.type === 'SNAPSHOT' && each.isValid && each.recordingId === id));
+        .flatMap((id) => recordingLog.snapshots.filter(({ recordingId }) => recordingId === id));
       this.answer(query, {
         ...recording.format,
         logStartPosition: startPosition,

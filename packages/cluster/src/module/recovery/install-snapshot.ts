@@ -41,7 +41,7 @@ export const REPAIR_TOPIC = 'repair';
 
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
-type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+export type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 
 /** The means by which a member deals with the others. They last from its start to its end. */
 export interface Peers {
@@ -83,19 +83,16 @@ export class Installer {
   /** Whether the member has waited for others in vain. */
   hasAwaitedMembers = false;
   readonly #disk: Disk;
-  readonly #links: MemberLinks;
-  readonly #inbox: MemberInbox;
-  readonly #survey: DiskSurvey;
+  readonly #peers: Peers;
   /** What the member tells the others about itself. */
   #ownFacts: Partial<DiskReport> = {};
   #leadershipTermId = NULL_VALUE;
   #lastText = '';
 
-  constructor(disk: Disk, { inbox, links, survey }: Peers) {
+  constructor(disk: Disk, peers: Peers) {
+    const { inbox, survey } = peers;
     this.#disk = disk;
-    this.#links = links;
-    this.#inbox = inbox;
-    this.#survey = survey;
+    this.#peers = peers;
     inbox.owners = {
       rules: (message) => {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
@@ -115,8 +112,8 @@ export class Installer {
     if (archive.state !== 'CONNECTED') {
       throw new AeronError('CLUSTER', 'the archive of this member is gone');
     }
-    this.#links.poll(platform.clock.nanoTime());
-    this.#inbox.poll();
+    this.#peers.links.poll(platform.clock.nanoTime());
+    this.#peers.inbox.poll();
   }
 
   /** Ends when a member that has data, but no history id, knows to which history it belongs. */
@@ -173,9 +170,10 @@ export class Installer {
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
-      disks = yield* this.#survey.ask();
+      disks = yield* this.#peers.survey.ask();
       this.hasAwaitedMembers = disks.length + 1 < config.members.length;
-      const hasReferenceMember = this.#inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
+      const hasReferenceMember =
+        this.#peers.inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
       const waitedMs = (askedNs - startNs) / NS_PER_MS;
       return { disks, waitedMs, hasReferenceMember, leadershipTermId: this.#leadershipTermId };
     }.bind(this);

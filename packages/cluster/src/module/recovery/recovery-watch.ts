@@ -33,13 +33,9 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
   const { memberFiles, onError, recordingLog } = dependencies;
   for (const { logPosition, reason } of unusable) {
     const lostSnapshotPosition = Math.max(logPosition, memberFiles.record.lostSnapshotPosition ?? 0);
-    memberFiles.change({ lostSnapshotPosition }, () => {
-      for (const entry of recordingLog.entries) {
-        if (entry.type === 'SNAPSHOT' && entry.logPosition === logPosition) {
-          recordingLog.invalidate(entry);
-        }
-      }
-    });
+    memberFiles.change({ lostSnapshotPosition }, () =>
+      recordingLog.invalidate((entry) => entry.type === 'SNAPSHOT' && entry.logPosition === logPosition),
+    );
     const text = `the snapshots at logPosition=${logPosition} are no longer used: ${reason}`;
     onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
   }
@@ -82,7 +78,6 @@ export class RecoveryWatch {
     if (this.#tasks.isEmpty && nowNs >= this.#checkAtNs) {
       this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
       this.#tasks.add(this.#check(nowNs), {
-        resolve: () => undefined,
         reject: (error) =>
           isAeronError(error, 'CLOSED') || isAeronError(error, 'TERMINATED') || this.#dependencies.onError(error),
       });

@@ -21,9 +21,8 @@ import {
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { describeRecording, stopRecording } from '../../recordings/archive-calls.ts';
+import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
 import { sweepCopies } from '../../recordings/copy-snapshots.ts';
-import { restartOnDamage } from '../../recordings/restart-on-damage.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
 import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
@@ -39,10 +38,16 @@ import { HangWatch, ServiceProgress, ServiceWatch } from '../services/service-wa
 import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { inspectDisk, originOf } from './inspect-disk.ts';
-import { canRepair, createLog, Installer, joinHistory, type Peers, REPAIR_TOPIC } from './install-snapshot.ts';
+import {
+  canRepair,
+  createLog,
+  type Disk,
+  Installer,
+  joinHistory,
+  type Peers,
+  REPAIR_TOPIC,
+} from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
-
-type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
 
 /** A disk that damages each new copy must not be filled with them. */
 const MAX_INSTALL_COUNT = 3;
@@ -64,20 +69,17 @@ export interface StartedMember extends Peers {
   readonly isGreeted: boolean;
 }
 
+interface StartDependencies {
+  readonly consensusSubscription: Subscription;
+  readonly state: ReplicatedState;
+  readonly serviceAcks: ServiceAcks;
+  readonly serviceLink: ServiceLink;
+}
+
 /** @param connect polls the connection to the archive of this member. */
 export function* startMember(
   dependencies: ModuleDependencies,
-  {
-    consensusSubscription,
-    state,
-    serviceAcks,
-    serviceLink,
-  }: {
-    readonly consensusSubscription: Subscription;
-    readonly state: ReplicatedState;
-    readonly serviceAcks: ServiceAcks;
-    readonly serviceLink: ServiceLink;
-  },
+  { consensusSubscription, state, serviceAcks, serviceLink }: StartDependencies,
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
   const { aeron, config, counters, memberFiles, platform, recordingLog } = dependencies;
@@ -110,6 +112,7 @@ export function* startMember(
     hasAwaitedMembers: installer.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
   };
+  const started = { archive, syncLevel, recording, recovered, ...peers };
   counters.commitPosition.set(recovered.commitPosition);
   if (snapshots !== undefined) {
     dependencies.clusterClock.advanceTo(snapshotTime(dependencies, plan));
@@ -122,15 +125,7 @@ export function* startMember(
   }
   if (dependencies.extension !== undefined) {
     yield* polling(archive, dependencies.extension.connectArchive(archive));
-    return {
-      archive,
-      syncLevel,
-      recording,
-      recovered,
-      ...peers,
-      isGreeted: false,
-      serviceWatch: new ServiceWatch(aeron.countersReader, []),
-    };
+    return { ...started, isGreeted: false, serviceWatch: new ServiceWatch(aeron.countersReader, []) };
   }
   const counter = yield* addRecoveryCounter(dependencies, plan);
   try {
@@ -148,7 +143,7 @@ export function* startMember(
     const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
     const hangWatch = new HangWatch(aeron.countersReader, relevantIds, dependencies);
-    return { archive, syncLevel, recording, recovered, serviceWatch, serviceProgress, hangWatch, ...peers, isGreeted };
+    return { ...started, serviceWatch, serviceProgress, hangWatch, isGreeted };
   } finally {
     counter.close();
   }
@@ -192,11 +187,7 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
 
 /** A killed module may have left its log or a snapshot active. A recording has an end only when it has stopped. */
 function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
-  const { entries, terms } = recordingLog;
-  for (const { recordingId } of [
-    ...terms.slice(-1),
-    ...entries.filter(({ type, isValid }) => type === 'SNAPSHOT' && isValid),
-  ]) {
+  for (const { recordingId } of [...recordingLog.terms.slice(-1), ...recordingLog.snapshots]) {
     if ((yield* describeRecording(archive, recordingId))?.stopPosition === NULL_VALUE) {
       yield* stopRecording(archive, recordingId);
     }
@@ -254,11 +245,8 @@ function explainOtherFormat({ config, notice }: ModuleDependencies, { termBuffer
 
 /** Invalidates snapshots beyond the end of the log, which may continue with other entries than they hold. */
 function invalidateLostSnapshots({ notice, recordingLog }: ModuleDependencies, stopPosition: number): void {
-  const lost = recordingLog.entries.filter(
-    ({ type, isValid, logPosition }) => type === 'SNAPSHOT' && isValid && logPosition > stopPosition,
-  );
+  const lost = recordingLog.invalidate(({ type, logPosition }) => type === 'SNAPSHOT' && logPosition > stopPosition);
   for (const entry of lost) {
-    recordingLog.invalidate(entry);
     notice(
       `a snapshot is beyond the end of the log, and is not used: logPosition=${entry.logPosition} stopPosition=${stopPosition}`,
     );

@@ -66,12 +66,9 @@ export function moduleEntries(state: ReplicatedState, leadershipTermId: number, 
 export function* loadModuleSnapshot(
   archive: ArchiveSession,
   place: ReplayPlace & EntryFormat,
-  {
-    state,
-    nowMs,
-    logPosition,
-  }: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
+  target: { readonly state: ReplicatedState; readonly nowMs: number; readonly logPosition: number },
 ): Task<readonly Buffer[]> {
+  const { state, nowMs, logPosition } = target;
   const sessions: SessionRecord[] = [];
   const services: ServiceMessages[] = [];
   let nextSessionId = 1;

@@ -127,7 +127,7 @@ export class SnapshotSchedule {
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
     // Read from the recording log, so that elections and restarts do not postpone a snapshot.
-    const last = recordingLog.entries.findLast(({ type, isValid }) => type === 'SNAPSHOT' && isValid);
+    const last = recordingLog.snapshots.at(-1);
     const now = { logPosition: this.#view.commitPosition, timestamp: clusterClock.time() };
     const length = now.logPosition - Math.max(last?.logPosition ?? 0, this.#lastAttempt.logPosition);
     const age = now.timestamp - Math.max((last ?? recordingLog.terms[0])?.timestamp ?? 0, this.#lastAttempt.timestamp);

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86. */
+/**
+ * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86.
+ *
+ * @source aeron-cluster/ServiceSnapshotTaker
+ */
 
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
-import { withArchive } from '../../recordings/with-archive.ts';
+import { withArchive } from '../../recordings/archive-calls.ts';
+import { type SnapshotEntry, type SnapshotWriter, writeSnapshot } from '../../recordings/snapshot-format.ts';
 import type { ServiceDependencies } from '../service-dependencies.ts';
-import { isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snapshot-contents.ts';
-import { takeSnapshot } from './take-snapshot.ts';
+import { BodyWriter, isBackgroundSnapshot, type SnapshotSequence, sequenceOf } from './snapshot-contents.ts';
 
 const FAILED = -1;
 /** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
@@ -73,7 +78,7 @@ export class ServiceSnapshots {
   }
 
   *#write(): Task<void> {
-    const { aeron, archiveConfig, clock, config, link, onError, sessions, snapshotTracker, state } = this.#dependencies;
+    const { aeron, archiveConfig, clock, config, link, onError, snapshotTracker, state } = this.#dependencies;
     const startNs = clock.nanoTime();
     const { service, tap } = this.#dependencies;
     const { logPosition } = state;
@@ -86,34 +91,10 @@ export class ServiceSnapshots {
           'the service has no onTakeSnapshot; if it has no state, let that return []',
         );
       }
-      recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
-        takeSnapshot(archive, {
-          channel: config.snapshotChannel,
-          streamId: config.snapshotStreamId,
-          appVersion: config.appVersion,
-          state,
-          sessions: sessions.values(),
-          onWritten: () => this.#writtenCount++,
-          onMessage: (message) => {
-            if (service.onStart === undefined) {
-              throw new AeronError(
-                'SNAPSHOT_FAILED',
-                'the service has no onStart that could read what onTakeSnapshot writes',
-              );
-            }
-            tap.onSnapshotMessage(message);
-          },
-          contents: (id) => this.#contents(id),
-        }),
-      );
+      recordingId = yield* withArchive(aeron, archiveConfig, (archive) => this.#record(archive));
     } catch (cause) {
-      onError(
-        new AeronError(
-          'SNAPSHOT_FAILED',
-          `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`,
-          { cause },
-        ),
-      );
+      const text = `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
+      onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
     tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
@@ -123,6 +104,40 @@ export class ServiceSnapshots {
       const hasFailed = recordingId === FAILED;
       link.post(new SnapshotProgressFlyweight(), { recordingId: this.#acknowledgedId, hasEnded: true, hasFailed });
     }
+  }
+
+  /** Writes an entry for each client session, and then the messages of the service. @returns the recording id. */
+  #record(archive: ArchiveSession): Task<number> {
+    const { config, sessions, state } = this.#dependencies;
+    const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
+      const { id: clusterSessionId, responseStreamId, responseChannel, encodedPrincipal } = session;
+      return ['ClientSession', { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal }];
+    });
+    return writeSnapshot(archive, {
+      owner: 'service',
+      channel: config.snapshotChannel,
+      streamId: config.snapshotStreamId,
+      leadershipTermId: state.leadershipTermId,
+      logPosition: state.logPosition,
+      appVersion: config.appVersion,
+      timeUnit: state.timeUnit ?? 'MILLIS',
+      entries,
+      writeBody: (writer) => this.#writeBody(writer),
+    });
+  }
+
+  #writeBody(writer: SnapshotWriter): Task<void> {
+    const { archiveConfig, service, tap } = this.#dependencies;
+    return new BodyWriter(writer, archiveConfig.platform.clock, {
+      onWritten: () => this.#writtenCount++,
+      onMessage: (message) => {
+        if (service.onStart === undefined) {
+          const text = 'the service has no onStart that could read what onTakeSnapshot writes';
+          throw new AeronError('SNAPSHOT_FAILED', text);
+        }
+        tap.onSnapshotMessage(message);
+      },
+    }).contents(this.#contents(writer.recording.recordingId));
   }
 
   #contents(recordingId: number): SnapshotSequence {

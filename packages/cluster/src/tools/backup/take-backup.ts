@@ -5,8 +5,8 @@
  * @source aeron-cluster/ClusterBackupMediaDriver
  */
 import { ClusterBackup } from '../../backup/cluster-backup.ts';
+import { readRecordingLog } from '../../files/recording-log.ts';
 import { latestSnapshots } from '../../files/snapshot-sets.ts';
-import { readRecordingLog } from '../../files/whole-recording-log.ts';
 import { type ClusterToolCall, fail, SUCCESS } from '../tool-call.ts';
 import { backupArchiveDirectory, withOwnArchive } from './own-archive.ts';
 

@@ -3,9 +3,8 @@
 import { type StoredMessage, type StoredRecording, storedRecordings } from '@aeron/archive/internal';
 import { AeronError } from '@aeron/core/internal';
 import { readCopies } from '../../files/member-record.ts';
-import { RECORDING_LOG_NAME } from '../../files/recording-log.ts';
+import { RECORDING_LOG_NAME, readRecordingLog } from '../../files/recording-log.ts';
 import { snapshotSets } from '../../files/snapshot-sets.ts';
-import { readRecordingLog } from '../../files/whole-recording-log.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../../recordings/snapshot-format.ts';
 import { newestNote, RESULTS_FILE_NAME } from '../../typed/service/result-record.ts';
 import type { ClusterToolCall } from '../tool-call.ts';
