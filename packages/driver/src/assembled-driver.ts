@@ -166,7 +166,7 @@ export class AssembledDriver {
 
 function createSharedAgent(resources: DriverResources): Agent {
   const name = resources.config.threadNaming === 'new' ? SHARED_THREAD_NAME : undefined;
-  return new CompositeAgent(createDriverAgents(resources), name);
+  return new CompositeAgent(createDriverAgents(resources), name, resources.platform);
 }
 
 interface DriverFiles {

@@ -3,11 +3,10 @@
  * Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run their duty cycles, and
  * close, in the order given here.
  */
-import { type Agent, namedTopic, ThreadLocalQueues, threadWatches } from '@aeron/core/internal';
+import { type Agent, ThreadLocalQueues, threadWatches } from '@aeron/core/internal';
 import type { DriverQueues, QueueContents } from './agents/driver-queues.ts';
 import { DriverConductor } from './conductor/driver-conductor.ts';
 import { receiverConfig, senderConfig } from './config/agent-configs.ts';
-import { hasAgentThreads } from './config/thread-settings.ts';
 import type { AgentResources, DriverResources } from './driver-resources.ts';
 import { receiveEndpointLoss, sendEndpointLoss } from './loss/endpoint-loss.ts';
 import { Receiver } from './receiver/receiver.ts';
@@ -71,9 +70,8 @@ function createReceiver(resources: AgentResources, queues: DriverQueues): Receiv
   );
 }
 
-function networkPorts({ platform, counters, stateMemory, events, wakeFile, config }: AgentResources) {
+function networkPorts({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
   const { clock, datagrams, mapper } = platform;
-  const conductorTopic = hasAgentThreads(config) ? namedTopic(wakeFile, 'conductor') : undefined;
-  const waking = { wakeFile, watches: threadWatches(platform), conductorTopic };
+  const waking = { wakeFile, watches: threadWatches(platform), doorbells: platform.doorbells };
   return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...waking };
 }

@@ -59,8 +59,12 @@ export class NodeAgent implements Agent {
     this.needsEventLoop = true;
   }
 
+  get schedule(): Agent['schedule'] {
+    return this.#driver?.isRunning ? this.#driver.agent.schedule : undefined;
+  }
+
   get isDormant(): boolean {
-    return this.#driver?.agent.isDormant !== false && this.#areOthersDormant;
+    return this.#areOthersDormant;
   }
 
   get longestParkNs(): number | undefined {

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the sender and the receiver send events and errors to the conductor. */
-import { AgentOutbox, type AgentProxy, type AtomicCounter, errorToData, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AgentOutbox,
+  type AgentProxy,
+  type AtomicCounter,
+  type Duty,
+  errorToData,
+  NS_PER_MS,
+} from '@aeron/core/internal';
 import { Explanations } from '../security/explanations.ts';
 import { isInitiation } from '../security/wire.ts';
 import type { ConductorCommand } from './agent-commands.ts';
@@ -13,10 +20,11 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
   #explanations: Explanations | undefined;
 
-  /** @param role of the sending agent, for error messages. */
-  constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string) {
+  /** @param role of the sending agent, for error messages. @param duty that flushes the outbox. */
+  constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, duty: Duty) {
     super(conductor, () => {
       failedOffers.increment();
+      duty.poll();
     });
     this.#role = role;
   }

@@ -6,16 +6,11 @@
  *     conductor ──to-sender──▶ sender ──from-sender──▶ conductor
  *     conductor ──to-receiver──▶ receiver ──from-receiver──▶ conductor
  */
-import {
-  type AgentQueues,
-  namedTopic,
-  type RingQueueMemory,
-  RingQueues,
-  type TopicName,
-  threadWatches,
-} from '@aeron/core/internal';
+
+import { type AgentQueues, namedTopic, type RingQueueMemory, RingQueues, type TopicName } from '@aeron/core/internal';
 import type { AgentResources } from '../driver-resources.ts';
 import type { NativeResourceAnswer, NativeResourceCommand } from '../resources/native-resource-commands.ts';
+import { signalStreamWakes } from '../shared-state/stream-wakes.ts';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
 
 /** The type of the commands in each queue. */
@@ -49,11 +44,8 @@ const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, TopicName>> = {
   'from-receiver': 'conductor',
 };
 
-/** The queues between threads. A command wakes the thread that receives it. */
-export function threadQueues(memory: DriverQueueMemory, { platform, wakeFile }: AgentResources): DriverQueues {
-  return new RingQueues<QueueContents>(
-    memory,
-    (name) => namedTopic(wakeFile, RECEIVING_AGENTS[name]),
-    threadWatches(platform),
-  );
+/** The queues between threads. From now on commands and streams wake the thread that they are for. */
+export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
+  signalStreamWakes(stateMemory, wakeFile);
+  return new RingQueues<QueueContents>(memory, (name) => namedTopic(wakeFile, RECEIVING_AGENTS[name]));
 }

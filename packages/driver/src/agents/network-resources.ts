@@ -10,9 +10,8 @@ import type {
   Clock,
   Datagrams,
   FileMapper,
-  Topic,
+  SchedulePorts,
   WakeFile,
-  WatchSet,
 } from '@aeron/core/internal';
 import type { ReceiverConfig, SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -22,7 +21,7 @@ import type { UdpChannel } from '../media/udp-channel.ts';
 import type { TransportSecurity } from '../security/transport-security.ts';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
 
-interface NetworkResources<Command, Config> {
+interface NetworkResources<Command, Config> extends SchedulePorts {
   readonly clock: Clock;
   readonly datagrams: Datagrams;
   /** Undefined for a driver without keys. */
@@ -37,10 +36,6 @@ interface NetworkResources<Command, Config> {
   /** Creates the simulated loss of an endpoint. */
   readonly endpointLoss?: ((channel: UdpChannel) => EndpointLoss) | undefined;
   readonly wakeFile?: WakeFile | undefined;
-  /** What wakes the thread of the agent. */
-  readonly watches?: WatchSet | undefined;
-  /** Wakes the conductor, if that runs in another thread. */
-  readonly conductorTopic?: Topic | undefined;
   readonly events?: DriverEvents;
 }
 

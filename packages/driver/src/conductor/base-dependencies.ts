@@ -9,24 +9,32 @@ import {
   AgentOutbox,
   CachedClock,
   type CountersManager,
+  type Duty,
+  type DutyWork,
   type ErrorHandler,
+  isAeronError,
   namedTopic,
-  threadWatches,
-  type WatchSet,
+  Schedule,
+  toError,
 } from '@aeron/core/internal';
 import type { ReceiverCommand, SenderCommand } from '../agents/agent-commands.ts';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
+import { timerSlackNs } from '../config/idle-strategies.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
 import { ExposureGuard } from '../security/exposure.ts';
 import { StateSlots } from '../shared-state/state-table.ts';
+import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
 import { ClientProxy } from './client-proxy.ts';
 import { LogMemories } from './streams/log-memory.ts';
 import { PeerBudgets } from './streams/peer-budgets.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
+
+/** The stages of the conductor's schedule. */
+export const ConductorStage = { COMMANDS: 0, STREAMS: 1 } as const;
 
 export class BaseDependencies {
   readonly resources: DriverResources;
@@ -37,8 +45,11 @@ export class BaseDependencies {
   /** Updated once per duty cycle. */
   readonly clock = new CachedClock();
 
-  /** What wakes the conductor's thread. */
-  readonly watches: WatchSet | undefined;
+  readonly schedule: Schedule;
+  /** Serves the timer tick, the commands of clients and the events of the other agents. */
+  readonly duty: Duty;
+  readonly streamWakes: StreamWakes;
+  readonly timerSlackNs: number;
   readonly clientProxy: ClientProxy;
   readonly sender: AgentOutbox<SenderCommand>;
   readonly receiver: AgentOutbox<ReceiverCommand>;
@@ -48,6 +59,10 @@ export class BaseDependencies {
   readonly logMemories: LogMemories;
   readonly budgets: PeerBudgets;
   readonly exposure: ExposureGuard;
+  /** Number of publications and images. */
+  streamCount = 0;
+  /** Number of clients that do not signal, as those of the reference. */
+  silentClientCount = 0;
   /** When the next timer tick is due. */
   nextTickNs = 0;
   /** Whether `tickWithin` has moved that tick forward. */
@@ -55,7 +70,8 @@ export class BaseDependencies {
   /** The last tick at which a client in this process was past its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
-  constructor(resources: DriverResources, queues: DriverQueues) {
+  /** @param work of `duty`. */
+  constructor(resources: DriverResources, queues: DriverQueues, work: DutyWork) {
     const { config, stateMemory, onError } = resources;
     this.resources = resources;
     this.config = config;
@@ -63,11 +79,19 @@ export class BaseDependencies {
     this.events = resources.events;
     this.onError = onError;
     this.clientProxy = new ClientProxy(resources.toClients, resources.events, namedTopic(resources.wakeFile, 'events'));
-    this.watches = threadWatches(resources.platform);
+    const tracker = resources.conductorDutyCycle;
+    this.schedule = new Schedule(resources.platform, {
+      time: this.clock,
+      tracker,
+      onError: (error) => this.report(error),
+    });
+    this.duty = this.schedule.add(work, { stage: ConductorStage.COMMANDS });
+    this.streamWakes = streamWakes({ memory: stateMemory }, 'conductor');
+    this.timerSlackNs = timerSlackNs(config);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
     this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
-    this.logMemories = new LogMemories(this.budgets.pageLength);
+    this.logMemories = new LogMemories(this.budgets.pageLength, () => this.duty.wake());
     this.natives = new NativeResourceProxy(
       resources,
       queues,
@@ -93,6 +117,14 @@ export class BaseDependencies {
   tickWithin(durationNs: number): void {
     this.isTickEarly ||= durationNs < this.config.timerIntervalNs;
     this.nextTickNs = Math.min(this.nextTickNs, this.clock.nanoTime() + Math.max(durationNs, MIN_TICK_INTERVAL_NS));
+  }
+
+  /** Passes an error to the error handler, unless it ends the agent. */
+  report(error: unknown): void {
+    if (isAeronError(error, 'TERMINATED')) {
+      throw error;
+    }
+    this.onError(toError(error));
   }
 
   /** An id that is unique in the driver and its clients. */

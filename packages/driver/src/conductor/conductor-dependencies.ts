@@ -4,11 +4,9 @@
  * There is one instance. Each part gets it whole and takes what it needs when it needs it, so constructors only store it.
  * Conductor only.
  */
-import { ManagedResources } from '@aeron/core/internal';
+import { type DutyWork, ManagedResources } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import type { DriverResources } from '../driver-resources.ts';
-import { WakeList } from '../shared-state/state-table.ts';
-import { WakeFlags } from '../shared-state/wake-flags.ts';
 import { BaseDependencies } from './base-dependencies.ts';
 import type { IpcPublication } from './ipc/ipc-publication.ts';
 import type { NetworkPublication } from './network/network-publication.ts';
@@ -34,9 +32,9 @@ export class ConductorDependencies extends BaseDependencies {
   readonly receiveEndpoints: ReceiveEndpointRegistry;
   readonly sessionIds: SessionIds;
 
-  constructor(resources: DriverResources, queues: DriverQueues) {
-    super(resources, queues);
-    const { config, stateMemory, onError } = resources;
+  constructor(resources: DriverResources, queues: DriverQueues, work: DutyWork) {
+    super(resources, queues, work);
+    const { config, onError } = resources;
     const reservedSessionIds = {
       low: config.publicationReservedSessionIdLow,
       high: config.publicationReservedSessionIdHigh,
@@ -46,8 +44,8 @@ export class ConductorDependencies extends BaseDependencies {
     this.subscriptionLinks = new ManagedResources(onError);
     this.counterLinks = new ManagedResources(onError);
     this.ipcPublications = new StreamList(onError);
-    this.networkPublications = new StreamList(onError, new WakeFlags(stateMemory, WakeList.CONDUCTOR_PUBLICATIONS));
-    this.images = new StreamList(onError, new WakeFlags(stateMemory, WakeList.CONDUCTOR_IMAGES));
+    this.networkPublications = new StreamList(onError);
+    this.images = new StreamList(onError);
     this.sendEndpoints = new SendEndpointRegistry(this);
     this.receiveEndpoints = new ReceiveEndpointRegistry(this);
     this.sessionIds = new SessionIds(reservedSessionIds, this.randomInt32());

@@ -68,31 +68,12 @@ describe('a new client', () => {
     expect(countersOf(driver, 11)).toEqual([CLIENT]);
   });
 
-  it('keeps the conductor awake until its command is done', () => {
+  it('has a command that is no work while it waits for another agent', () => {
     const driver = new ConductorHarness();
-    addPublication(driver);
-    expect(driver.conductor.isDormant).toBe(true);
-    driver.send('CLIENT_CLOSE', { clientId: CLIENT, correlationId: -1 });
-    expect(driver.conductor.isDormant).toBe(false);
+    driver.send('ADD_PUBLICATION', { clientId: CLIENT, streamId: 1, channel: 'aeron:ipc' });
+    expect([driver.conductor.doWork(), driver.conductor.doWork(), driver.conductor.isBusy]).toEqual([1, 0, true]);
     driver.settle();
-    expect(driver.conductor.isDormant).toBe(true);
-  });
-
-  it('is pending work for an idle conductor, and so are timers and events of other agents', () => {
-    const driver = new ConductorHarness();
-    driver.elapse(3000);
-    driver.settle();
-    expect(driver.conductor.hasPendingWork()).toBe(false);
-    driver.world.step(1_000_000_001);
-    expect(driver.conductor.hasPendingWork()).toBe(true);
-    driver.conductor.doWork();
-    expect(driver.conductor.hasPendingWork()).toBe(false);
-    driver.agents.fromSender({ kind: 'endpoint-closed', endpointId: 77 });
-    expect(driver.conductor.hasPendingWork()).toBe(true);
-    driver.settle();
-    expect(driver.conductor.hasPendingWork()).toBe(false);
-    driver.send('CLIENT_CLOSE', { clientId: CLIENT, correlationId: -1 });
-    expect(driver.conductor.hasPendingWork()).toBe(true);
+    expect(names(driver.events())).toContain('ON_PUBLICATION_READY');
   });
 
   it('is not added if its first command is refused', () => {

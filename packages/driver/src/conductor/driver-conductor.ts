@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's duty cycle: updates the clock, at timer ticks checks clients and streams, carries out the next client command and the next
- * request of each agent, and updates the flow control of all streams. It never waits and does no slow work itself. Conductor only.
+ * The conductor's duty cycle: at timer ticks checks clients and streams, carries out the next request of each agent and the next client
+ * command, and updates the flow control of the streams that are due. It never waits and does no slow work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
  */
@@ -10,14 +10,11 @@ import {
   AgentTerminationError,
   type Clock,
   type CycleTime,
-  isAeronError,
+  NS_PER_MS,
   namedTopic,
-  type Topic,
-  toError,
+  type Schedule,
 } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
-import { FEW_STREAMS } from '../agents/idle-turns.ts';
-import { hasAgentThreads } from '../config/thread-settings.ts';
 import type { DriverResources } from '../driver-resources.ts';
 import { BlockedCommandsCheck } from './blocked-commands-check.ts';
 import { CommandRunner } from './commands/command-runner.ts';
@@ -30,42 +27,36 @@ const THREAD_CHECK_INTERVAL_NS = 100_000_000;
 
 export class DriverConductor implements Agent {
   readonly roleName: string;
+  readonly schedule: Schedule;
   readonly #dependencies: ConductorDependencies;
   readonly #clock: Clock;
   readonly #commands: CommandRunner;
   readonly #agentEvents: AgentEvents;
-  /** The parts of a duty cycle. Each returns the amount of work done. */
+  /** The parts of the duty that serves commands. Each returns the amount of work done. */
   readonly #stages: readonly (() => number)[];
   /** The parts of a timer tick. An error in one part does not affect the others. */
   readonly #tickStages: readonly ((nowNs: number, nowMs: number) => void)[];
-  /** They wake sender and receiver, if those run in other threads. */
-  readonly #senderTopic: Topic;
-  readonly #receiverTopic: Topic;
-  #hasSlept = false;
-  #hasWorked = false;
-  #changeCount = 0;
   #blockedCommands: BlockedCommandsCheck;
   #threadCheckDeadlineNs = 0;
   #epochUpdateDeadlineNs = 0;
 
   constructor(resources: DriverResources, queues: DriverQueues) {
-    const dependencies = new ConductorDependencies(resources, queues);
+    const dependencies = new ConductorDependencies(resources, queues, { doWork: (now) => this.#serve(now) });
     const { config, clock, natives, sender, receiver, ipcPublications, networkPublications, images } = dependencies;
     this.roleName = config.threadNaming === 'new' ? 'aeron-md-cnd' : 'driver-conductor';
     this.#dependencies = dependencies;
     this.#clock = resources.platform.clock;
     this.#commands = new CommandRunner(dependencies);
     this.#agentEvents = new AgentEvents(queues, dependencies);
-    const threadsFile = hasAgentThreads(config) ? resources.wakeFile : undefined;
-    this.#senderTopic = namedTopic(threadsFile, 'sender');
-    this.#receiverTopic = namedTopic(threadsFile, 'receiver');
-    dependencies.watches?.add(namedTopic(resources.wakeFile, 'conductor'), 'optional');
+    this.schedule = dependencies.schedule;
+    dependencies.duty.watch(namedTopic(resources.wakeFile, 'conductor'), 'optional');
+    natives.wakes(dependencies.duty);
+    // The answers come before the command that waits for them.
     this.#stages = [
-      () => this.#commands.doWork(),
-      () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
       () => natives.doWork(),
+      () => sender.flush() + receiver.flush() + this.#agentEvents.doWork(),
+      () => this.#commands.doWork(),
       () => dependencies.logMemories.doWork(clock.now),
-      () => this.#trackStreams(clock.now),
     ];
     // In the order of the reference: the resources of a client are released in the tick that finds the client gone.
     const ticked = [
@@ -86,67 +77,19 @@ export class DriverConductor implements Agent {
     this.#blockedCommands = this.#startTimers();
   }
 
-  get isDormant(): boolean {
-    const { networkPublications, images, ipcPublications, nextTickNs, clock, config } = this.#dependencies;
-    const needsPolling = networkPublications.needsPolling || images.needsPolling || ipcPublications.needsPolling;
-    const isTickNear = this.#dependencies.isTickEarly && nextTickNs - clock.now.ns < config.dormantParkPeriodNs;
-    return !needsPolling && !isTickNear && !this.#hasCommands();
-  }
-
-  hasPendingWork(): boolean {
-    const nowNs = this.#clock.nanoTime();
-    const { nextTickNs, logMemories } = this.#dependencies;
-    return this.#hasCommands() || nowNs > nextTickNs || logMemories.isBusyDue(nowNs);
-  }
-
-  #hasCommands(): boolean {
-    const { resources, natives, sender, receiver } = this.#dependencies;
-    const { toDriver } = resources;
-    return (
-      toDriver.producerPosition !== toDriver.consumerPosition ||
-      this.#commands.isBusy ||
-      this.#dependencies.logMemories.isWorking ||
-      this.#agentEvents.hasPendingWork ||
-      sender.hasUnsent ||
-      receiver.hasUnsent ||
-      natives.hasPendingWork
-    );
-  }
-
-  onResume(): void {
-    this.#hasSlept = true;
-    this.#dependencies.resources.conductorDutyCycle.update(this.#clock.nanoTime());
+  /** Whether a command or a request of an agent waits for another agent. */
+  get isBusy(): boolean {
+    return this.#commands.isBusy || this.#agentEvents.isBusy;
   }
 
   /** Starts the timers again, because this can be long after construction. */
   onStart(): void {
     this.#blockedCommands = this.#startTimers();
-    this.onResume();
   }
 
   doWork(): number {
-    const now = this.#updateClock();
-    let workCount = 0;
-    if (this.#hasSlept && this.hasPendingWork()) {
-      // Commands and timers use the positions of the streams, such as for a subscriber that joins.
-      workCount += this.#dependencies.ipcPublications.track(now);
-    }
-    this.#hasSlept = false;
-    if (now.ns > this.#dependencies.nextTickNs || this.#haveClientsEnded(now)) {
-      this.#dependencies.nextTickNs = now.ns + this.#dependencies.config.timerIntervalNs;
-      this.#dependencies.isTickEarly = false;
-      this.#onTick(now.ns);
-      workCount++;
-    }
-    for (let i = 0; i < this.#stages.length; i++) {
-      try {
-        workCount += this.#stages[i]?.() ?? 0;
-      } catch (error) {
-        this.#report(error);
-      }
-    }
-    this.#hasWorked = workCount > 0;
-    return workCount;
+    this.#dependencies.events.refresh();
+    return this.schedule.doWork();
   }
 
   /** The other agents have closed already. */
@@ -163,30 +106,42 @@ export class DriverConductor implements Agent {
     ipcPublications.closeAll();
   }
 
-  #trackStreams(now: CycleTime): number {
-    const { images, networkPublications } = this.#dependencies;
-    const imageWorkCount = images.track(now);
-    if (imageWorkCount > 0 || images.needsPolling) {
-      this.#receiverTopic.signal();
+  #serve(now: CycleTime): number {
+    const dependencies = this.#dependencies;
+    let workCount = 0;
+    this.#updateEpoch(now);
+    dependencies.streamWakes.take();
+    if (now.ns > dependencies.nextTickNs || this.#haveClientsEnded(now)) {
+      dependencies.nextTickNs = now.ns + dependencies.config.timerIntervalNs;
+      dependencies.isTickEarly = false;
+      this.#onTick(now.ns);
+      workCount++;
     }
-    const workCount = imageWorkCount + networkPublications.track(now) + this.#trackIpc(now);
-    if (networkPublications.needsPolling) {
-      this.#senderTopic.signal();
+    for (let i = 0; i < this.#stages.length; i++) {
+      try {
+        workCount += this.#stages[i]?.() ?? 0;
+      } catch (error) {
+        dependencies.report(error);
+      }
     }
+    this.#planVisit(now);
     return workCount;
   }
 
-  /** Many streams are left alone while none has signalled, and no command or tick can have changed them. */
-  #trackIpc(now: CycleTime): number {
-    const { ipcPublications, watches } = this.#dependencies;
-    if (watches !== undefined && ipcPublications.items.length > FEW_STREAMS) {
-      const { changeCount } = watches;
-      if (changeCount === this.#changeCount && watches.isArmed && !this.#hasWorked && !ipcPublications.needsPolling) {
-        return 0;
-      }
-      this.#changeCount = changeCount;
+  #planVisit(now: CycleTime): void {
+    const { duty, resources, natives, sender, receiver, logMemories, timerSlackNs, nextTickNs, isTickEarly } =
+      this.#dependencies;
+    const hasUnsent = sender.hasUnsent || receiver.hasUnsent || natives.hasUnsent;
+    if (this.isBusy || hasUnsent || logMemories.isWorking || resources.toDriver.size > 0) {
+      duty.poll();
     }
-    return ipcPublications.track(now);
+    // The first command of a client that does not signal waits for this timer. The long timers of the conductor use it, too.
+    if (now.ns + NS_PER_MS < duty.deadlineNs) {
+      duty.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
+    }
+    if (isTickEarly && nextTickNs + 1 < duty.timerNs) {
+      duty.wakeAt(nextTickNs + 1);
+    }
   }
 
   #startTimers(): BlockedCommandsCheck {
@@ -199,15 +154,11 @@ export class DriverConductor implements Agent {
     return new BlockedCommandsCheck(resources.toDriver, config.clientLivenessTimeoutNs, nowNs);
   }
 
-  #updateClock(): CycleTime {
-    const { clock, events, resources } = this.#dependencies;
-    const now = clock.startCycle(this.#clock, resources.conductorDutyCycle);
-    events.refresh();
+  #updateEpoch(now: CycleTime): void {
     if (now.ns > this.#epochUpdateDeadlineNs) {
       this.#epochUpdateDeadlineNs = now.ns + EPOCH_UPDATE_INTERVAL_NS;
-      clock.updateEpochMs(this.#clock.epochMs());
+      this.#dependencies.clock.updateEpochMs(this.#clock.epochMs());
     }
-    return now;
   }
 
   /** Whether threads of clients have ended. Then the next tick can't wait. Their last commands come first. */
@@ -237,7 +188,7 @@ export class DriverConductor implements Agent {
       try {
         stage(nowNs, nowMs);
       } catch (error) {
-        this.#report(error);
+        this.#dependencies.report(error);
       }
     }
   }
@@ -246,12 +197,5 @@ export class DriverConductor implements Agent {
     if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommands.unblockIfStuck(nowNs)) {
       this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
-  }
-
-  #report(error: unknown): void {
-    if (isAeronError(error, 'TERMINATED')) {
-      throw error;
-    }
-    this.#dependencies.onError(toError(error));
   }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of sender and receiver. The settings tables describe them. Pure. */
+
 import { parsePortRange } from '../media/wildcard-port-manager.ts';
 import type { DriverConfig } from './driver-config.ts';
+import { timerSlackNs } from './idle-strategies.ts';
 import { flowControlGroupTag, multicastFlowControlStrategy, receiverGroupTag } from './network-rules.ts';
 
 export type SenderConfig = Readonly<ReturnType<typeof senderConfig>>;
@@ -9,6 +11,7 @@ export type ReceiverConfig = Readonly<ReturnType<typeof receiverConfig>>;
 
 export function senderConfig(config: DriverConfig) {
   return {
+    timerSlackNs: timerSlackNs(config),
     statusMessageTimeoutNs: config.statusMessageTimeoutNs,
     sendToStatusMessagePollRatio: config.sendToStatusMessagePollRatio,
     reResolutionCheckIntervalNs: config.reResolutionCheckIntervalNs,
@@ -33,6 +36,7 @@ export function senderConfig(config: DriverConfig) {
 
 export function receiverConfig(config: DriverConfig) {
   return {
+    timerSlackNs: timerSlackNs(config),
     statusMessageTimeoutNs: config.statusMessageTimeoutNs,
     imageLivenessTimeoutNs: config.imageLivenessTimeoutNs,
     streamSessionLimit: config.streamSessionLimit,

@@ -33,8 +33,8 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
-/** Timers wake no thread. This keeps each of them from being late by more than a tenth. */
-export function longestParkNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
+/** How late the long timers of a sleeping thread may be, so that they share their wake-ups: at most a tenth of their interval. */
+export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 10);
 }
 

@@ -16,7 +16,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
   tryFillGap,
 } from '@aeron/codecs/internal';
-import { type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import { type AtomicCounter, type CycleTime, type Duty, Int64Cell } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
@@ -35,26 +35,31 @@ export class ImageFeedback {
   lastSmPosition = 0;
   /** Packets that end beyond this position do not fit into the log: half a term beyond the last status message. */
   overRunThreshold = 0;
+  /** Window in the last status message. */
+  lastWindowLength = 0;
+  /** The next status message is due after this time. */
+  smDeadlineNs = 0;
+  isSendingEos = false;
   readonly credit = new ReplyCredit();
   readonly #dependencies: ReceiverImageDependencies;
+  readonly #duty: Duty;
   readonly #startPosition: number = 0;
   readonly #sentPosition = new Int64Cell();
   #lastSmChange: number;
   #lastLossChange: number;
   #lastRttRequest: number;
-  #lastWindowLength = 0;
-  #smDeadlineNs = 0;
   #nextProbeNs = AT_ONCE_NS;
   /** The time in the last request for a round-trip measurement. Only who has received that knows it to the nanosecond. */
   #probeTimestampNs = Number.NaN;
   /** The same for the request before, because a round trip can take longer than the interval. */
   #earlierProbeTimestampNs = Number.NaN;
   #isSmEnabled: boolean;
-  #isSendingEos: boolean;
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
 
-  constructor(dependencies: ReceiverImageDependencies) {
+  /** @param duty of the image. */
+  constructor(dependencies: ReceiverImageDependencies, duty: Duty) {
+    this.#duty = duty;
     const { activeTermId, termOffset, termLength, initialTermId } = dependencies.spec;
     const position = computePosition(activeTermId, termOffset, termLength, initialTermId);
     this.#dependencies = dependencies;
@@ -64,9 +69,8 @@ export class ImageFeedback {
     this.#lastSmChange = NO_CHANGE;
     this.#lastLossChange = NO_CHANGE;
     this.#lastRttRequest = NO_CHANGE;
-    this.#smDeadlineNs = AT_ONCE_NS; // send the first status message at once, because it opens the window
+    this.smDeadlineNs = AT_ONCE_NS; // send the first status message at once, because it opens the window
     this.#isSmEnabled = true;
-    this.#isSendingEos = false;
     this.#rejectionReason = undefined;
     this.#responseSessionId = undefined;
   }
@@ -75,14 +79,11 @@ export class ImageFeedback {
     return this.#rejectionReason !== undefined;
   }
 
-  get isSendingEos(): boolean {
-    return this.#isSendingEos;
-  }
-
   /** Sets the end-of-stream flag in all further status messages. */
   startSendingEos(): void {
-    this.#isSendingEos = true;
-    this.#smDeadlineNs = AT_ONCE_NS;
+    this.isSendingEos = true;
+    this.smDeadlineNs = AT_ONCE_NS;
+    this.#duty.wake();
   }
 
   /** Stops status messages, because a newer image of the same session sends them. */
@@ -94,7 +95,8 @@ export class ImageFeedback {
   setResponseSession(responseSessionId: number | undefined): void {
     this.#responseSessionId = responseSessionId;
     if (responseSessionId !== undefined) {
-      this.#smDeadlineNs = AT_ONCE_NS;
+      this.smDeadlineNs = AT_ONCE_NS;
+      this.#duty.wake();
     }
   }
 
@@ -105,7 +107,7 @@ export class ImageFeedback {
 
   /** @param hasChanged whether the conductor has changed the image state since the last pass. @returns work count. */
   work(now: CycleTime, hasChanged: boolean): number {
-    const isStatusMessageDue = this.#isSmEnabled && this.#smDeadlineNs - now.ns < 0;
+    const isStatusMessageDue = this.#isSmEnabled && this.smDeadlineNs - now.ns < 0;
     if (hasChanged) {
       return this.#sendDue(now, isStatusMessageDue) + this.#processLoss() + this.#measureRtt();
     }
@@ -127,8 +129,8 @@ export class ImageFeedback {
         streamId: spec.streamId,
         consumptionTermId: (spec.initialTermId + Math.floor(position / spec.termLength)) | 0,
         consumptionTermOffset: position & (spec.termLength - 1),
-        receiverWindowLength: Math.max(this.lastSmPosition + this.#lastWindowLength - position, 0),
-        flags: this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0,
+        receiverWindowLength: Math.max(this.lastSmPosition + this.lastWindowLength - position, 0),
+        flags: this.isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0,
       });
       this.#send(statusMessage, receiver.counters.statusMessagesSent);
     }
@@ -136,7 +138,7 @@ export class ImageFeedback {
 
   /** Called when the driver closes, so that the sender does not wait for this receiver. @cold */
   sendLastStatusMessage(): void {
-    this.#isSendingEos = true;
+    this.isSendingEos = true;
     this.sendReceipt();
   }
 
@@ -183,15 +185,15 @@ export class ImageFeedback {
     statusMessage.consumptionTermId = (spec.initialTermId + Math.floor(position / termLength)) | 0;
     statusMessage.consumptionTermOffset = position & (termLength - 1);
     statusMessage.receiverWindowLength = isScheduled ? state.smWindowLength : spec.initialWindowLength;
-    statusMessage.flags = this.#isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
+    statusMessage.flags = this.isSendingEos ? STATUS_MESSAGE_END_OF_STREAM_FLAG : 0;
     this.#send(statusMessage, receiver.counters.statusMessagesSent);
     this.lastSmPosition = position;
     this.#sentPosition.value = position;
     state.putSentSmPosition(this.#sentPosition);
-    this.#lastWindowLength = statusMessage.receiverWindowLength;
+    this.lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
     this.#lastSmChange = change;
-    this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
+    this.smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
     this.updateActiveTransportCount(now);
   }
 
@@ -209,7 +211,7 @@ export class ImageFeedback {
   #sendRejection(reason: string, now: CycleTime): number {
     const { spec, endpoint, receiver } = this.#dependencies;
     this.#send(endpoint.frames.rejection(spec.sessionId, spec.streamId, reason), receiver.counters.errorFramesSent);
-    this.#smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
+    this.smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
     return 1;
   }
 

@@ -17,13 +17,7 @@ import {
   SetupFlyweight,
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
-import {
-  type CycleTime,
-  type DatagramHandler,
-  type DatagramSocket,
-  NS_PER_MS,
-  type SocketAddress,
-} from '@aeron/core/internal';
+import { type CycleTime, type DatagramHandler, type Duty, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
 import type { ImageRefusal } from '../agents/agent-commands.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
@@ -33,7 +27,7 @@ import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet
 import type { ImageConnections } from './image-connections.ts';
 import { type ReceiveTransport, sendError } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
-import type { ReceiverDependencies } from './receiver-dependencies.ts';
+import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 import { type OpenEndpointCommand, TransportTable } from './transport-table.ts';
 
 /** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
@@ -52,6 +46,9 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   readonly frames: ControlFrames;
   readonly transports: TransportTable;
   readonly dispatcher: DataPacketDispatcher;
+  /** Reads the sockets. */
+  readonly duty: Duty;
+  readonly now: CycleTime;
   readonly #dependencies: ReceiverDependencies;
   readonly #events: DriverEvents;
   readonly #loss: EndpointLoss;
@@ -68,7 +65,9 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.endpointId = endpointId;
     this.channel = channel;
     this.frames = new ControlFrames(receiverId, channel.groupTag ?? dependencies.config.receiverGroupTag);
-    this.transports = new TransportTable(command, dependencies);
+    this.now = dependencies.time.now;
+    this.duty = dependencies.schedule.add(this, { stage: ReceiverStage.SOCKETS, repeats: false, needsWakeUps: true });
+    this.transports = new TransportTable(command, dependencies, this.duty.wake.bind(this.duty, undefined));
     this.dispatcher = new DataPacketDispatcher(this, dependencies.config.streamSessionLimit);
     this.#dependencies = dependencies;
     this.#events = dependencies.events;
@@ -80,36 +79,30 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.#rtt = new RttMeasurementFlyweight();
   }
 
-  get now(): CycleTime {
-    return this.#dependencies.time.now;
-  }
-
   /** Polls all sockets, a bounded number of datagrams each. @returns bytes received. */
-  poll(): number {
-    const { transports } = this;
+  doWork(): number {
+    const { all } = this.transports;
     const limit = this.#dependencies.config.receiverIoVectorCapacity;
-    let bytesReceived = 0;
-    for (let i = 0; i < transports.transportCount; i++) {
-      const transport = transports.at(i);
-      if (transport?.isOpen) {
-        bytesReceived += this.#drain(transport.socket, i, limit);
+    let total = 0;
+    for (let i = 0; i < all.length; i++) {
+      const transport = all[i];
+      let length = 0;
+      let isFull = transport?.isOpen === true;
+      // More datagrams are waiting while each call reaches its limit, and the next pass may come too late for the receive buffer.
+      while (isFull && length < MAX_LENGTH_PER_POLL) {
+        const countBefore = this.#datagramCount;
+        length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit);
+        isFull = ((this.#datagramCount - countBefore) | 0) >= limit;
       }
+      if (isFull || transport?.secureSocket?.hasBacklog === true) {
+        this.duty.wake();
+      }
+      total += length;
     }
-    return bytesReceived;
-  }
-
-  /**
-   * Polls one socket again while each call reaches its limit. More datagrams are waiting then, and the next pass may come too late for the
-   * receive buffer.
-   */
-  #drain(socket: DatagramSocket, transportIndex: number, limit: number): number {
-    let bytesReceived = 0;
-    let countBefore: number;
-    do {
-      countBefore = this.#datagramCount;
-      bytesReceived += socket.poll(this.#onDatagram, transportIndex, limit);
-    } while (((this.#datagramCount - countBefore) | 0) >= limit && bytesReceived < MAX_LENGTH_PER_POLL);
-    return bytesReceived;
+    if (total > 0) {
+      this.#dependencies.counters.bytesReceived.addRelease(total);
+    }
+    return total;
   }
 
   /** Processes timers. @returns work count. */
@@ -311,7 +304,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       datagram.transportIndex = transportIndex;
       datagram.sourceAddress = sourceAddress;
       datagram.sourcePort = sourcePort;
-      datagram.sender = this.transports.at(transportIndex)?.secureSocket?.sender;
+      datagram.sender = this.transports.all[transportIndex]?.secureSocket?.sender;
       if (this.#events.isOn.FRAME_IN) {
         this.#events.logFrame('FRAME_IN', sourceAddress, sourcePort, datagram.buffer, offset, length);
       }
@@ -371,7 +364,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   #noteActivity(datagram: ReceivedDatagram): void {
-    const transport = this.transports.at(datagram.transportIndex);
+    const transport = this.transports.all[datagram.transportIndex];
     if (transport !== undefined) {
       transport.lastActivityNs = this.now.ns;
     }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { DATA_HEADER_RESERVED_VALUE_OFFSET, endOfStreamPosition, FrameType } from '@aeron/codecs/internal';
+import { REST_DUE } from '@aeron/core/internal';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import {
   dataFrame,
@@ -68,16 +70,17 @@ function addDestination(harness: ReceiverHarness, destinationId: number, channel
 }
 
 describe('an idle receiver', () => {
-  it('has pending work when there is a command, and does not count idle time as a duty cycle', () => {
+  it('is due when there is a command, and does not count idle time as a duty cycle', () => {
     const harness = new ReceiverHarness();
-    harness.run(1 * MS);
-    expect(harness.receiver.hasPendingWork()).toBe(false);
+    harness.run(2 * MS);
+    expect(harness.receiver.schedule.restNs()).toBeGreaterThan(0);
     harness.inbox.offer({ kind: 'close-receive-endpoint', endpointId: 1 });
-    expect(harness.receiver.hasPendingWork()).toBe(true);
+    expect(harness.receiver.schedule.restNs()).toBe(REST_DUE);
     harness.receiver.doWork();
-    expect(harness.receiver.hasPendingWork()).toBe(false);
+    harness.receiver.doWork();
+    expect(harness.receiver.schedule.restNs()).toBeGreaterThan(0);
     harness.world.step(500 * MS);
-    harness.receiver.onResume();
+    harness.receiver.schedule.hasRested = true;
     harness.receiver.doWork();
     expect(harness.counter('RECEIVER_MAX_CYCLE_TIME')).toBe(MS / 10);
   });
@@ -378,6 +381,7 @@ describe('a group', () => {
         {
           bind: ipv4('0.0.0.0', GROUP.port),
           reuseAddress: true,
+          onReadable: expect.any(Function),
           multicast: { group: GROUP, interfaceAddress: RECEIVER_ADDRESS, interfaceName: 'eth0', ...expected },
           isBulkReceiver: true,
           sendBufferLength: 0,

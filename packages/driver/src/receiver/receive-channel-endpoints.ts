@@ -7,7 +7,6 @@
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
 import type { ReceiverCommand } from '../agents/agent-commands.ts';
 import { ENDPOINT_ITSELF } from '../agents/agent-commands.ts';
-import { ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
 import type { ReceiverResources } from '../agents/network-resources.ts';
 import type { UdpChannel } from '../media/udp-channel.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
@@ -22,7 +21,6 @@ export class ReceiveChannelEndpoints {
   readonly #endpointLoss: ReceiverResources['endpointLoss'];
   readonly #images: ReceiverImages;
   readonly #endpoints: ReceiveChannelEndpoint[] = [];
-  #lastErrorNs = Number.NEGATIVE_INFINITY;
 
   constructor(
     dependencies: ReceiverDependencies,
@@ -40,33 +38,6 @@ export class ReceiveChannelEndpoints {
 
   find(endpointId: number): ReceiveChannelEndpoint | undefined {
     return this.#endpoints.find((endpoint) => endpoint.endpointId === endpointId);
-  }
-
-  /** @returns bytes received. */
-  poll(): number {
-    let bytesReceived = 0;
-    for (let i = 0; i < this.#endpoints.length; i++) {
-      bytesReceived += this.#pollOne(this.#endpoints[i] as ReceiveChannelEndpoint);
-    }
-    return bytesReceived;
-  }
-
-  /** Catches errors, so that a failing socket does not affect others. */
-  #pollOne(endpoint: ReceiveChannelEndpoint): number {
-    try {
-      return endpoint.poll();
-    } catch (error) {
-      this.#onReadError(error);
-      return 0;
-    }
-  }
-
-  #onReadError(error: unknown): void {
-    const nowNs = this.#dependencies.time.nanoTime();
-    if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {
-      this.#lastErrorNs = nowNs;
-      this.#dependencies.outbox.onError(error, true);
-    }
   }
 
   /** @returns work count. */
@@ -199,6 +170,7 @@ export class ReceiveChannelEndpoints {
       socketSendBufferLength: socket.sendBufferLength,
       socketReceiveBufferLength: socket.receiveBufferLength,
     });
+    endpoint.duty.wake();
     endpoint.requestAnySetup(transport);
     if (destinationId !== ENDPOINT_ITSELF) {
       this.#images.onDestinationAdded(endpoint, transport);
@@ -220,6 +192,7 @@ export class ReceiveChannelEndpoints {
   }
 
   #forget(endpoint: ReceiveChannelEndpoint): void {
+    endpoint.duty.close();
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);
   }
 }

@@ -2,7 +2,7 @@
 /** Services shared by the parts of the receiver. */
 
 import type { Ledger } from '@aeron/codecs/internal';
-import type { CachedClock, Clock, Datagrams } from '@aeron/core/internal';
+import type { CachedClock, Clock, Datagrams, Schedule } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
@@ -13,6 +13,7 @@ import type { ReceiverCounters } from './receiver-counters.ts';
 export interface ReceiverDependencies {
   /** Time of the current pass. */
   readonly time: CachedClock;
+  readonly schedule: Schedule;
   /** The real clock, for exact timestamps. */
   readonly clock: Clock;
   readonly datagrams: Datagrams;
@@ -24,3 +25,6 @@ export interface ReceiverDependencies {
   readonly outbox: ConductorOutbox;
   readonly events: DriverEvents;
 }
+
+/** The stages of the receiver's schedule. */
+export const ReceiverStage = { COMMANDS: 0, SOCKETS: 1, IMAGES: 2 } as const;

@@ -27,9 +27,9 @@ import {
   SETUP_BLOCK_LENGTH,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { type CycleTime, Int64Cell } from '@aeron/core/internal';
-import { idlePassesAfter } from '../agents/idle-turns.ts';
+import { type CycleTime, type Duty, Int64Cell, NS_PER_MS } from '@aeron/core/internal';
 import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
+import { reportStepLength } from '../shared-state/stream-wakes.ts';
 import type { ImageConnection } from './image-connections.ts';
 import { ImageFeedback } from './image-feedback.ts';
 import { HEARTBEAT_PACKET, INVALID_PACKET, packetCover } from './packet-validation.ts';
@@ -37,11 +37,9 @@ import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
+import { ReceiverStage } from './receiver-dependencies.ts';
 import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
 import type { DispatchedImage } from './session-states.ts';
-
-/** Number of idle passes after which the conductor must be notified of new data. */
-const IDLE_PASSES_BEFORE_NOTIFICATION = 2;
 
 /** @source aeron-driver/PublicationImage */
 export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
@@ -51,8 +49,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly stateIndex: number;
   readonly endpoint: ReceiveChannelEndpoint;
   readonly feedback: ImageFeedback;
-  /** Number of consecutive passes without data and without a change by the conductor. */
-  idlePasses: number;
+  readonly duty: Duty;
+  readonly #onDisconnected: (image: ReceiverImage) => void;
   readonly #dependencies: ReceiverImageDependencies;
   readonly #state: SharedImageState;
   readonly #livenessTimeoutNs: number;
@@ -68,18 +66,28 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   #lastPacketTimeNs = 0;
   /** Subscribers are woken once for all packets of a pass. */
   #hasNewData = false;
+  /** Bytes received since the conductor was last woken. */
+  #unreportedLength = 0;
+  /** Whether the conductor must look at the image whatever that length is. */
+  #isReportDue = false;
   #isEndOfStream: boolean;
   #isDeactivated: boolean;
 
-  constructor(dependencies: ReceiverImageDependencies, timestamp: ReceiveTimestamp | undefined) {
+  /** @param onDisconnected releases the image. */
+  constructor(
+    dependencies: ReceiverImageDependencies,
+    timestamp: ReceiveTimestamp | undefined,
+    onDisconnected: (image: ReceiverImage) => void,
+  ) {
     const { spec, endpoint, connections, receiver, state } = dependencies;
     this.correlationId = spec.correlationId;
     this.streamId = spec.streamId;
     this.sessionId = spec.sessionId;
     this.stateIndex = spec.stateIndex;
     this.endpoint = endpoint;
-    this.feedback = new ImageFeedback(dependencies);
-    this.idlePasses = 0;
+    this.duty = receiver.schedule.add(this, { stage: ReceiverStage.IMAGES });
+    this.feedback = new ImageFeedback(dependencies, this.duty);
+    this.#onDisconnected = onDisconnected;
     this.#dependencies = dependencies;
     this.#state = state;
     this.#livenessTimeoutNs = receiver.config.imageLivenessTimeoutNs;
@@ -106,18 +114,53 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return this.#lastPacketTimeNs + this.#livenessTimeoutNs - now.ns >= 0 && !this.#state.isClosing;
   }
 
-  /** Does one pass. @returns work count. */
-  work(now: CycleTime): number {
+  /** Tells subscribers and conductor of the packets of this pass, and sends the control frames that are due. @returns work count. */
+  doWork(now: CycleTime): number {
+    const { feedback, duty } = this;
     if (this.#hasNewData) {
       this.#hasNewData = false;
       this.#dependencies.dataTopic.signal();
     }
+    const isLazy = this.#dependencies.receiver.schedule.watches?.isWoken === true;
+    if (this.#isReportDue || this.#unreportedLength > (isLazy ? reportStepLength(feedback.lastWindowLength) : 0)) {
+      this.#isReportDue = false;
+      this.#unreportedLength = 0;
+      this.#state.wakeConductor();
+    }
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
+    // The deadline is infinite in the visit that it has caused.
+    const isTimerSet = duty.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < duty.deadlineNs;
+    if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
+      return 0;
+    }
+    if (!this.isConnected(now)) {
+      this.#onDisconnected(this);
+      return 1;
+    }
     this.#conductorChange = change;
-    this.idlePasses = idlePassesAfter(this.idlePasses, hasChanged);
     this.#checkEndOfStream(hasChanged);
-    return this.feedback.work(now, hasChanged);
+    const workCount = feedback.work(now, hasChanged);
+    this.#planVisit(now);
+    return workCount;
+  }
+
+  #planVisit(now: CycleTime): void {
+    const { feedback, duty } = this;
+    let dueNs = this.#lastPacketTimeNs + this.#livenessTimeoutNs;
+    if (feedback.smDeadlineNs >= now.ns) {
+      dueNs = Math.min(dueNs, feedback.smDeadlineNs);
+    }
+    if (this.#isEndOfStream && !feedback.isSendingEos) {
+      dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // nothing announces that the last gap is filled
+    }
+    if (dueNs + 1 < duty.deadlineNs) {
+      duty.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
+    }
+    if (this.#unreportedLength > 0) {
+      this.#unreportedLength = 0;
+      this.#state.wakeConductor();
+    }
   }
 
   insertPacket(datagram: ReceivedDatagram): void {
@@ -146,22 +189,21 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
-      const isMovingAgain = this.idlePasses >= IDLE_PASSES_BEFORE_NOTIFICATION;
       if (position + length > this.#grantEnd.value) {
         this.#readGrant();
       }
-      this.idlePasses = 0;
       this.#onPacket(datagram);
       if (position + length <= this.#grantEnd.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
         counters.flowControlOverRuns.incrementRelease(); // it becomes a gap, which is asked for when the grant has followed
+        this.#isReportDue = true;
       }
+      this.#isReportDue ||= position !== this.#packetEnd.value; // it opens or fills a gap
+      this.#unreportedLength += covered;
       this.#packetEnd.value = position + covered;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
-      if (isMovingAgain) {
-        this.#state.wakeConductor();
-      }
+      this.duty.wake();
     }
   }
 
@@ -204,7 +246,6 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const { state } = this.#dependencies;
     if (!this.#isDeactivated) {
       this.#isDeactivated = true;
-      this.idlePasses = 0;
       this.feedback.startSendingEos();
       state.isDeactivated = true;
     }
@@ -220,6 +261,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Releases the log. Do not use the image afterwards. */
   release(): void {
+    this.duty.close();
     this.#dependencies.log.unmap();
   }
 
@@ -290,12 +332,13 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#followSender(connection, datagram);
     const flags = datagram.buffer.getUint8(datagram.offset + DATA_HEADER_FLAGS_OFFSET);
     if ((flags & DATA_HEADER_END_OF_STREAM_FLAG) !== 0) {
-      this.idlePasses = 0;
       connection.eosPosition = position;
       connection.isEos = true;
       this.#onEos((flags & DATA_HEADER_REVOKED_FLAG) !== 0);
     }
     hwmPosition.proposeMaxRelease(position);
+    this.#isReportDue = true;
+    this.duty.wake();
     receiver.counters.heartbeatsReceived.incrementRelease();
   }
 

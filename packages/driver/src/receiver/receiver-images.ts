@@ -1,16 +1,8 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
- * requests it. The conductor is always told about the removal. Runs in the receiver.
- */
-import type { CycleTime } from '@aeron/core/internal';
-
 import type { ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
-import { IdleTurns, MANY_TURNS } from '../agents/idle-turns.ts';
 import type { ReceiverResources } from '../agents/network-resources.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { stateSlot, WakeList } from '../shared-state/state-table.ts';
-import { WakeFlags } from '../shared-state/wake-flags.ts';
+import { stateSlot } from '../shared-state/state-table.ts';
+import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
@@ -21,47 +13,15 @@ import { createImageDependencies } from './receiver-image-dependencies.ts';
 type RemoveCoolDown = Extract<ReceiverCommand, { kind: 'remove-cool-down' }>;
 
 export class ReceiverImages {
+  readonly wakes: StreamWakes;
   readonly #resources: ReceiverResources;
   readonly #dependencies: ReceiverDependencies;
   readonly #images: ReceiverImage[] = [];
-  readonly #turns = new IdleTurns(MANY_TURNS);
-  readonly #wakeFlags: WakeFlags;
 
   constructor(resources: ReceiverResources, dependencies: ReceiverDependencies) {
-    this.#wakeFlags = new WakeFlags(resources.stateMemory, WakeList.RECEIVER_IMAGES);
+    this.wakes = streamWakes({ memory: resources.stateMemory }, 'receiver');
     this.#resources = resources;
     this.#dependencies = dependencies;
-  }
-
-  get count(): number {
-    return this.#images.length;
-  }
-
-  /** Does one pass over all images. @returns work count. */
-  work(now: CycleTime): number {
-    let workCount = 0;
-    this.#turns.begin(this.#images.length, now);
-    const hasWakeFlags = this.#wakeFlags.begin();
-    // Backwards, because removing an image moves the last one into its place.
-    for (let i = this.#images.length - 1; i >= 0; i--) {
-      const image = this.#images[i];
-      if (image === undefined) {
-        continue;
-      }
-      if (hasWakeFlags && this.#wakeFlags.take(image.stateIndex)) {
-        image.idlePasses = 0;
-      }
-      if (this.#turns.canSkip(i, image.idlePasses)) {
-        continue;
-      }
-      if (image.isConnected(now)) {
-        workCount += this.#workImage(image, now);
-      } else {
-        this.#releaseAt(i, image);
-        workCount++;
-      }
-    }
-    return workCount;
   }
 
   /** @param endpoint undefined if it was closed meanwhile. */
@@ -74,6 +34,7 @@ export class ReceiverImages {
     try {
       const image = this.#create(spec, endpoint);
       this.#images.push(image);
+      this.wakes.set(image.stateIndex, image.duty);
       if (!endpoint.dispatcher.addImage(image)) {
         this.#releaseAt(this.#images.length - 1, image);
       }
@@ -133,20 +94,14 @@ export class ReceiverImages {
     }
   }
 
-  /** Catches errors, so that a failing image does not affect others. */
-  #workImage(image: ReceiverImage, now: CycleTime): number {
-    try {
-      return image.work(now);
-    } catch (error) {
-      this.#dependencies.outbox.onError(error, true);
-      return 0;
-    }
-  }
-
   #create(spec: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): ReceiverImage {
     const offset = endpoint.channel.receiveTimestampOffset;
     const timestamp = offset === undefined ? undefined : new ReceiveTimestamp(this.#resources.clock, offset);
-    return new ReceiverImage(createImageDependencies(spec, endpoint, this.#resources, this.#dependencies), timestamp);
+    return new ReceiverImage(
+      createImageDependencies(spec, endpoint, this.#resources, this.#dependencies),
+      timestamp,
+      (image) => this.#releaseAt(this.#images.indexOf(image), image),
+    );
   }
 
   /** Stops the status messages of older images of the same session, so that the publication gets them only from the newest. */
@@ -176,6 +131,7 @@ export class ReceiverImages {
 
   #releaseAt(index: number, image: ReceiverImage): void {
     this.#images.splice(index, 1);
+    this.wakes.set(image.stateIndex, undefined);
     image.endpoint.dispatcher.removeImage(image);
     image.release();
     this.#dependencies.outbox.send({ kind: 'image-released', correlationId: image.correlationId });

@@ -20,19 +20,23 @@ export const MAX_RECEIVE_DESTINATIONS = 1024;
 export class TransportTable implements TransportSlots {
   /** Whether commands add and remove transports. */
   readonly isMultiDestination: boolean;
+  /** By index. Only this class changes it. */
+  readonly all: (ReceiveTransport | undefined)[] = [];
   readonly #dependencies: ReceiverDependencies;
   readonly #command: OpenEndpointCommand;
-  readonly #transports: (ReceiveTransport | undefined)[] = [];
+  readonly #onReadable: () => void;
   #openingCount = 0;
 
-  constructor(command: OpenEndpointCommand, dependencies: ReceiverDependencies) {
+  /** @param onReadable called when a datagram arrives at one of the sockets. */
+  constructor(command: OpenEndpointCommand, dependencies: ReceiverDependencies, onReadable: () => void) {
+    this.#onReadable = onReadable;
     this.isMultiDestination = command.channel.controlMode === 'manual';
     this.#dependencies = dependencies;
     this.#command = command;
   }
 
   get transportCount(): number {
-    return this.#transports.length;
+    return this.all.length;
   }
 
   /** Whether a socket is still opening. */
@@ -41,16 +45,16 @@ export class TransportTable implements TransportSlots {
   }
 
   at(index: number): ReceiveTransport | undefined {
-    return this.#transports[index];
+    return this.all[index];
   }
 
   hasTransport(index: number): boolean {
-    return this.#transports[index] !== undefined;
+    return this.all[index] !== undefined;
   }
 
   /** The transport of a destination; -1 for the endpoint itself. */
   ofDestination(destinationId: number): ReceiveTransport | undefined {
-    return this.#transports.find((transport) => transport?.destinationId === destinationId);
+    return this.all.find((transport) => transport?.destinationId === destinationId);
   }
 
   /**
@@ -59,8 +63,8 @@ export class TransportTable implements TransportSlots {
    * @throws Error of the operating system, or AeronError INSUFFICIENT_CAPACITY when there are too many.
    */
   open(destinationId: number, channel: UdpChannel): ReceiveTransport {
-    const free = this.#transports.indexOf(undefined);
-    const index = free < 0 ? this.#transports.length : free;
+    const free = this.all.indexOf(undefined);
+    const index = free < 0 ? this.all.length : free;
     if (index >= MAX_RECEIVE_DESTINATIONS) {
       throw new AeronError('INSUFFICIENT_CAPACITY', `too many destinations: max=${MAX_RECEIVE_DESTINATIONS}`);
     }
@@ -69,21 +73,21 @@ export class TransportTable implements TransportSlots {
     const options = this.#options(destinationId, channel);
     let socket: DatagramSocket;
     try {
-      socket = sockets.open(transportSocketOptions(options));
+      socket = sockets.open({ ...transportSocketOptions(options), onReadable: this.#onReadable });
     } catch (error) {
       this.#dependencies.ports.release(options.bindAddress);
       throw error;
     }
     const transport = new ReceiveTransport(socket, index, options, time.nanoTime());
-    this.#transports[index] = transport;
+    this.all[index] = transport;
     this.#openingCount++;
     return transport;
   }
 
   /** Reports each socket that has opened or failed since the last call. */
   settle(onOpen: (transport: ReceiveTransport) => void, onFailed: (transport: ReceiveTransport) => void): void {
-    for (let i = 0; this.#openingCount > 0 && i < this.#transports.length; i++) {
-      const transport = this.#transports[i];
+    for (let i = 0; this.#openingCount > 0 && i < this.all.length; i++) {
+      const transport = this.all[i];
       if (transport === undefined || transport.isOpen) {
         continue;
       }
@@ -99,8 +103,8 @@ export class TransportTable implements TransportSlots {
   }
 
   close(transport: ReceiveTransport): void {
-    if (this.#transports[transport.index] === transport) {
-      this.#transports[transport.index] = undefined;
+    if (this.all[transport.index] === transport) {
+      this.all[transport.index] = undefined;
       this.#openingCount -= transport.isOpen ? 0 : 1;
       transport.isOpen = false;
       transport.socket.close();
@@ -109,7 +113,7 @@ export class TransportTable implements TransportSlots {
   }
 
   closeAll(): void {
-    for (const transport of this.#transports) {
+    for (const transport of this.all) {
       if (transport !== undefined) {
         this.close(transport);
       }

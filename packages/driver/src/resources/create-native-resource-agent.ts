@@ -2,9 +2,10 @@
 /** Creates the native-resource agent. Must run in the thread of the agent. */
 
 import { SystemCounterId } from '@aeron/codecs/internal';
-import { AgentTerminationError, AtomicCounter } from '@aeron/core/internal';
+import { AgentTerminationError, AtomicCounter, Schedule } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import { securedMtuLength } from '../conductor/rules/channel-security.ts';
+import { timerSlackNs } from '../config/idle-strategies.ts';
 import type { AgentResources } from '../driver-resources.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
 import { DefaultNameResolver } from '../naming/default-name-resolver.ts';
@@ -19,10 +20,12 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
   const security = createAgentSecurity(resources);
   const reloadKeys = resources.security && keyReloader(resources, resources.security);
   const dependencies = {
+    schedule: new Schedule(resources.platform),
+    timerSlackNs: timerSlackNs(resources.config),
     commands: queues.inbox('to-native'),
     answers: queues.proxy('from-native'),
     store: new LogFileStore(resources.platform, resources.config, resources.onError),
-    channels: createChannelDependencies(resources, security),
+    channels: createChannelDependencies(resources, security, (): void => agent.duty.wake()),
     onDutyCycle:
       security &&
       (() => {
@@ -35,12 +38,22 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
     onError: resources.onError,
   };
   // The agent has no classic name.
-  return new NativeResourceAgent(dependencies, resources.config.resourceFreeLimit, 'aeron-md-nra');
+  const agent: NativeResourceAgent = new NativeResourceAgent(
+    dependencies,
+    resources.config.resourceFreeLimit,
+    'aeron-md-nra',
+  );
+  return agent;
 }
 
-function createChannelDependencies(resources: AgentResources, security: TransportSecurity | undefined) {
+function createChannelDependencies(
+  resources: AgentResources,
+  security: TransportSecurity | undefined,
+  onReadable: () => void,
+) {
   const { platform, config, counters, resolverCounterIds, suppliers, events, onError } = resources;
   const { clock, names, datagrams } = platform;
+  const sockets = security?.sockets('members', false) ?? plainSockets(resources);
   let uniqueNumber = 0;
   return {
     resolver: createNameResolver(
@@ -49,7 +62,7 @@ function createChannelDependencies(resources: AgentResources, security: Transpor
       {
         clock,
         names,
-        datagrams: security?.sockets('members', false) ?? plainSockets(resources),
+        datagrams: { open: (options) => sockets.open({ ...options, onReadable }) },
         counters,
         events,
         onError,

@@ -9,7 +9,11 @@ import {
   type AgentInbox,
   AgentOutbox,
   type AgentProxy,
+  type CycleTime,
+  type Duty,
   type ErrorHandler,
+  NS_PER_MS,
+  type Schedule,
   toError,
 } from '@aeron/core/internal';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
@@ -23,6 +27,9 @@ import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './nativ
 type Command<K extends NativeResourceCommand['kind']> = Extract<NativeResourceCommand, { readonly kind: K }>;
 
 export interface NativeResourceDependencies {
+  readonly schedule: Schedule;
+  /** The interval of the timers of resolver and transport security. */
+  readonly timerSlackNs: number;
   readonly commands: AgentInbox<NativeResourceCommand>;
   readonly answers: AgentProxy<NativeResourceAnswer>;
   readonly store: LogFileStore;
@@ -42,6 +49,9 @@ interface Resolution {
 /** @source aeron-driver/NativeResourceAgent */
 export class NativeResourceAgent implements Agent {
   readonly roleName: string;
+  readonly schedule: Schedule;
+  /** The socket of a name resolver wakes it, too. */
+  readonly duty: Duty;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
   /** Failed deletions, oldest first. */
@@ -56,15 +66,10 @@ export class NativeResourceAgent implements Agent {
     this.#answers = new AgentOutbox(dependencies.answers, () => undefined);
     this.#freeLimit = freeLimit;
     this.roleName = roleName;
-  }
-
-  get isDormant(): boolean {
-    return this.#toFree.length === 0 && this.#resolutions.length === 0 && !this.#answers.hasUnsent;
-  }
-
-  hasPendingWork(): boolean {
-    const { commands, channels, onDutyCycle } = this.#dependencies;
-    return !commands.isEmpty || onDutyCycle !== undefined || channels.resolver.hasOwnWork !== false;
+    this.schedule = dependencies.schedule;
+    const needsWakeUps = dependencies.channels.resolver.hasOwnWork !== false;
+    this.duty = this.schedule.add({ doWork: (now) => this.#serve(now) }, { needsWakeUps });
+    dependencies.commands.wakes(this.duty);
   }
 
   onStart(): void {
@@ -72,10 +77,22 @@ export class NativeResourceAgent implements Agent {
   }
 
   doWork(): number {
-    this.#dependencies.onDutyCycle?.();
+    return this.schedule.doWork();
+  }
+
+  #serve(now: CycleTime): number {
+    const { commands, channels, onDutyCycle, timerSlackNs } = this.#dependencies;
+    onDutyCycle?.();
     this.#answers.flush();
-    const commandCount = this.#dependencies.commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
-    return commandCount + this.#dependencies.channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
+    const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
+    const workCount = commandCount + channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
+    if (this.#toFree.length > 0 || this.#resolutions.length > 0 || this.#answers.hasUnsent) {
+      this.duty.poll();
+    }
+    if ((onDutyCycle !== undefined || this.duty.needsWakeUps) && now.ns + NS_PER_MS < this.duty.deadlineNs) {
+      this.duty.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
+    }
+    return workCount;
   }
 
   /** Executes the remaining commands and retries all deletions, so that no files stay behind. */

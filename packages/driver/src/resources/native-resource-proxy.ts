@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor only. */
-import { type AgentInbox, AgentOutbox, type SocketAddress } from '@aeron/core/internal';
+import { type AgentInbox, AgentOutbox, type Duty, type SocketAddress } from '@aeron/core/internal';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import { ControlProtocolError } from '../conductor/control-protocol-error.ts';
 import type { DriverResources } from '../driver-resources.ts';
@@ -72,8 +72,13 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  get hasPendingWork(): boolean {
-    return !this.#answers.isEmpty || this.#outbox.hasUnsent;
+  get hasUnsent(): boolean {
+    return this.#outbox.hasUnsent;
+  }
+
+  /** Makes each answer wake this duty. */
+  wakes(duty: Duty): void {
+    this.#answers.wakes(duty);
   }
 
   /** Sends waiting commands and reads answers. @returns the number of answers. */

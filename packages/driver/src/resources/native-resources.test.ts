@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { ErrorCode } from '@aeron/codecs/internal';
-import { AtomicBuffer, CountersManager, ThreadLocalQueue } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  CountersManager,
+  REST_DUE,
+  REST_UNSIGNALLED,
+  Schedule,
+  ThreadLocalQueue,
+} from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import type { DriverQueues } from '../agents/driver-queues.ts';
 import { ControlProtocolError } from '../conductor/control-protocol-error.ts';
@@ -67,7 +74,11 @@ function fixture({
     interfaces: () => [],
     nextUniqueNumber: () => 1,
   };
-  const agent = new NativeResourceAgent({ commands, answers, store, channels, onFreeFail, onError }, freeLimit, 'nra');
+  const agent = new NativeResourceAgent(
+    { schedule: new Schedule(platform), timerSlackNs: 0, commands, answers, store, channels, onFreeFail, onError },
+    freeLimit,
+    'nra',
+  );
   const queues = { proxy: () => commands, inbox: () => answers } as Partial<DriverQueues> as DriverQueues;
   const proxy = new NativeResourceProxy({ config, platform, systemCounters, onError }, queues, () => 0);
   agent.onStart();
@@ -104,14 +115,14 @@ describe('native resources', () => {
     expect(driver.systemCounters.get('BYTES_CURRENTLY_MAPPED').get()).toBe(LOG_LENGTH);
   });
 
-  it('have pending work if there is a command, or always if the resolver must be polled', () => {
-    const driver = fixture();
-    expect(driver.agent.hasPendingWork()).toBe(false);
-    driver.proxy.newLog(LOG, TERM_LENGTH, true);
-    expect(driver.agent.hasPendingWork()).toBe(true);
+  it('are due if there is a command, and poll if the resolver must be polled', () => {
+    const [driver, withResolver] = [fixture(), fixture({ hasOwnWork: true })];
     driver.agent.doWork();
-    expect([driver.agent.hasPendingWork(), driver.proxy.hasPendingWork]).toEqual([false, true]);
-    expect(fixture({ hasOwnWork: true }).agent.hasPendingWork()).toBe(true);
+    withResolver.agent.doWork();
+    expect(driver.agent.schedule.restNs()).toBeGreaterThan(0);
+    expect(withResolver.agent.schedule.restNs()).toBe(REST_UNSIGNALLED);
+    driver.proxy.newLog(LOG, TERM_LENGTH, true);
+    expect(driver.agent.schedule.restNs()).toBe(REST_DUE);
   });
 
   it('have a separate directory for images', () => {

@@ -33,6 +33,8 @@ const SKIPPED_MAX = 64;
 export class SecureSocket implements DatagramSocket {
   /** Who has sent the datagram that is being delivered. */
   sender: Peer | undefined = undefined;
+  /** Whether the last poll has given up before the socket was empty. */
+  hasBacklog = false;
   readonly #socket: DatagramSocket;
   readonly #dependencies: SecureSocketDependencies;
   readonly #table: LinkTable;
@@ -106,6 +108,7 @@ export class SecureSocket implements DatagramSocket {
       bytesReceived += this.#socket.poll(this.#onDatagram, context, wanted);
       const isEmpty = this.#arrivedCount - arrivedBefore < wanted;
       if (isEmpty || this.#deliveredCount >= limit || this.#arrivedCount - this.#deliveredCount >= SKIPPED_MAX) {
+        this.hasBacklog = !isEmpty;
         return bytesReceived - this.#openedCount * SECURITY_OVERHEAD;
       }
     }

@@ -40,6 +40,8 @@ export interface DataSenderOptions {
 }
 
 export class DataSender {
+  /** Result of `send`: whether it has sent all that was published. */
+  isDrained = false;
   readonly #terms: readonly AtomicBuffer[];
   readonly #termLength: number;
   readonly #mtuLength: number;
@@ -128,18 +130,19 @@ export class DataSender {
     if (length > 0) {
       this.#position.addRelease(length);
     }
-    this.#trackBackPressure(bytesSent, isHeldBack);
+    this.isDrained = this.#awaitedTerm !== undefined;
+    if (bytesSent > 0) {
+      this.#hasProgressed = true;
+    } else if (isHeldBack && this.#hasProgressed) {
+      this.#countBackPressure();
+    }
     return bytesSent;
   }
 
   /** Counts the first pass after progress in which the window was too small to send. */
-  #trackBackPressure(bytesSent: number, isHeldBack: boolean): void {
-    if (bytesSent > 0) {
-      this.#hasProgressed = true;
-    } else if (isHeldBack && this.#hasProgressed) {
-      this.#hasProgressed = false;
-      this.#backPressureEvents.incrementRelease();
-      this.#counters.senderFlowControlLimits.incrementRelease();
-    }
+  #countBackPressure(): void {
+    this.#hasProgressed = false;
+    this.#backPressureEvents.incrementRelease();
+    this.#counters.senderFlowControlLimits.incrementRelease();
   }
 }

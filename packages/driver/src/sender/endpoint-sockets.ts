@@ -21,6 +21,8 @@ export interface EndpointSocketOptions {
   readonly isUnicastConnected: boolean;
   /** Selects a port for a channel with port 0. */
   readonly ports: WildcardPortManager;
+  /** Called when a control frame arrives. */
+  readonly onReadable: () => void;
 }
 
 /** @source aeron-driver/UdpChannelTransport */
@@ -97,25 +99,27 @@ function failureOf(socket: DatagramSocket): Error | undefined {
 }
 
 function unicastOptions(
-  { channel, isUnicastConnected, ...lengths }: EndpointSocketOptions,
+  { channel, isUnicastConnected, onReadable, ...lengths }: EndpointSocketOptions,
   bind: SocketAddress,
 ): DatagramOptions {
   const hasOneDestination = channel.controlMode === 'none' && channel.hasExplicitEndpoint;
   return {
     bind,
+    onReadable,
     ...(hasOneDestination && isUnicastConnected && { connect: channel.remoteData }),
     receiveBufferLength: lengths.receiveBufferLength,
     sendBufferLength: lengths.sendBufferLength,
   };
 }
 
-function controlOptions({ channel, receiveBufferLength }: EndpointSocketOptions): DatagramOptions {
+function controlOptions({ channel, receiveBufferLength, onReadable }: EndpointSocketOptions): DatagramOptions {
   const { family, port } = channel.remoteControl;
   return {
     bind: { family, address: family === 'IPv6' ? '::' : '0.0.0.0', port },
     reuseAddress: true,
     multicast: { ...interfaceOf(channel), group: channel.remoteControl },
     receiveBufferLength,
+    onReadable,
   };
 }
 

@@ -11,7 +11,14 @@
  * @source aeron-driver/SendChannelEndpoint
  */
 
-import { AeronError, AtomicBuffer, type Clock, type DatagramHandler, type SocketAddress } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  type Clock,
+  type DatagramHandler,
+  type Duty,
+  type SocketAddress,
+} from '@aeron/core/internal';
 import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { LossGenerator } from '../loss/loss-generator.ts';
@@ -21,7 +28,7 @@ import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from '.
 import type { SendTimestamp } from './send-timestamp.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { SenderPublication } from './sender-publication.ts';
-import type { SenderShared } from './sender-shared.ts';
+import { type SenderShared, SenderStage } from './sender-shared.ts';
 import { TermRun } from './term-run.ts';
 
 /** Maximum number of control datagrams that one endpoint processes in a pass, unless it has more publications. */
@@ -31,6 +38,8 @@ export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
 /** Parameters of an endpoint. */
 export interface SendChannelEndpointOptions extends SenderShared {
+  /** The work of its duty. */
+  readonly poll: (endpoint: SendChannelEndpoint) => number;
   readonly endpointId: number;
   readonly channel: UdpChannel;
   readonly sockets: EndpointSockets;
@@ -48,6 +57,8 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly multicastTtl: number;
   readonly controlLoss: LossGenerator | undefined;
   readonly sockets: EndpointSockets;
+  /** Reads the control socket. */
+  readonly duty: Duty;
   isOpen = false;
   readonly #publications: SenderPublication[] = [];
   readonly #publicationsByStream = new Map<number, Map<number, SenderPublication>>();
@@ -85,6 +96,8 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.#address = options.channel.remoteData;
     this.#lastResolutionNs = options.clock.nanoTime();
     this.#part = new TermRun(options.sockets.data.runLimit);
+    const work = { doWork: options.poll.bind(undefined, this) };
+    this.duty = options.schedule.add(work, { stage: SenderStage.CONTROL, repeats: false, needsWakeUps: true });
   }
 
   /** Sends one datagram. @returns bytes accepted; less than `length` if it must be sent again. */
@@ -169,12 +182,17 @@ export class SendChannelEndpoint implements DestinationSocket {
     const limit = Math.max(MAX_CONTROL_DATAGRAMS_PER_POLL, this.#publications.length);
     for (let i = 0; i < limit; i++) {
       const countBefore = this.#receivedCount;
-      bytesReceived += control.poll(handler, 0, 1);
+      const length = control.poll(handler, 0, 1);
+      bytesReceived += length;
       const hasReceived = this.#receivedCount !== countBefore; // a datagram may be empty, so bytes don't tell
+      if (!hasReceived && length === 0) {
+        return bytesReceived;
+      }
       if (!hasReceived || counters.retransmittedLength - lengthBefore >= MAX_RETRANSMIT_LENGTH_PER_POLL) {
         break;
       }
     }
+    this.duty.wake(); // the socket may not be empty yet
     return bytesReceived;
   }
 
@@ -297,6 +315,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   /** @cold */
   close(): void {
     this.isOpen = false;
+    this.duty.close();
     this.sockets.close();
   }
 

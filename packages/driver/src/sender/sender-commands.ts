@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and destinations. Owns the lists
- * that the sender visits in each pass. A failed command is reported to the conductor and changes nothing.
+ * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and destinations. Each
+ * endpoint and publication is a duty of the sender. A failed command is reported to the conductor and changes nothing.
  *
  * @source aeron-driver/SenderProxy
  */
@@ -21,6 +21,7 @@ import { NO_LOSS } from '../loss/loss-generator.ts';
 import { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
 import { stateSlot } from '../shared-state/state-table.ts';
+import { streamWakes } from '../shared-state/stream-wakes.ts';
 import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
 import { SendChannelEndpoint } from './send-channel-endpoint.ts';
@@ -37,13 +38,16 @@ export class SenderCommands {
   readonly endpoints: SendChannelEndpoint[] = [];
   readonly #resources: SenderResources;
   readonly #shared: SenderShared;
+  readonly #poll: (endpoint: SendChannelEndpoint) => number;
   readonly #ports: WildcardPortManager;
   /** Endpoints whose sockets are being opened. */
   readonly #opening: SendChannelEndpoint[] = [];
   /** Endpoints whose sockets are being reconnected. */
   readonly #moving: SendChannelEndpoint[] = [];
 
-  constructor(resources: SenderResources, shared: SenderShared) {
+  /** @param poll reads the control frames of an endpoint. */
+  constructor(resources: SenderResources, shared: SenderShared, poll: (endpoint: SendChannelEndpoint) => number) {
+    this.#poll = poll;
     this.#resources = resources;
     this.#shared = shared;
     this.#ports = new WildcardPortManager(resources.config.wildcardPortRange, true);
@@ -141,7 +145,8 @@ export class SenderCommands {
     const countIndicator =
       destinationsCounterId === NO_COUNTER ? undefined : new AtomicCounter(counterValues, destinationsCounterId);
     const loss = endpointLoss?.(channel) ?? NO_LOSS;
-    return new SendChannelEndpoint({
+    const endpoint: SendChannelEndpoint = new SendChannelEndpoint({
+      poll: this.#poll,
       endpointId,
       channel,
       sockets: new EndpointSockets(security?.sockets(channel.security, true, channel.ownerKeyName) ?? datagrams, {
@@ -151,6 +156,7 @@ export class SenderCommands {
         receiveBufferLength: lengths.socketReceiveBufferLength,
         isUnicastConnected: config.isUnicastConnected,
         ports: this.#ports,
+        onReadable: () => endpoint.duty.wake(),
       }),
       destinations: isMultiDestination
         ? new MultiDestination(controlMode, this.#shared.clock, countIndicator)
@@ -161,11 +167,13 @@ export class SenderCommands {
       dataLoss: loss.data,
       controlLoss: loss.control,
     });
+    return endpoint;
   }
 
   #onOpened(endpoint: SendChannelEndpoint): void {
     const { data, control, localAddress } = endpoint.sockets;
     endpoint.isOpen = true;
+    endpoint.duty.wake();
     this.#shared.outbox.send({
       kind: 'endpoint-opened',
       endpointId: endpoint.endpointId,
@@ -247,7 +255,7 @@ export class SenderCommands {
   ): SenderPublication {
     try {
       checkLog(spec, log);
-      const { counterValues, config, wakeFile, watches } = this.#resources;
+      const { counterValues, config, wakeFile, stateMemory } = this.#resources;
       return new SenderPublication({
         ...this.#shared,
         spec,
@@ -255,7 +263,8 @@ export class SenderCommands {
         state,
         counterValues,
         config,
-        watchData: () => watches?.add(logTopic(wakeFile, log.metadata, 'data')),
+        dataTopic: logTopic(wakeFile, log.metadata, 'data'),
+        wakes: streamWakes({ memory: stateMemory }, 'sender'),
         output: new StreamOutput(endpoint, spec.isResponse),
         flowControl: this.#createFlowControl(spec, endpoint),
         onConnected: ({ spec: { isResponse, responseCorrelationId } }) =>

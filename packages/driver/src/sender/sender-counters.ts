@@ -26,6 +26,8 @@ export class SenderCounters {
   readonly silentAddresses: AtomicCounter;
   /** Short sends of the sender. After a short send it polls the control sockets at once. */
   shortSendCount = 0;
+  /** Bytes of data and heartbeats in the current pass. */
+  passLength = 0;
   /** Retransmitted bytes since the start. Used to limit the retransmissions in one pass. */
   retransmittedLength = 0;
   readonly #shortSends: AtomicCounter;

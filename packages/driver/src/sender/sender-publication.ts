@@ -3,7 +3,7 @@
  * The sender's half of a network publication. It shares the log, counters and one slot of state with the conductor's half,
  * conductor/network/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
  *
- *     each pass    SETUP frame, until a receiver has reported or when one asks for it
+ *     each visit   SETUP frame, until a receiver has reported or when one asks for it
  *                  data, up to the sender limit
  *                  without data: heartbeat, flow control of idle streams, timeouts of receivers
  *                  delayed retransmissions
@@ -32,21 +32,23 @@ import {
   AtomicCounter,
   type CachedClock,
   type CycleTime,
+  type Duty,
   Int64Cell,
-  type Watch,
+  type Topic,
 } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
 import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import { reportStepLength, type StreamWakes } from '../shared-state/stream-wakes.ts';
 import { DataSender } from './data-sender.ts';
 import { ReceiptRound } from './receipt-round.ts';
 import { ReceiverLiveness } from './receiver-liveness.ts';
 import { Resender } from './resender.ts';
 import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
 import type { SenderCounters } from './sender-counters.ts';
-import type { SenderShared } from './sender-shared.ts';
+import { type SenderShared, SenderStage } from './sender-shared.ts';
 import { HeartbeatFlags, StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 
@@ -67,7 +69,7 @@ const GROUP_RESEND_LENGTH = 256 * 1024;
 /** A closing driver can't repeat the end of a stream later, so it sends several copies. */
 const LAST_HEARTBEAT_COUNT = 5;
 
-/** Interval at which an idle stream checks the timeouts of its receivers. */
+/** Interval at which an idle stream checks the timeouts of its receivers, if it is visited. Else it does so with its heartbeats. */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
 
 /** Parameters of a publication. */
@@ -79,8 +81,8 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly flowControl: FlowControl;
   readonly counterValues: AtomicBuffer;
   readonly config: SenderConfig;
-  /** Makes new data wake the sender. */
-  readonly watchData?: () => Watch | undefined;
+  readonly dataTopic: Topic;
+  readonly wakes: StreamWakes;
   /** Called for the first receiver. @returns false to be called again in the next pass. */
   readonly onConnected: (publication: SenderPublication) => boolean;
 }
@@ -112,7 +114,11 @@ export class SenderPublication {
   readonly #retransmits: RetransmitHandler;
   readonly #resender: Resender;
   readonly #resend: Resend;
-  readonly #watch: Watch | undefined;
+  readonly #duty: Duty;
+  readonly #wakes: StreamWakes;
+  readonly #isWoken: boolean;
+  readonly #slackNs: number;
+  readonly #reportStepLength: number;
   readonly #receipts: Receipts;
   readonly #isForPeer: boolean;
   #round: ReceiptRound | undefined;
@@ -123,8 +129,8 @@ export class SenderPublication {
   /** Time until the next SETUP that nobody has asked for. */
   #invitationIntervalNs = 0;
   #nextRefusalNs = Number.NEGATIVE_INFINITY;
-  /** An idle stream checks only for new data until this time, unless a control frame arrives. */
-  #restUntilNs = Number.NEGATIVE_INFINITY;
+  /** Until this time a visit looks only for new data, unless a control frame arrives. */
+  #nextCheckNs = Number.NEGATIVE_INFINITY;
   /**
    * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies took the sender
    * more than half a term beyond it, its status messages would be rejected, and it would get nothing.
@@ -137,8 +143,8 @@ export class SenderPublication {
   #setupPosition = 0;
   #setupDeadlineNs = Number.NEGATIVE_INFINITY;
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
-  /** Whether the last pass found no data, so that the conductor may skip the stream. */
-  #isQuiet = true;
+  /** Bytes sent since the conductor was last woken. */
+  #unreportedLength = 0;
   /** Whether no data can be sent before a control frame arrives. Then a pass saves the look into the log, which misses the caches. */
   #isMute = false;
   #hasInitialConnection = false;
@@ -196,49 +202,85 @@ export class SenderPublication {
     this.#showRequiredReceivers();
     this.#receipts = new Receipts(log.metadata);
     this.#receipts.open(this.#position.get());
-    this.#watch = options.watchData?.();
+    this.#isWoken = options.schedule.watches?.isWoken === true;
+    this.#slackNs = config.timerSlackNs;
+    this.#reportStepLength = this.#isWoken ? reportStepLength(spec.publicationWindowLength) : 0;
+    this.#duty = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
+    this.#duty.watch(options.dataTopic);
+    this.#wakes = options.wakes;
+    this.#wakes.set(spec.stateIndex, this.#duty);
   }
 
-  /** Whether it has a short timer. The others can be late by one long park. */
-  get needsPolling(): boolean {
-    return this.#retransmits.isActive || this.#areReceiptsWanted;
-  }
-
-  /** Does one pass. @returns bytes of data and heartbeats sent. */
-  send(now: CycleTime): number {
-    if (now.ns < this.#restUntilNs && (this.#isMute || this.#dataSender.isWaiting)) {
-      this.#isQuiet ||= true; // avoid the write if it is already true: there may be thousands of idle streams
+  /** @returns bytes of data and heartbeats sent. */
+  doWork(now: CycleTime): number {
+    const dataSender = this.#dataSender;
+    // A thread that polls comes here in each pass, and there may be thousands of idle streams.
+    if (!this.#isWoken && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
       return 0;
     }
     if (!this.output.endpoint.isOpen) {
+      this.#duty.poll();
       return 0;
     }
     if (this.#isSetupElicited || (!this.#hasInitialConnection && this.#mayInvite(now))) {
       this.#checkSetup(now);
     }
-    let bytesSent = this.#dataSender.send();
-    if (bytesSent > 0) {
+    const shortSendCount = this.#counters.shortSendCount;
+    let bytesSent = dataSender.send();
+    const hasSent = bytesSent > 0;
+    let mustPoll = shortSendCount !== this.#counters.shortSendCount;
+    if (hasSent) {
       this.#lastDataNs = now.ns;
-      this.#wakeConductor();
+      this.#unreportedLength += bytesSent;
+      if (this.#unreportedLength >= this.#reportStepLength) {
+        this.#wakeConductor();
+      }
+      if (!dataSender.isDrained) {
+        this.#duty.wake();
+      }
     } else {
-      this.#isQuiet = true;
       bytesSent = this.#checkHeartbeat(now);
       this.#onIdle(now);
     }
-    this.#retransmits.processTimeouts(this.#resend, now);
+    if (this.#retransmits.isActive) {
+      this.#retransmits.processTimeouts(this.#resend, now);
+      mustPoll = true;
+    }
     if (now.ns > this.#resendStartDeadlineNs) {
       this.#showResendStart(now);
     }
-    if (this.#areReceiptsWanted) {
+    if (this.#round !== undefined || this.#receipts.requestCount !== this.#servedRequestCount) {
       this.#collectReceipts(now);
+      mustPoll = true;
     }
-    const isConnected = this.#hasInitialConnection;
-    const heartbeatNs = isConnected ? this.#lastDataNs + HEARTBEAT_INTERVAL_NS : Number.POSITIVE_INFINITY;
-    this.#restUntilNs = this.#isResting
-      ? Math.min(now.ns + REST_CHECK_INTERVAL_NS, heartbeatNs)
-      : Number.NEGATIVE_INFINITY;
-    this.#isMute = !isConnected || (this.#isQuiet && this.#state.isEndOfStream);
+    this.#planVisit(now, hasSent, mustPoll);
+    this.#counters.passLength += bytesSent;
     return bytesSent;
+  }
+
+  #planVisit(now: CycleTime, hasSent: boolean, mustPoll: boolean): void {
+    const duty = this.#duty;
+    const isConnected = this.#hasInitialConnection;
+    const heartbeatNs = this.#lastDataNs + HEARTBEAT_INTERVAL_NS;
+    if (!this.#isWoken) {
+      const isResting =
+        (isConnected || this.#isForPeer) && !this.#isSetupElicited && !mustPoll && !this.spec.spiesSimulateConnection;
+      const checkNs = Math.min(now.ns + REST_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
+      this.#nextCheckNs = isResting ? checkNs : Number.NEGATIVE_INFINITY;
+      this.#isMute = !isConnected || (!hasSent && this.#state.isEndOfStream);
+      return;
+    }
+    if (mustPoll) {
+      duty.poll();
+    }
+    // A time in the past belongs to a frame that is not sent at present.
+    let dueNs = heartbeatNs < now.ns ? now.ns + HEARTBEAT_INTERVAL_NS : heartbeatNs;
+    if (this.#lastSetupNs + SETUP_INTERVAL_NS >= now.ns) {
+      dueNs = Math.min(dueNs, this.#lastSetupNs + SETUP_INTERVAL_NS);
+    }
+    if (dueNs + 1 < duty.deadlineNs) {
+      duty.wakeAt(dueNs + 1, this.#slackNs);
+    }
   }
 
   /**
@@ -276,7 +318,7 @@ export class SenderPublication {
     this.lastStatusMessageNs = this.#clock.nanoTime();
     this.expectReceiver();
     this.#isSetupElicited = true;
-    this.#restUntilNs = Number.NEGATIVE_INFINITY;
+    this.#wake();
     this.#flowControl.onSetupTriggered(report);
     this.output.onSetupRequested(sourceAddress, sourcePort);
   }
@@ -300,7 +342,7 @@ export class SenderPublication {
     }
     this.#hasInitialConnection = true;
     this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
-    this.#restUntilNs = Number.NEGATIVE_INFINITY;
+    this.#wake();
     this.lastStatusMessageNs = now.ns;
     this.#limit.getInto(this.#cell);
     this.#cell.value = this.#flowControl.onStatusMessage(report, this.#cell.value, this.#clock.coarseNanoTime());
@@ -315,7 +357,7 @@ export class SenderPublication {
   onNak(range: NakRange): void {
     this.#naksReceived.incrementRelease();
     this.#round?.onNak();
-    this.#restUntilNs = Number.NEGATIVE_INFINITY;
+    this.#wake();
     this.#retransmits.onNak(range, this.termLength, this.#flowControl, this.#resend, this.#clock.now);
   }
 
@@ -345,7 +387,7 @@ export class SenderPublication {
 
   /** Called when a receiver has reported an error. Flow control stops waiting for it. */
   onReceiverError(receiverId: bigint, groupTag: bigint | undefined): void {
-    this.#restUntilNs = Number.NEGATIVE_INFINITY;
+    this.#wake();
     this.#flowControl.onError(receiverId, groupTag);
   }
 
@@ -365,30 +407,21 @@ export class SenderPublication {
 
   /** Removes the receiver without waiting for its timeout. The conductor sees this after the next idle pass. */
   removeReceiver(idLow: number, idHigh: number): void {
-    this.#restUntilNs = Number.NEGATIVE_INFINITY;
+    this.#wake();
     this.#liveness.remove(idLow, idHigh);
   }
 
   /** Releases the log. @cold */
   release(): void {
     this.#receipts.isDeliveredAtClose = false; // nobody would answer
-    this.#watch?.close();
+    this.#duty.close();
+    this.#wakes.set(this.spec.stateIndex, undefined);
     this.#log.close();
   }
 
-  /** Whether the stream is idle: only new data, a control frame or a timer of 100 ms or more needs work. */
-  get #isResting(): boolean {
-    return (
-      (this.#hasInitialConnection || this.#isForPeer) &&
-      !this.#isSetupElicited &&
-      this.#round === undefined &&
-      !this.#retransmits.isActive &&
-      !this.spec.spiesSimulateConnection
-    );
-  }
-
-  get #areReceiptsWanted(): boolean {
-    return this.#round !== undefined || this.#receipts.requestCount !== this.#servedRequestCount;
+  #wake(): void {
+    this.#nextCheckNs = Number.NEGATIVE_INFINITY;
+    this.#duty.wake();
   }
 
   /** @cold */
@@ -413,10 +446,8 @@ export class SenderPublication {
   }
 
   #wakeConductor(): void {
-    if (this.#isQuiet) {
-      this.#isQuiet = false;
-      this.#state.wakeConductor();
-    }
+    this.#unreportedLength = 0;
+    this.#state.wakeConductor();
   }
 
   #checkSetup(now: CycleTime): void {
@@ -480,6 +511,7 @@ export class SenderPublication {
       this.#counters.onShortSend();
     }
     this.#lastDataNs = now.ns;
+    this.#wakeConductor(); // the publisher may have moved, although nothing could be sent
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;
   }
@@ -514,6 +546,7 @@ export class SenderPublication {
     if (!isTooFar) {
       this.#position.proposeMaxRelease(spyPosition);
     }
+    this.#wakeConductor();
   }
 
   #onIdle(now: CycleTime): void {
@@ -521,6 +554,9 @@ export class SenderPublication {
       this.#followSpies(now);
       this.#position.getInto(this.#cell);
     } else {
+      if (this.#unreportedLength > 0) {
+        this.#wakeConductor();
+      }
       this.#limit.getInto(this.#cell);
     }
     this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the parts of the sender share. Sender only. */
-import type { CachedClock } from '@aeron/core/internal';
+import type { CachedClock, Schedule } from '@aeron/core/internal';
 import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
 import type { DriverEvents } from '../events/driver-events.ts';
 import type { SenderCounters } from './sender-counters.ts';
@@ -9,7 +9,11 @@ import type { SenderCounters } from './sender-counters.ts';
 export interface SenderShared {
   /** The time of this pass. */
   readonly clock: CachedClock;
+  readonly schedule: Schedule;
   readonly counters: SenderCounters;
   readonly outbox: ConductorOutbox;
   readonly events: DriverEvents;
 }
+
+/** The stages of the sender's schedule. */
+export const SenderStage = { COMMANDS: 0, PUBLICATIONS: 1, CONTROL: 2 } as const;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_HEADER_BLOCK_LENGTH, FrameType } from '@aeron/codecs/internal';
-import { AtomicCounter } from '@aeron/core/internal';
+import { AtomicCounter, REST_DUE } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
@@ -536,16 +536,17 @@ describe('a duty cycle', () => {
     expect(harness.system('STATUS_MESSAGES_RECEIVED')).toBe(5);
   });
 
-  it('has pending work when there is a command, and does not count idle time as a duty cycle', () => {
+  it('is due when there is a command, and does not count idle time as a duty cycle', () => {
     const harness = new SenderHarness();
-    harness.run(1 * MS);
-    expect(harness.sender.hasPendingWork()).toBe(false);
+    harness.run(2 * MS);
+    expect(harness.sender.schedule.restNs()).toBeGreaterThan(0);
     harness.commands.offer({ kind: 'close-send-endpoint', endpointId: 1 });
-    expect(harness.sender.hasPendingWork()).toBe(true);
+    expect(harness.sender.schedule.restNs()).toBe(REST_DUE);
     harness.pass();
-    expect(harness.sender.hasPendingWork()).toBe(false);
+    harness.pass();
+    expect(harness.sender.schedule.restNs()).toBeGreaterThan(0);
     harness.world.step(500 * MS);
-    harness.sender.onResume();
+    harness.sender.schedule.hasRested = true;
     harness.pass();
     expect(harness.system('SENDER_MAX_CYCLE_TIME')).toBe(1 * MS);
   });

@@ -4,8 +4,7 @@
  * memory and the state table with the conductor, so it can run in any thread. It never blocks. The work for one publication or endpoint in a
  * pass is bounded, so that others are served in time.
  *
- *     each pass    one command ─▶ every publication, starting with another one each time ─▶ control sockets, when due
- *                  ─▶ names of silent destinations, once a second
+ *     stages    a command, sockets that open, names of silent destinations ─▶ publications ─▶ control sockets
  *
  * @hot
  * @source aeron-driver/Sender
@@ -13,196 +12,156 @@
 
 import {
   type Agent,
-  type AgentInbox,
   CachedClock,
-  type Clock,
   type CycleTime,
+  type Duty,
   DutyCycleTracker,
-  type Topic,
+  NS_PER_MS,
+  Schedule,
 } from '@aeron/core/internal';
 import type { SenderCommand } from '../agents/agent-commands.ts';
 import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
 import { ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
 import type { SenderResources } from '../agents/network-resources.ts';
 import { type DriverEvents, NO_DRIVER_EVENTS } from '../events/driver-events.ts';
+import { TICK_MS } from '../security/limits.ts';
+import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
 import { ControlTransportPoller } from './control-transport-poller.ts';
 import type { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SenderCommands } from './sender-commands.ts';
 import { SenderCounters } from './sender-counters.ts';
-import type { SenderPublication } from './sender-publication.ts';
+import { SenderStage } from './sender-shared.ts';
 
 export class Sender implements Agent {
   readonly roleName: string;
-  readonly #realClock: Clock;
+  readonly schedule: Schedule;
+  readonly #resources: SenderResources;
   readonly #clock = new CachedClock();
-  readonly #inbox: AgentInbox<SenderCommand>;
+  readonly #duty: Duty;
   readonly #outbox: ConductorOutbox;
   readonly #counters: SenderCounters;
-  readonly #dutyCycle: DutyCycleTracker;
-  readonly #publications: readonly SenderPublication[];
-  readonly #endpoints: readonly SendChannelEndpoint[];
   readonly #commands: SenderCommands;
   readonly #controlPoller: ControlTransportPoller;
   readonly #events: DriverEvents;
+  readonly #wakes: StreamWakes;
   readonly #onCommand: (command: SenderCommand) => void;
-  readonly #pollIntervalNs: number;
-  readonly #pollRatio: number;
-  readonly #reResolutionIntervalNs: number;
-  readonly #conductorTopic: Topic | undefined;
-  readonly #security: SenderResources['security'];
-  #hadShortSend = false;
-  #startIndex = 0;
+  /** Whether this pass reads the control sockets. Undefined until the first of them asks. */
+  #isPollDue: boolean | undefined = undefined;
+  #shortSendsBefore = 0;
   #passesSincePoll = 0;
   #pollDeadlineNs = 0;
-  #reResolutionDeadlineNs = 0;
+  #reResolutionDeadlineNs = Number.POSITIVE_INFINITY;
   #lastErrorNs = Number.NEGATIVE_INFINITY;
 
   constructor(resources: SenderResources, roleName = 'sender') {
-    const { config, clock, conductor, counterValues, events = NO_DRIVER_EVENTS } = resources;
-    this.roleName = roleName;
+    const { config, conductor, counterValues, events = NO_DRIVER_EVENTS } = resources;
     const counters = new SenderCounters(counterValues);
-    const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName);
-    const commands = new SenderCommands(resources, { clock: this.#clock, counters, outbox, events });
-    this.#realClock = clock;
-    this.#inbox = resources.inbox;
-    this.#outbox = outbox;
-    this.#counters = counters;
-    this.#dutyCycle = new DutyCycleTracker({
+    const tracker = new DutyCycleTracker({
       maxCycleTime: counters.maxCycleTime,
       cycleTimeThresholdExceededCount: counters.cycleTimeThresholdExceeded,
       cycleTimeThresholdNs: config.senderCycleThresholdNs,
     });
+    const schedule = new Schedule(resources, { time: this.#clock, tracker, onError: (error) => this.#onError(error) });
+    const duty = schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: SenderStage.COMMANDS });
+    const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName, duty);
+    const shared = { clock: this.#clock, schedule, counters, outbox, events };
+    const commands = new SenderCommands(resources, shared, (endpoint) => this.#poll(endpoint));
+    resources.inbox.wakes(duty);
+    this.roleName = roleName;
+    this.schedule = schedule;
+    this.#resources = resources;
+    this.#duty = duty;
+    this.#outbox = outbox;
+    this.#counters = counters;
     this.#commands = commands;
-    this.#publications = commands.publications;
-    this.#endpoints = commands.endpoints;
     this.#controlPoller = new ControlTransportPoller(counters, outbox, events);
     this.#events = events;
-    this.#security = resources.security;
-    this.#conductorTopic = resources.conductorTopic;
+    this.#wakes = streamWakes({ memory: resources.stateMemory }, 'sender');
     this.#onCommand = (command) => commands.onCommand(command);
-    this.#pollIntervalNs = config.statusMessageTimeoutNs / 2;
-    this.#pollRatio = config.sendToStatusMessagePollRatio;
-    this.#reResolutionIntervalNs = config.reResolutionCheckIntervalNs;
-  }
-
-  get isDormant(): boolean {
-    for (let i = 0; i < this.#publications.length; i++) {
-      if ((this.#publications[i] as SenderPublication).needsPolling) {
-        return false;
-      }
-    }
-    return !this.#hadShortSend && !this.#outbox.hasUnsent && !this.#commands.isAwaitingSockets;
-  }
-
-  hasPendingWork(): boolean {
-    return !this.#inbox.isEmpty || this.#publications.length > 0 || this.#outbox.hasUnsent;
-  }
-
-  onResume(): void {
-    this.#dutyCycle.update(this.#realClock.nanoTime());
   }
 
   onStart(): void {
-    const nowNs = this.#realClock.nanoTime();
-    this.#clock.updateNanoTime(nowNs);
-    this.#dutyCycle.update(nowNs);
-    this.#reResolutionDeadlineNs = nowNs + this.#reResolutionIntervalNs;
+    const { clock, config } = this.#resources;
+    this.#clock.updateNanoTime(clock.nanoTime());
+    if (config.reResolutionCheckIntervalNs > 0) {
+      this.#reResolutionDeadlineNs = this.#clock.now.ns + config.reResolutionCheckIntervalNs;
+    }
   }
 
   doWork(): number {
-    const now = this.#clock.startCycle(this.#realClock, this.#dutyCycle);
+    const counters = this.#counters;
     this.#events.refresh();
-    this.#security?.onDutyCycle();
-    let workCount = this.#outbox.flush();
-    workCount += this.#inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
-    workCount += this.#commands.checkSockets();
-
-    const shortSendsBefore = this.#counters.shortSendCount;
-    const bytesSent = this.#send(now);
-    const isPollDue =
-      bytesSent === 0 ||
-      ++this.#passesSincePoll >= this.#pollRatio ||
-      this.#pollDeadlineNs < now.ns ||
-      shortSendsBefore !== this.#counters.shortSendCount;
-    if (isPollDue) {
-      this.#passesSincePoll = 0;
-      this.#pollDeadlineNs = now.ns + this.#pollIntervalNs;
-      workCount += this.#poll(now);
+    this.#resources.security?.onDutyCycle();
+    this.#isPollDue = undefined;
+    this.#shortSendsBefore = counters.shortSendCount;
+    counters.passLength = 0;
+    const workCount = this.schedule.doWork();
+    if (counters.passLength > 0) {
+      counters.bytesSent.addRelease(counters.passLength);
     }
-    if (this.#reResolutionIntervalNs > 0 && this.#reResolutionDeadlineNs < now.ns) {
-      this.#reResolutionDeadlineNs = now.ns + this.#reResolutionIntervalNs;
-      this.#checkReResolution(now.ns);
-    }
-    this.#hadShortSend = shortSendsBefore !== this.#counters.shortSendCount;
-    if (workCount + bytesSent > 0) {
-      this.#conductorTopic?.signal();
-    }
-    return workCount + bytesSent;
+    return workCount;
   }
 
   onClose(): void {
     this.#commands.close();
   }
 
-  #send(now: CycleTime): number {
-    const publications = this.#publications;
-    const count = publications.length;
-    const start = this.#startIndex < count ? this.#startIndex : 0;
-    this.#startIndex = start + 1;
-    let bytesSent = 0;
-    for (let i = start; i < count; i++) {
-      bytesSent += this.#sendOne(publications[i] as SenderPublication, now);
+  #serveCommands(now: CycleTime): number {
+    const { inbox, config, security } = this.#resources;
+    const duty = this.#duty;
+    this.#wakes.take();
+    const workCount =
+      this.#outbox.flush() + inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) + this.#commands.checkSockets();
+    if (this.#reResolutionDeadlineNs < now.ns) {
+      this.#reResolutionDeadlineNs = now.ns + config.reResolutionCheckIntervalNs;
+      this.#checkReResolution();
     }
-    for (let i = 0; i < start; i++) {
-      bytesSent += this.#sendOne(publications[i] as SenderPublication, now);
+    if (this.#commands.isAwaitingSockets) {
+      duty.poll();
     }
-    if (bytesSent > 0) {
-      this.#counters.bytesSent.addRelease(bytesSent);
+    if (this.#reResolutionDeadlineNs + 1 < duty.deadlineNs) {
+      duty.wakeAt(this.#reResolutionDeadlineNs + 1, config.timerSlackNs);
     }
-    return bytesSent;
+    if (security !== undefined && now.ns + TICK_MS * NS_PER_MS < duty.deadlineNs) {
+      duty.wakeAt(now.ns + TICK_MS * NS_PER_MS, config.timerSlackNs);
+    }
+    return workCount;
   }
 
-  /** Catches errors, so that a failing stream does not affect others. */
-  #sendOne(publication: SenderPublication, now: CycleTime): number {
-    try {
-      return publication.send(now);
-    } catch (error) {
-      this.#onError(error, now.ns);
-      return 0;
-    }
+  /** A thread that polls saves system calls while it sends: it reads the control sockets only in some passes. */
+  #poll(endpoint: SendChannelEndpoint): number {
+    const { now } = this.schedule;
+    this.#isPollDue ??= this.schedule.watches?.isWoken === true || this.#takePollTurn(now);
+    return this.#isPollDue && endpoint.isOpen ? this.#controlPoller.poll(endpoint, now) : 0;
   }
 
-  #poll(now: CycleTime): number {
-    let bytesReceived = 0;
-    for (let i = 0; i < this.#endpoints.length; i++) {
-      const endpoint = this.#endpoints[i] as SendChannelEndpoint;
-      if (endpoint.isOpen) {
-        bytesReceived += this.#pollEndpoint(endpoint, now);
-      }
+  #takePollTurn(now: CycleTime): boolean {
+    const { config } = this.#resources;
+    const isDue =
+      this.#counters.passLength === 0 ||
+      ++this.#passesSincePoll >= config.sendToStatusMessagePollRatio ||
+      this.#pollDeadlineNs < now.ns ||
+      this.#shortSendsBefore !== this.#counters.shortSendCount;
+    if (isDue) {
+      this.#passesSincePoll = 0;
+      this.#pollDeadlineNs = now.ns + config.statusMessageTimeoutNs / 2;
     }
-    return bytesReceived;
+    return isDue;
   }
 
-  #pollEndpoint(endpoint: SendChannelEndpoint, now: CycleTime): number {
-    try {
-      return this.#controlPoller.poll(endpoint, now);
-    } catch (error) {
-      this.#onError(error, now.ns);
-      return 0;
-    }
-  }
-
-  /** @cold */
-  #onError(error: unknown, nowNs: number): void {
+  /** A failing stream or socket does not affect others. @cold */
+  #onError(error: unknown): void {
+    const nowNs = this.schedule.now.ns;
     if (nowNs - this.#lastErrorNs >= ERROR_INTERVAL_NS) {
       this.#lastErrorNs = nowNs;
       this.#outbox.onError(error, true);
     }
   }
 
-  #checkReResolution(nowNs: number): void {
-    for (let i = 0; i < this.#endpoints.length; i++) {
-      (this.#endpoints[i] as SendChannelEndpoint).checkReResolution(nowNs);
+  /** @cold */
+  #checkReResolution(): void {
+    for (const endpoint of this.#commands.endpoints) {
+      endpoint.checkReResolution(this.schedule.now.ns);
     }
   }
 }

@@ -18,8 +18,8 @@ import {
   loadInt64VolatileCell,
   storeInt64ReleaseCell,
 } from '@aeron/core/internal';
-import { GAP_ENTRY_LENGTH, GAP_RING_CAPACITY, type StateSlot, WakeList } from './state-table.ts';
-import { Waker } from './wake-flags.ts';
+import { GAP_ENTRY_LENGTH, GAP_RING_CAPACITY, type StateSlot } from './state-table.ts';
+import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
 const SM_BEGIN_OFFSET = 0;
 const SM_END_OFFSET = 4;
@@ -65,9 +65,10 @@ const cell = new Int64Cell();
 export class SharedImageState {
   readonly #buffer: AtomicBuffer;
   readonly #start: number;
+  readonly #index: number;
   readonly #gapsStart: number;
-  readonly #conductor: Waker;
-  readonly #receiver: Waker;
+  readonly #conductor: StreamWakes;
+  readonly #receiver: StreamWakes;
   /** Output of `readStatusMessage`. */
   smPosition = 0;
   smWindowLength = 0;
@@ -80,13 +81,14 @@ export class SharedImageState {
     this.#buffer = slot.buffer;
     this.#start = slot.offset;
     this.#gapsStart = slot.gapsOffset;
-    this.#conductor = new Waker(slot, WakeList.CONDUCTOR_IMAGES);
-    this.#receiver = new Waker(slot, WakeList.RECEIVER_IMAGES);
+    this.#conductor = streamWakes(slot, 'conductor');
+    this.#receiver = streamWakes(slot, 'receiver');
+    this.#index = slot.index;
   }
 
-  /** Receiver: makes the conductor update the image in its next duty cycle, even if it is idle. */
+  /** Receiver: makes the conductor update the image. */
   wakeConductor(): void {
-    this.#conductor.wake();
+    this.#conductor.wake(this.#index);
   }
 
   /**
@@ -95,12 +97,14 @@ export class SharedImageState {
    * @param seen the last result. While the version does not change, this is a plain load.
    */
   conductorChange(seen: number): number {
-    return this.#changeSince(CONDUCTOR_CHANGE_OFFSET, seen);
+    const at = this.#start + CONDUCTOR_CHANGE_OFFSET;
+    return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
   }
 
   /** Version of the fields of the receiver, except times and counts. */
   receiverChange(seen: number): number {
-    return this.#changeSince(RECEIVER_CHANGE_OFFSET, seen);
+    const at = this.#start + RECEIVER_CHANGE_OFFSET;
+    return this.#buffer.int32[at >> 2] === seen ? seen : this.#buffer.getInt32Volatile(at);
   }
 
   /** Conductor: sets the contents of the next status message. */
@@ -316,20 +320,15 @@ export class SharedImageState {
     return change;
   }
 
-  #changeSince(offset: number, seen: number): number {
-    const at = this.#start + offset;
-    return this.#buffer.getInt32(at) === seen ? seen : this.#buffer.getInt32Volatile(at);
-  }
-
   /** Call it after the values were written. */
   #notifyReceiver(): void {
     this.#increment(CONDUCTOR_CHANGE_OFFSET);
-    this.#receiver.wake();
+    this.#receiver.wake(this.#index);
   }
 
   #notifyConductor(): void {
     this.#increment(RECEIVER_CHANGE_OFFSET);
-    this.#conductor.wake();
+    this.#conductor.wake(this.#index);
   }
 
   #increment(offset: number): void {

@@ -4,8 +4,8 @@
  * one writer. Positions and limits are counters, not part of this.
  */
 import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
-import { type StateSlot, WakeList } from './state-table.ts';
-import { Waker } from './wake-flags.ts';
+import type { StateSlot } from './state-table.ts';
+import { type StreamWakes, streamWakes } from './stream-wakes.ts';
 
 const RECEIVERS_OFFSET = 0;
 const HAS_UNICAST_EOS_OFFSET = 4;
@@ -25,17 +25,21 @@ const ALL_RECEIVERS = HAS_RECEIVERS | HAS_REQUIRED_RECEIVERS;
 export class SharedPublicationState {
   readonly #buffer: AtomicBuffer;
   readonly #start: number;
-  readonly #conductor: Waker;
+  readonly #index: number;
+  readonly #conductor: StreamWakes;
+  readonly #sender: StreamWakes;
 
   constructor(slot: StateSlot) {
     this.#buffer = slot.buffer;
     this.#start = slot.offset;
-    this.#conductor = new Waker(slot, WakeList.CONDUCTOR_PUBLICATIONS);
+    this.#index = slot.index;
+    this.#conductor = streamWakes(slot, 'conductor');
+    this.#sender = streamWakes(slot, 'sender');
   }
 
-  /** Sender: makes the conductor update the publication in its next duty cycle, even if it is idle. */
+  /** Sender: makes the conductor update the publication. */
   wakeConductor(): void {
-    this.#conductor.wake();
+    this.#conductor.wake(this.#index);
   }
 
   /** Writer: sender. Whether there was a status message within the connection timeout. */
@@ -90,6 +94,7 @@ export class SharedPublicationState {
   }
   set hasSpies(value: boolean) {
     this.#setFlag(HAS_SPIES_OFFSET, value);
+    this.#sender.wake(this.#index);
   }
 
   /** Writer: conductor. Nothing more will be published. */
@@ -114,12 +119,13 @@ export class SharedPublicationState {
   }
   set maxSpyPosition(value: number) {
     this.#buffer.putInt64Release(this.#start + MAX_SPY_POSITION_OFFSET, value);
+    this.#sender.wake(this.#index);
   }
 
   #setReceivers(bit: number, value: boolean): void {
     const word = this.#buffer.getInt32(this.#start + RECEIVERS_OFFSET);
     this.#buffer.putInt32Release(this.#start + RECEIVERS_OFFSET, value ? word | bit : word & ~bit);
-    this.#conductor.wake();
+    this.#conductor.wake(this.#index);
   }
 
   #flag(offset: number): boolean {

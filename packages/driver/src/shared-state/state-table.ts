@@ -13,26 +13,21 @@ export const GAP_RING_CAPACITY = 16;
 export const GAP_ENTRY_LENGTH = 12;
 const GAP_RING_LENGTH = GAP_ENTRY_LENGTH * GAP_RING_CAPACITY;
 
-/** Which agent is woken for which streams: see wake-flags.ts. */
-export const WakeList = { CONDUCTOR_PUBLICATIONS: 0, CONDUCTOR_IMAGES: 1, RECEIVER_IMAGES: 2 } as const;
-export type WakeList = (typeof WakeList)[keyof typeof WakeList];
-/** A slot belongs to a publication or to an image, so both lists of the conductor can share their flags. */
-const WORDS_OF_LIST = [0, 0, 1] as const;
-export const WAKE_WORD_LENGTH = 4;
-const WAKE_WORDS_LENGTH = 2 * WAKE_WORD_LENGTH;
-/** Each in its own cache lines. */
-const WAKE_SUMMARY_LENGTH = 128;
-const WAKE_SUMMARIES_LENGTH = 3 * WAKE_SUMMARY_LENGTH;
+/** The agents that have a half of a stream. Each has an area for its wake-ups: see stream-wakes.ts. */
+export const STREAM_AGENTS = ['conductor', 'sender', 'receiver'] as const;
+export type StreamAgent = (typeof STREAM_AGENTS)[number];
+/** In cache lines of its own. A bit for each slot follows. */
+export const WAKE_SUMMARY_LENGTH = 128;
+const WAKE_AREA_LENGTH = WAKE_SUMMARY_LENGTH + STATE_SLOT_COUNT / 8;
+const WAKE_AREAS_LENGTH = STREAM_AGENTS.length * WAKE_AREA_LENGTH;
 
 /** The memory is zeroed. The operating system provides its pages when slots are used. */
 export function createStateMemory(slotCount = STATE_SLOT_COUNT): SharedArrayBuffer {
-  return new SharedArrayBuffer(
-    WAKE_SUMMARIES_LENGTH + (STATE_SLOT_LENGTH + GAP_RING_LENGTH + WAKE_WORDS_LENGTH) * slotCount,
-  );
+  return new SharedArrayBuffer(WAKE_AREAS_LENGTH + (STATE_SLOT_LENGTH + GAP_RING_LENGTH) * slotCount);
 }
 
 function slotCountOf({ byteLength }: SharedArrayBuffer): number {
-  return (byteLength - WAKE_SUMMARIES_LENGTH) / (STATE_SLOT_LENGTH + GAP_RING_LENGTH + WAKE_WORDS_LENGTH);
+  return (byteLength - WAKE_AREAS_LENGTH) / (STATE_SLOT_LENGTH + GAP_RING_LENGTH);
 }
 
 /** The rings are behind all slots, because most streams do not use them. */
@@ -40,13 +35,8 @@ function gapRingOffset(memory: SharedArrayBuffer, index: number): number {
   return slotCountOf(memory) * STATE_SLOT_LENGTH + index * GAP_RING_LENGTH;
 }
 
-export function wakeSummaryOffset(memory: SharedArrayBuffer, list: WakeList): number {
-  return gapRingOffset(memory, slotCountOf(memory)) + list * WAKE_SUMMARY_LENGTH;
-}
-
-export function wakeWordOffset(memory: SharedArrayBuffer, list: WakeList): number {
-  const start = gapRingOffset(memory, slotCountOf(memory)) + WAKE_SUMMARIES_LENGTH;
-  return start + WORDS_OF_LIST[list] * slotCountOf(memory) * WAKE_WORD_LENGTH;
+export function wakeAreaOffset(memory: SharedArrayBuffer, agent: StreamAgent): number {
+  return gapRingOffset(memory, slotCountOf(memory)) + STREAM_AGENTS.indexOf(agent) * WAKE_AREA_LENGTH;
 }
 
 /** A slot within the buffer of the whole table. A buffer for each slot would need too much memory. */

@@ -190,7 +190,7 @@ export class ConductorHarness {
   /** Passes until there is nothing left to do. Time advances only for slow operations, such as name resolution. */
   settle(limit = 1000): void {
     for (let i = 0; i < limit; i++) {
-      if (this.pass() === 0 && this.ring.size === 0) {
+      if (this.pass() === 0 && this.ring.size === 0 && !this.conductor.isBusy) {
         return;
       }
       if (i > PASSES_WITHOUT_TIME) {

@@ -42,6 +42,7 @@ const COUNTERS_OF_IMAGE = 3;
 const PAGE_SIZE = 4096;
 
 const RECEIVER_CONFIG: ReceiverConfig = {
+  timerSlackNs: 20 * MS,
   statusMessageTimeoutNs: 200 * MS,
   imageLivenessTimeoutNs: 10 * SECOND,
   streamSessionLimit: 0x7fffffff,

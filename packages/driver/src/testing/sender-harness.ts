@@ -49,6 +49,7 @@ const COUNTERS_OF_PUBLICATION = 10;
 export const DESTINATIONS_COUNTER_ID = 50;
 
 const SENDER_CONFIG: SenderConfig = {
+  timerSlackNs: 20 * MS,
   statusMessageTimeoutNs: 200 * MS,
   sendToStatusMessagePollRatio: 6,
   maxMessagesPerSend: 4,

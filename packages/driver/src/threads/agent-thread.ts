@@ -20,7 +20,7 @@ import {
 } from '@aeron/core/internal';
 import { type DriverQueueMemory, threadQueues } from '../agents/driver-queues.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
-import { type DriverThread, longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
+import { type DriverThread, threadIdleStrategy } from '../config/idle-strategies.ts';
 import { type AgentRole, createAgent } from '../driver-agents.ts';
 import type { AgentResources } from '../driver-resources.ts';
 import type { DriverSuppliers } from '../driver-suppliers.ts';
@@ -122,13 +122,13 @@ export function startThreadAgents(
   const agent = asOne(
     roles.map((role) => createAgent(role, resources, queues)),
     config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
+    platform,
   );
   const status = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
   const running = runAgent(
     {
       agent,
       idleStrategy: threadIdleStrategy(thread, config, status),
-      dormantParkPeriodNs: longestParkNs(config),
       countsBytes: true,
       errorHandler: onError,
     },
@@ -144,7 +144,7 @@ export function startThreadAgents(
   return running;
 }
 
-function asOne(agents: readonly Agent[], name: string | undefined): Agent {
+function asOne(agents: readonly Agent[], name: string | undefined, platform: Platform): Agent {
   const [first] = agents;
-  return first !== undefined && agents.length === 1 ? first : new CompositeAgent(agents, name);
+  return first !== undefined && agents.length === 1 ? first : new CompositeAgent(agents, name, platform);
 }

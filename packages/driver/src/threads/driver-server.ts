@@ -4,7 +4,6 @@ import { AgentThreads, createRingQueueMemory, type Server } from '@aeron/core/in
 import { QUEUE_NAMES, type QueueContents, threadQueues } from '../agents/driver-queues.ts';
 import { AssembledDriver, type DriverSetup } from '../assembled-driver.ts';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
-import { longestParkNs } from '../config/idle-strategies.ts';
 import { hasAgentThreads } from '../config/thread-settings.ts';
 import { agentThreadPlans } from './agent-thread.ts';
 
@@ -37,7 +36,6 @@ function openServer(driver: AssembledDriver, threads?: AgentThreads): Server {
   return {
     agent: driver.agent,
     idleStrategy: driver.idleStrategy(),
-    dormantParkPeriodNs: longestParkNs(driver.resources.config),
     countsBytes: true,
     threads,
     onError: driver.resources.onError,

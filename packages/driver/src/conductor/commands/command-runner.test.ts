@@ -93,7 +93,7 @@ describe('CommandRunner', () => {
     commands.push(steps(3, log), steps(1, log));
     send(1);
     send(2);
-    expect([1, 2, 3, 4, 5].map(() => runner.doWork())).toEqual([2, 1, 1, 2, 0]);
+    expect([1, 2, 3, 4, 5].map(() => runner.doWork())).toEqual([1, 0, 1, 2, 0]);
     expect(log).toEqual(['step', 'step', 'step', 'close', 'step', 'close']);
   });
 

@@ -37,15 +37,15 @@ export class CommandRunner {
     return this.#steps !== undefined;
   }
 
-  /** @returns the amount of work done. */
+  /** @returns the number of commands that have begun or ended. One that waits is no work. */
   doWork(): number {
     let workCount = 0;
     if (this.#steps === undefined && !this.#dependencies.isApplyingBackPressure) {
       workCount = this.#dependencies.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
     }
     if (this.#steps !== undefined) {
-      workCount++;
       this.#step(this.#steps);
+      workCount += this.#steps === undefined ? 1 : 0;
     }
     return workCount;
   }

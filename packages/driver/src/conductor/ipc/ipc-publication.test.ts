@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { endOfStreamPosition, isConnected, LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET } from '@aeron/codecs/internal';
-import { AtomicBuffer, CountersManager, ManagedResources } from '@aeron/core/internal';
+import { AtomicBuffer, CountersManager, ManagedResources, Schedule } from '@aeron/core/internal';
 import { NO_DRIVER_EVENTS } from '../../events/driver-events.ts';
 import { IpcLog, PLAIN_PARAMS, TERM_LENGTH } from '../../testing/ipc-log.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
@@ -28,6 +28,7 @@ class Environment {
     const dependencies = {
       config: { publicationUnblockTimeoutNs: UNBLOCK_NS, imageLivenessTimeoutNs: LIVENESS_NS },
       clock,
+      schedule: new Schedule({ clock }),
       events: NO_DRIVER_EVENTS,
       counters: new CountersManager(metadata, values, { epochClock: clock, labelCharset: 'ascii' }),
       subscriptionLinks: this.subscriptionLinks,

@@ -16,7 +16,6 @@ const LOOPBACK = Uint8Array.of(127, 0, 0, 1);
 
 /** @source aeron-driver/IpcPublication */
 export class IpcPublication extends Publication<IpcFlow> {
-  override readonly stateIndex = -1;
   override readonly channelStatusCounterId = NO_CHANNEL_STATUS_ID;
   /** After a rejection no subscription is linked until then. */
   #coolDownDeadlineNs: number | undefined;

@@ -30,14 +30,13 @@ export class AgentEvents {
   constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
     this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
     this.#dependencies = dependencies;
+    for (const inbox of this.#inboxes) {
+      inbox.wakes(dependencies.duty);
+    }
   }
 
-  get hasPendingWork(): boolean {
-    for (let i = 0; i < this.#inboxes.length; i++) {
-      if (this.#inboxes[i]?.isEmpty === false) {
-        return true;
-      }
-    }
+  /** Whether a task is in progress. */
+  get isBusy(): boolean {
     return this.#tasks.length > 0;
   }
 

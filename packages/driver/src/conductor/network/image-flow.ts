@@ -192,6 +192,11 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.cleaner.skip(start, end);
   }
 
+  /** As of the last update. */
+  get hasGap(): boolean {
+    return this.complete.value < this.highest.value;
+  }
+
   /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */
   needsPolling(consumedStepLength: number): boolean {
     const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;

@@ -38,7 +38,6 @@ export interface NetworkPublicationCounters {
 /** @source aeron-driver/NetworkPublication */
 export class NetworkPublication extends Publication<PublicationFlow> {
   readonly endpoint: SendEndpointRecord;
-  override readonly stateIndex: number;
   readonly #shared: SharedPublicationState;
   #lingerDeadlineNs = 0;
   #isSenderReleased = false;
@@ -53,7 +52,6 @@ export class NetworkPublication extends Publication<PublicationFlow> {
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;
-    this.stateIndex = fields.stateIndex;
     this.#shared = state;
   }
 

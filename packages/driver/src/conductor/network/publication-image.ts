@@ -12,7 +12,6 @@
 import { consumedStepLength, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
 import type { ImageSetup } from '../../agents/agent-commands.ts';
-import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { NO_CHANGE, type SharedImageState } from '../../shared-state/shared-image-state.ts';
 import { closeEach } from '../all-or-nothing.ts';
@@ -22,9 +21,8 @@ import { linksOf, notifyUnavailable, unlinkSubscriptions } from '../streams/link
 import type { LogMemory } from '../streams/log-memory.ts';
 import type { LogGrant } from '../streams/peer-budgets.ts';
 import type { StreamDependencies } from '../streams/stream-dependencies.ts';
-import type { TrackedStream } from '../streams/stream-list.ts';
+import { StreamDuty, type TrackedStream } from '../streams/stream-duty.ts';
 import { StreamSubscribers } from '../streams/stream-subscribers.ts';
-import { StreamTopics } from '../streams/stream-topics.ts';
 import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -85,14 +83,13 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly isResponseRequested: boolean;
   readonly log: MappedLog;
   readonly stateIndex: number;
-  idlePasses = 0;
   readonly #dependencies: ImageDependencies;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationImageState>;
-  readonly #topics: StreamTopics;
+  readonly #duty: StreamDuty;
   readonly #memory: LogMemory;
   readonly #grant: LogGrant;
   readonly #freePlace: () => void;
@@ -119,7 +116,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
     this.#counters = fields.counters;
-    this.#topics = new StreamTopics(this, fields.log.metadata, dependencies);
+    this.#duty = new StreamDuty(this, fields.stateIndex, fields.log.metadata, dependencies);
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
@@ -138,7 +135,16 @@ export class PublicationImage implements TrackedStream, Subscribable {
     return this.#state.current;
   }
 
+  get hasMoved(): boolean {
+    return this.#isRebuilding && this.#flow.hasMoved;
+  }
+
+  get hasGap(): boolean {
+    return this.#isRebuilding && this.#flow.hasGap;
+  }
+
   get joinPosition(): number {
+    this.#updateFlow(); // the receiver does not report each packet
     return this.#flow.joinPosition();
   }
 
@@ -164,10 +170,12 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.add(link, position);
+    this.#duty.wake();
   }
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.remove(link, position);
+    this.#duty.wake();
     if (this.#subscribers.isEmpty) {
       this.#isRebuilding = false;
     }
@@ -176,17 +184,19 @@ export class PublicationImage implements TrackedStream, Subscribable {
   /** The receiver no longer uses the log, the counters and the shared state. */
   onReceiverReleased(): void {
     this.#isReceiverReleased = true;
+    this.#duty.wake();
   }
 
   /** Updates flow control and follows the receiver. */
   track(now: CycleTime): number {
-    const workCount = this.#isRebuilding ? this.#flow.update(now) : 0;
-    this.idlePasses = idlePassesAfter(this.idlePasses, this.#isRebuilding && this.#flow.hasMoved);
+    const workCount = this.#updateFlow();
     this.#followReceiver(now);
     return workCount;
   }
 
   onTimeEvent(nowNs: number): void {
+    this.#updateFlow();
+    this.#duty.wake();
     switch (this.state) {
       case 'INIT':
       case 'ACTIVE':
@@ -206,11 +216,15 @@ export class PublicationImage implements TrackedStream, Subscribable {
   close(): void {
     this.#dependencies.logMemories.remove(this.#memory);
     this.#grant.close();
-    this.#topics.close();
+    this.#duty.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);
     this.#dependencies.stateSlots.free(this.stateIndex);
     this.#dependencies.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
+  }
+
+  #updateFlow(): number {
+    return this.#isRebuilding ? this.#flow.update(this.#dependencies.schedule.now) : 0;
   }
 
   #followReceiver(now: CycleTime): void {

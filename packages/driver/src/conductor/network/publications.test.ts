@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { endOfStreamPosition, isConnected, readLogParameters } from '@aeron/codecs/internal';
 import { INT64_MAX_AS_NUMBER } from '@aeron/core/internal';
-import { FEW_STREAMS, MANY_TURNS, PASSES_UNTIL_IDLE } from '../../agents/idle-turns.ts';
 import { onlyEvent } from '../../testing/conductor-harness.ts';
 import {
   CLIENT,
@@ -13,6 +12,7 @@ import {
   STREAM,
   TERM_LENGTH,
 } from '../../testing/network-scene.ts';
+import { FEW_STREAMS, IDLE_TURN_NS, VISITS_UNTIL_IDLE } from '../streams/stream-duty.ts';
 
 const WINDOW = TERM_LENGTH / 2;
 
@@ -31,7 +31,7 @@ describe('with many idle publications', () => {
     for (const publication of all) {
       connect(publication);
     }
-    for (let i = 0; i < PASSES_UNTIL_IDLE + MANY_TURNS; i++) {
+    for (let i = 0; i < 2 * VISITS_UNTIL_IDLE; i++) {
       scene.driver.conductor.doWork();
     }
     const follows = (publication: ScenePublication): boolean =>
@@ -47,10 +47,9 @@ describe('with many idle publications', () => {
     }
     scene.driver.conductor.doWork();
     expect(called.every(follows)).toBe(true);
-    expect(others.filter(follows).length).toBeLessThanOrEqual(2);
-    for (let i = 0; i < MANY_TURNS; i++) {
-      scene.driver.conductor.doWork();
-    }
+    expect(others.some(follows)).toBe(false);
+    scene.driver.world.step(IDLE_TURN_NS);
+    scene.driver.conductor.doWork();
     expect(all.every(follows)).toBe(true);
   });
 });

@@ -31,7 +31,8 @@ export class AeronClient implements ManagedResource {
   constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
     this.isSignalling = dependencies.resources.wakeFile?.isClientDeclared(clientId) === true;
-    this.#polling = this.isSignalling ? undefined : dependencies.watches?.add(NO_TOPIC);
+    this.#polling = this.isSignalling ? undefined : dependencies.duty.watch(NO_TOPIC);
+    dependencies.silentClientCount += this.isSignalling ? 0 : 1;
     this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;
     this.#dependencies = dependencies;
@@ -89,6 +90,7 @@ export class AeronClient implements ManagedResource {
 
   close(): void {
     this.#polling?.close();
+    this.#dependencies.silentClientCount -= this.isSignalling ? 0 : 1;
     this.#heartbeat.close();
   }
 

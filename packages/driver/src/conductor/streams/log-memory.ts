@@ -221,9 +221,12 @@ export class LogMemories {
   /** Those that may have pages to give back. */
   readonly #due = new Set<LogMemory>();
   readonly #busy = new Set<LogMemory>();
+  readonly #onDue: () => void;
   #busyDeadlineNs = 0;
 
-  constructor(pageLength: number) {
+  /** @param onDue called when a log needs a step before the next tick. */
+  constructor(pageLength: number, onDue: () => void = () => undefined) {
+    this.#onDue = onDue;
     this.#pageLength = pageLength;
   }
 
@@ -244,7 +247,12 @@ export class LogMemories {
     const memory = new LogMemory(fields, this.#pageLength, nowNs);
     this.#all.add(memory);
     if (fields.grant !== undefined) {
-      fields.grant.onShort = () => void (memory.hasSparePages && this.#due.add(memory));
+      fields.grant.onShort = () => {
+        if (memory.hasSparePages) {
+          this.#due.add(memory);
+          this.#onDue();
+        }
+      };
     }
     return memory;
   }
@@ -257,10 +265,6 @@ export class LogMemories {
 
   onTick(): void {
     this.#makeDue(this.#all);
-  }
-
-  isBusyDue(nowNs: number): boolean {
-    return this.#busy.size > 0 && nowNs > this.#busyDeadlineNs;
   }
 
   /** @returns 1 if it has given pages back, else 0. */

@@ -14,7 +14,6 @@ import {
   putIsPublicationRevoked,
 } from '@aeron/codecs/internal';
 import { type AtomicCounter, StateMachine, type Transitions, toError } from '@aeron/core/internal';
-import { idlePassesAfter } from '../../agents/idle-turns.ts';
 import type { MappedLog } from '../../resources/mapped-log.ts';
 import { closeEach } from '../all-or-nothing.ts';
 import type { Subscribable, SubscriptionLink } from '../registry/subscription-link.ts';
@@ -27,9 +26,8 @@ import type { PublicationLogStream } from './log-parameters.ts';
 import type { LogGrant } from './peer-budgets.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
-import type { TrackedStream } from './stream-list.ts';
+import { StreamDuty, type TrackedStream } from './stream-duty.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
-import { StreamTopics } from './stream-topics.ts';
 
 export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
 
@@ -43,6 +41,8 @@ const ALLOWED: Transitions<PublicationState> = {
 export interface PublicationFields extends PublicationLogStream {
   readonly channel: string;
   readonly log: MappedLog;
+  /** Absent for IPC. */
+  readonly stateIndex?: number;
   /** If a peer has asked for the publication. Closed with it. */
   readonly grant?: LogGrant | undefined;
   /** Closed with the publication. */
@@ -71,7 +71,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   readonly log: MappedLog;
   readonly publisherLimitCounterId: number;
   readonly sourceIdentity = 'aeron:ipc';
-  idlePasses = 0;
+  readonly stateIndex: number;
   protected readonly dependencies: StreamDependencies;
   protected readonly flow: Flow;
   protected readonly subscribers: StreamSubscribers;
@@ -80,7 +80,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected isCorrupt = false;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
-  readonly #topics: StreamTopics;
+  readonly #duty: StreamDuty;
   readonly #memory: LogMemory;
   readonly #grant: LogGrant | undefined;
   #refCount = 0;
@@ -110,7 +110,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     );
     this.start = fields.start;
     this.#grant = fields.grant;
-    this.#topics = new StreamTopics(this, log.metadata, dependencies);
+    this.stateIndex = fields.stateIndex ?? -1;
+    this.#duty = new StreamDuty(this, this.stateIndex, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
     this.#memory = dependencies.logMemories.add(
@@ -128,7 +129,6 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     );
   }
 
-  abstract readonly stateIndex: number;
   abstract readonly channelStatusCounterId: number;
   abstract readonly isAcceptingSubscriptions: boolean;
   abstract readonly needsPolling: boolean;
@@ -150,7 +150,12 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     return isPublicationRevoked(this.log.metadata);
   }
 
+  get hasMoved(): boolean {
+    return this.flow.hasMoved;
+  }
+
   get joinPosition(): number {
+    this.track(); // subscribers do not signal each message
     return this.flow.joinPosition();
   }
 
@@ -184,7 +189,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.add(link, position);
-    this.idlePasses = 0;
+    this.#duty.wake();
     if (this.hasConsumers) {
       this.setConnected(true);
     }
@@ -192,7 +197,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.remove(link, position);
-    this.idlePasses = 0;
+    this.#duty.wake();
     if (!this.hasConsumers) {
       this.setConnected(false);
     }
@@ -209,9 +214,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         this.setConnected(hasConsumers);
       }
       const workCount = this.flow.update(hasConsumers);
-      this.idlePasses = idlePassesAfter(this.idlePasses, this.flow.hasMoved || workCount > 0);
       if (workCount > 0) {
-        this.#topics.window.signal();
+        this.#duty.window.signal();
       }
       return workCount;
     } catch (error) {
@@ -221,6 +225,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 
   onTimeEvent(nowNs: number): void {
+    this.track();
+    this.#duty.wake();
     switch (this.state) {
       case 'ACTIVE':
         this.attempt(() => this.onActiveTick(nowNs));
@@ -248,7 +254,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     const { registrationId, log } = this;
     this.dependencies.logMemories.remove(this.#memory);
     this.#grant?.close();
-    this.#topics.close();
+    this.#duty.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
     this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
@@ -271,14 +277,14 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   protected onUnblocked(): void {
     this.dependencies.increment('UNBLOCKED_PUBLICATIONS');
-    this.#topics.data.signal();
+    this.#duty.data.signal();
   }
 
   /** Nothing more will be published. */
   protected endStream(): number {
     const position = this.flow.closeLimit();
     putEndOfStreamPosition(this.log.metadata, position);
-    this.#topics.data.signal();
+    this.#duty.data.signal();
     return position;
   }
 
@@ -290,7 +296,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#isConnected = value;
     if (isConnected(this.log.metadata) !== value) {
       putIsConnected(this.log.metadata, value);
-      this.#topics.window.signal();
+      this.#duty.window.signal();
       this.dependencies.clientProxy.wakeClients();
     }
   }
@@ -306,18 +312,18 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   #discardAhead(start: number, end: number): boolean {
     const isDone = this.flow.discardAhead(this.log, start, end);
-    this.#topics.window.signal(); // a publisher may have found the window closed
+    this.#duty.window.signal(); // a publisher may have found the window closed
     return isDone;
   }
 
   #hold(isHeld: boolean): void {
     this.flow.hold(isHeld);
-    this.#topics.window.signal();
+    this.#duty.window.signal();
   }
 
   #countSilent(change: number): void {
     this.#silentCount += change;
-    this.#topics.data.isAnnounced = this.#silentCount === 0;
+    this.#duty.data.isAnnounced = this.#silentCount === 0;
   }
 
   #onRevoked(nowNs: number): void {
