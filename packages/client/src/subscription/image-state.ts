@@ -81,7 +81,7 @@ export abstract class ImageState {
   /** @internal For the conductor. */
   readonly logBuffers: LogBuffers;
   /** @internal Makes new data wake this client. An agent that waits for something else instead may close it. */
-  readonly dataWatch: Watch;
+  dataWatch: Watch;
 
   protected readonly dataTopic: Topic;
   protected readonly consumedTopic: Topic;

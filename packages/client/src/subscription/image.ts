@@ -350,6 +350,12 @@ export class Image extends ImageState {
     return this.#frameLengthAt(offset) > 0 ? scanTermBlock(this.#termBuffer, offset, limitOffset) - offset : 0;
   }
 
+  /** @internal Whether a poll would find a frame. */
+  get hasUnread(): boolean {
+    const offset = this.#unreadOffset();
+    return offset >= 0 && this.#frameLengthAt(offset) > 0;
+  }
+
   /** Length of the frame at `offset`; 0 or less when there is none. An invalid length stops the image. */
   #frameLengthAt(offset: number): number {
     const frameLength = this.#termBuffer.getInt32Volatile(offset);

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Reads the requests that peers send to an archive or a cluster. Identities take turns, and the images of one identity share its turn.
- * So a peer gains nothing by opening more streams. See ADR 199.
+ * So a peer gains nothing by opening more streams. See ADR 199. In a thread that signals wake, idle images cost nothing.
  *
  * @hot
  */
 import type { Ledger } from '@aeron/codecs/internal';
-import { type ErrorHandler, Int64Cell } from '@aeron/core/internal';
+import { type Duty, type ErrorHandler, Int64Cell } from '@aeron/core/internal';
 import type { ControlledFragmentHandler } from './handlers.ts';
 import type { Image } from './image.ts';
 import { PeerAssembler } from './peer-assembler.ts';
+import type { Subscription } from './subscription.ts';
 
 /** A peer with no more images than this never rests. */
 const FEW_IMAGES = 16;
@@ -20,6 +21,7 @@ const MAX_REST_NS = 1_000_000;
 const SENDING_NS = 2_000_000;
 
 interface Peer {
+  /** Those that may have frames. */
   readonly images: Image[];
   /** The image that is read first in its next turn. */
   nextIndex: number;
@@ -27,12 +29,15 @@ interface Peer {
 }
 
 export class PeerReader {
-  /** Whether the last poll has left out a peer. Then the caller must poll again soon, even if nothing wakes it. */
-  hasSkipped = false;
   readonly #assembler: PeerAssembler;
+  /** See `wakes`. Undefined while all images are read in each poll. */
+  #duty: Duty | undefined;
+  /** For each image, the duty that its signals wake. */
+  readonly #listeners = new Map<Image, Duty>();
   /** The subscription replaces this array whenever an image comes or goes. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
+  /** Those that may have frames. */
   #peers: Peer[] = [];
   #nextIndex = 0;
   #sender: Peer | undefined;
@@ -44,6 +49,23 @@ export class PeerReader {
    */
   constructor(handler: ControlledFragmentHandler, assembly: Ledger, onError: ErrorHandler) {
     this.#assembler = new PeerAssembler(handler, assembly, onError);
+  }
+
+  /**
+   * Makes the subscription wake the duty that polls this reader. It stays due while frames are left.
+   *
+   * @param duty of a stage above 0.
+   * @cold
+   */
+  wakes(duty: Duty, subscription: Subscription): void {
+    subscription.interest.wakes(duty);
+    this.#duty = duty.schedule.watches?.isWoken === true ? duty : undefined;
+    this.#regroup(subscription.images);
+  }
+
+  /** Call it when the subscription closes. @cold */
+  close(): void {
+    this.#regroup([]);
   }
 
   /**
@@ -59,12 +81,10 @@ export class PeerReader {
     const peers = this.#peers;
     const start = this.#nextIndex < peers.length ? this.#nextIndex : 0;
     let count = 0;
-    this.hasSkipped = false;
     for (let i = 0; i < peers.length && count < fragmentLimit; i++) {
       const index = start + i < peers.length ? start + i : start + i - peers.length;
       const peer = peers[index] as Peer;
       if (nowNs !== undefined && nowNs < peer.restEnd.value) {
-        this.hasSkipped = true;
         continue;
       }
       const peerCount = this.#pollPeer(peer, fragmentLimit - count);
@@ -76,7 +96,31 @@ export class PeerReader {
       }
       count += peerCount;
     }
+    if (this.#duty !== undefined && this.#forgetIdle()) {
+      if (count > 0) {
+        this.#duty.wake();
+      } else {
+        this.#duty.poll(); // the handler takes nothing at the moment
+      }
+    }
     return count;
+  }
+
+  /** @returns whether an image has frames left. */
+  #forgetIdle(): boolean {
+    const peers = this.#peers;
+    for (let i = peers.length - 1; i >= 0; i--) {
+      const { images } = peers[i] as Peer;
+      for (let k = images.length - 1; k >= 0; k--) {
+        if (!(images[k] as Image).hasUnread) {
+          images.copyWithin(k, k + 1).pop();
+        }
+      }
+      if (images.length === 0) {
+        peers.copyWithin(i, i + 1).pop();
+      }
+    }
+    return peers.length > 0;
   }
 
   #note(peer: Peer, fragmentCount: number, nowNs: number): void {
@@ -126,5 +170,36 @@ export class PeerReader {
     this.#sendingEnd.value = Number.NEGATIVE_INFINITY;
     this.#peersByIdentity = peers;
     this.#peers = [...peers.values()];
+    this.#listen(new Set(images));
+  }
+
+  /** @cold */
+  #listen(images: ReadonlySet<Image>): void {
+    for (const [image, listener] of this.#listeners) {
+      if (!images.has(image)) {
+        this.#listeners.delete(image);
+        listener.close();
+      }
+    }
+    const duty = this.#duty;
+    for (const image of images) {
+      if (duty !== undefined && !image.isClosed && !this.#listeners.has(image)) {
+        const listener = duty.schedule.add({ doWork: () => this.#onSignal(image, duty) });
+        image.dataWatch.close();
+        image.dataWatch = listener.watch(image.dataTopic);
+        this.#listeners.set(image, listener);
+      }
+    }
+  }
+
+  #onSignal(image: Image, duty: Duty): number {
+    if (image.hasUnread) {
+      const peer = this.#peersByIdentity.get(image.identity) as Peer;
+      if (!peer.images.includes(image) && peer.images.push(image) === 1) {
+        this.#peers.push(peer);
+      }
+      duty.wake();
+    }
+    return 0;
   }
 }

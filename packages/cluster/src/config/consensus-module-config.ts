@@ -210,7 +210,7 @@ function ipcProblem(name: string, channel: string): string | undefined {
     : `expected a channel that begins with aeron:ipc: ${name}=${channel}`;
 }
 
-/** Half the longest time between two duty cycles, because a node can skip its module for as long before it parks. */
+/** How late the timers of a member that rests may be. */
 export function longestParkNs({ dormantParkPeriodNs, leaderHeartbeatIntervalNs }: ConsensusModuleConfig): number {
-  return Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs) / 2;
+  return Math.min(dormantParkPeriodNs, leaderHeartbeatIntervalNs / 2);
 }

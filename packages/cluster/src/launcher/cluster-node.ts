@@ -19,7 +19,7 @@ import {
   threadPlatform,
 } from '@aeron/core/internal';
 import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver/internal';
-import { longestParkNs, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
 import { NodeAgent } from './node-agent.ts';
@@ -114,7 +114,7 @@ class NodeLauncher {
 
   /** The module closes first, or it would take the end of a service for a failure. */
   #memberStarts(): readonly (() => Promise<Part>)[] {
-    this.#agent.removeModule();
+    this.#agent.needsEventLoop = true;
     const serviceCount = this.#has('service') ? Math.max(1, this.#options.serviceModules.length) : 0;
     return [
       ...Array.from({ length: serviceCount }, (_, index) => () => this.#startService(index)),
@@ -141,8 +141,7 @@ class NodeLauncher {
   async #startThread(): Promise<Part> {
     const config = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const idleStrategy = createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs });
-    const idling = { idleStrategy, dormantParkPeriodNs: longestParkNs(config) };
-    return runAgent({ agent: this.#agent, ...idling, errorHandler: this.#options.onError }, this.#platform, 'owner');
+    return runAgent({ agent: this.#agent, idleStrategy, errorHandler: this.#options.onError }, this.#platform, 'owner');
   }
 
   async #startDriver(): Promise<Part> {
@@ -150,7 +149,7 @@ class NodeLauncher {
       return MediaDriver.launch(this.#common);
     }
     const driver = await MediaDriver.launch({ ...this.#common, platform: this.#platform });
-    this.#agent.addDriver(driver.invoker);
+    this.#agent.add('driver', driver.invoker);
     return driver;
   }
 
@@ -161,7 +160,7 @@ class NodeLauncher {
       return Archive.launch(options);
     }
     const archive = await Archive.launch({ ...options, platform: this.#platform });
-    this.#agent.addArchive(archive.invoker);
+    this.#agent.add('archive', archive.invoker);
     return archive;
   }
 
@@ -177,7 +176,7 @@ class NodeLauncher {
       platform: this.#platform,
       callingThread: 'invoked',
     });
-    this.#agent.addModule(module.invoker, longestParkNs(module.config));
+    this.#agent.add('module', module.invoker);
     this.#module = module;
     return module;
   }

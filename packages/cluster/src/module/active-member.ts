@@ -3,17 +3,23 @@
  * A member that takes part in the cluster: it passes inputs to the consensus rules, and carries out their effects.
  *
  *     members, log, archive, services, operators ──▶ inputs ──▶ rules ──▶ effects ──▶ the parts of this class
+ *
+ * Each source of inputs is a duty. After any of them has worked, `#advance` follows in the same pass. A member that
+ * is in the middle of something, such as an election, polls all of them.
  */
 
 import type { Authenticator, AuthorisationService, Subscription } from '@aeron/client';
 import {
   AgentTerminationError,
   announcedCounterTopic,
+  type CycleTime,
+  type Duty,
   isAeronError,
   NS_PER_MS,
   type Topic,
   toError,
 } from '@aeron/core/internal';
+import { longestParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
 import type { Input } from '../consensus/inputs.ts';
 import type { DigestExchange } from '../divergence/digest-exchange.ts';
@@ -52,6 +58,11 @@ import { StorageReserve } from './storage-reserve.ts';
 const TICK_INTERVAL_NS = 1_000_000;
 /** A longer time between two duty cycles is a stall. */
 const LONGEST_CYCLE_NS = 250_000_000;
+/** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
+const ALERT_NS = 100_000_000;
+/** The stages of the schedule. Before them come the client's conductor, and the signals of images. */
+const INPUT_STAGE = 1;
+const ADVANCE_STAGE = 2;
 const TICK: Input = { type: 'tick' };
 
 export interface MemberDependencies {
@@ -92,12 +103,23 @@ export class ActiveMember {
   readonly #inputs: Input[] = [];
   #isStepping = false;
   #hasHeardClient = false;
-  #nowNs: number;
+  readonly #now: CycleTime;
+  readonly #inputDuties: readonly Duty[];
+  readonly #advanceDuty: Duty;
+  readonly #slowDuty: Duty;
+  readonly #tickDuty: Duty;
+  readonly #tickSlackNs: number;
   #nextTickNs = 0;
+  #nextSampleNs = 0;
+  #alertUntilNs = 0;
+  #isSteady = false;
   readonly #commitTopic: Topic;
   readonly #awakeClock: AwakeClock;
 
-  constructor(dependencies: MemberDependencies, started: StartedMember) {
+  /** @param slowDuty calls `slowWork`. The member adds its duties to the same schedule. */
+  constructor(dependencies: MemberDependencies, started: StartedMember, slowDuty: Duty) {
+    const { schedule } = slowDuty;
+    this.#slowDuty = slowDuty;
     const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
     const { config, platform, counters } = shared;
     const { archive, recording, recovered, survey } = started;
@@ -105,13 +127,14 @@ export class ActiveMember {
     this.#started = started;
     const { poller, countersReader } = shared.aeron;
     this.#commitTopic = announcedCounterTopic(poller.file, countersReader, counters.commitPosition.id);
-    this.#nowNs = platform.clock.nanoTime();
-    this.#awakeClock = new AwakeClock(this.#nowNs, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
+    this.#now = schedule.now;
+    this.#advanceDuty = schedule.add({ doWork: () => this.#advance() }, { stage: ADVANCE_STAGE, repeats: false });
+    this.#awakeClock = new AwakeClock(this.#now.ns, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
     const settings = consensusSettings(config, recording.format, random);
     this.view = createConsensusRules(settings, recovered);
     const submit = (input: Input): void => void this.submit(input);
-    const nowMs = (): number => this.#nowNs / NS_PER_MS;
+    const nowMs = (): number => this.#now.ns / NS_PER_MS;
     const publisher = new LogPublisher();
     const entries = logEntryHandlers({ ...shared, state, view: this.view, nowMs, submit });
     const onRest = (logPosition: number): void => state.onRestLogged(logPosition);
@@ -136,7 +159,7 @@ export class ActiveMember {
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
     this.#events = new RuleEvents(this.#logDependencies, this.view);
-    this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition);
+    this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition, this.#advanceDuty);
     this.#links = started.links;
     this.#inbox = started.inbox;
     this.maintenance = new Maintenance(this.#logDependencies, this.view, started);
@@ -168,7 +191,7 @@ export class ActiveMember {
       rules: (message, origin) => {
         this.#timeKeeper.onMessage(message, origin);
         this.#events.onMessage(message);
-        progresses.onMessage(message, this.#nowNs);
+        progresses.onMessage(message, this.#now.ns);
         survey.onMessage(message);
         submit(message);
       },
@@ -194,62 +217,125 @@ export class ActiveMember {
       maintenance: this.maintenance,
       divergence: this.#divergence,
     });
+    const addInput = (poll: () => number, repeats: boolean): Duty =>
+      schedule.add({ doWork: () => this.#afterInput(poll()) }, { stage: INPUT_STAGE, repeats });
+    const inbox = addInput(() => this.#inbox.poll(), false);
+    const services = addInput(() => serviceLink.poll(), true);
+    const ingress = addInput(() => this.#pollIngress(), false);
+    this.#inbox.wakes(inbox);
+    serviceLink.wakes(services);
+    this.#clients.ingress.duty = ingress;
+    this.#inputDuties = [addInput(() => archive.poll(), true), inbox, services, ingress];
+    this.#tickDuty = addInput(() => this.#tick(), false);
+    this.#tickSlackNs = longestParkNs(config);
     shared.extension?.start(extensionControl(sessionDependencies, this.#clients));
   }
 
-  /** Whether all work but heartbeats and timers wakes the thread, and no timer is about to expire. */
-  get isDormant(): boolean {
-    const { electionState, moduleState } = this.view;
-    return (
-      electionState === 'CLOSED' &&
-      this.#logDependencies.extension === undefined &&
-      this.maintenance.isIdle &&
-      this.#actions.isIdle &&
-      (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
-      this.#clients.isIdle &&
-      this.#queries.rules.isIdle &&
-      this.longestParkNs > NS_PER_MS
-    );
+  /** Looks at all inputs in this pass or the next. @param isAlert whether the member goes on polling for a while. */
+  wake(isAlert = false): void {
+    for (const duty of this.#inputDuties) {
+      duty.wake();
+    }
+    this.#advanceDuty.wake();
+    if (isAlert) {
+      this.#alertUntilNs = this.#now.ns + ALERT_NS;
+    }
   }
 
-  /** The time until the leader has to append a timer, or to send a commit position. */
-  get longestParkNs(): number {
-    const { timers } = this.#dependencies.state;
-    const { longestParkNs } = this.#links;
-    return this.view.isAppending && timers.size > 0
-      ? Math.min(longestParkNs, this.#logDependencies.clusterClock.nsUntil(timers.earliestDeadline))
-      : longestParkNs;
+  /** Whether all its work wakes a duty, apart from heartbeats and timeouts. */
+  get isSteady(): boolean {
+    return this.#isSteady;
   }
 
-  /** One duty cycle. @returns the work count. */
-  work(nowNs: number): number {
-    this.#nowNs = nowNs;
-    const { archive, reader, serviceLink } = this.#logDependencies;
-    let workCount = archive.poll() + this.#inbox.poll() + serviceLink.poll() + this.#pollTasks();
-    if (this.view.isAppending) {
-      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#pollClients(nowNs);
-    } else {
-      workCount += reader.poll(this.view.pollLimit);
-      workCount += this.view.role === 'LEADER' ? 0 : this.#pollClients(nowNs);
+  #afterInput(workCount: number): number {
+    if (workCount > 0) {
+      this.#advanceDuty.wake();
     }
-    const progress = this.#watch.poll();
-    if (progress !== undefined) {
-      workCount++;
-      this.submit(progress);
-    }
-    if (nowNs >= this.#nextTickNs) {
+    return workCount;
+  }
+
+  #tick(): number {
+    const nowNs = this.#now.ns;
+    const isDue = nowNs >= this.#nextTickNs;
+    if (isDue) {
       this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-      const appended = this.#watch.pollAppended();
-      if (appended !== undefined) {
-        this.submit(appended);
-      }
-      workCount += this.submit(TICK);
     }
+    this.#tickDuty.wakeAt(this.#nextTickNs, this.#isSteady ? this.#tickSlackNs : 0);
+    this.#advanceDuty.wake(); // a step without effects may have changed the state
+    return isDue ? this.submit(TICK) : 0;
+  }
+
+  /** Does what follows from the inputs: appends or reads entries, and reports positions. @returns the work count. */
+  #advance(): number {
+    const nowNs = this.#now.ns;
+    const { reader, extension, submit } = this.#logDependencies;
+    const { view } = this;
+    let workCount = this.#pollTasks();
+    const { isAppending } = view;
+    if (isAppending) {
+      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#clients.connecting.poll(nowNs);
+    } else {
+      workCount += reader.poll(view.pollLimit);
+      workCount += view.role === 'LEADER' ? 0 : this.#clients.connecting.poll(nowNs);
+    }
+    const progressCount = this.#reportProgress(nowNs);
     this.#clients.sendPendingEvents();
     this.#divergence.sendDigests(nowNs);
-    workCount += this.#logDependencies.extension?.work(nowNs, this.view, this.#logDependencies.submit) ?? 0;
-    publishCommitPosition(this.#logDependencies, this.view, this.#commitTopic);
-    return workCount + this.#queries.poll(nowNs) + this.#links.sendDue(nowNs);
+    workCount += extension?.work(nowNs, view, submit) ?? 0;
+    publishCommitPosition(this.#logDependencies, view, this.#commitTopic);
+    workCount += this.#queries.poll(nowNs);
+    const sentCount = this.#links.sendDue(nowNs);
+    // A follower's new position may let it read entries that were committed meanwhile.
+    if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
+      this.#advanceDuty.wake();
+    }
+    this.#planNextPass(nowNs);
+    return workCount + progressCount + sentCount;
+  }
+
+  #reportProgress(nowNs: number): number {
+    const progress = this.#watch.poll();
+    if (progress !== undefined) {
+      this.submit(progress);
+    }
+    const appended = nowNs >= this.#nextSampleNs ? this.#watch.pollAppended() : undefined;
+    if (appended !== undefined) {
+      this.#nextSampleNs = nowNs + TICK_INTERVAL_NS;
+      this.submit(appended);
+    }
+    return progress === undefined ? 0 : 1;
+  }
+
+  #planNextPass(nowNs: number): void {
+    const { reader, extension, serviceLink, clusterClock } = this.#logDependencies;
+    const { electionState, moduleState, isAppending } = this.view;
+    const { timers } = this.#dependencies.state;
+    const wasSteady = this.#isSteady;
+    this.#isSteady =
+      nowNs >= this.#alertUntilNs &&
+      electionState === 'CLOSED' &&
+      (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
+      extension === undefined &&
+      (isAppending || !reader.isBehind) &&
+      serviceLink.isFlushed &&
+      this.maintenance.isIdle &&
+      this.#actions.isIdle &&
+      this.#clients.isIdle &&
+      this.#queries.rules.isIdle;
+    // Once more afterwards, because the change may have opened an input that was visited earlier in this pass.
+    if (!this.#isSteady || !wasSteady) {
+      for (const duty of this.#inputDuties) {
+        duty.poll();
+      }
+      this.#tickDuty.poll();
+      this.#slowDuty.poll();
+    }
+    if (this.#links.dueNs < this.#advanceDuty.deadlineNs) {
+      this.#advanceDuty.wakeAt(this.#links.dueNs);
+    }
+    if (isAppending && timers.size > 0) {
+      this.#advanceDuty.wakeAt(nowNs + Math.max(clusterClock.nsUntil(timers.earliestDeadline), TICK_INTERVAL_NS));
+    }
   }
 
   /** The work that is needed only every few milliseconds. */
@@ -317,7 +403,7 @@ export class ActiveMember {
     let effectCount = 0;
     try {
       for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-        for (const effect of this.view.step(this.#awakeClock.read(this.#nowNs) / NS_PER_MS, next)) {
+        for (const effect of this.view.step(this.#awakeClock.read(this.#now.ns) / NS_PER_MS, next)) {
           this.#events.onEffect(effect);
           this.#timeKeeper.onEffect(effect);
           this.#logDependencies.extension?.onEffect(effect);
@@ -349,10 +435,11 @@ export class ActiveMember {
     this.#logDependencies.extension?.close();
   }
 
-  #pollClients(nowNs: number): number {
-    const fragmentCount = this.#clients.ingress.poll(nowNs);
+  #pollIngress(): number {
+    const isOpen = this.view.isAppending ? !this.#reserve.isReached : this.view.role !== 'LEADER';
+    const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
     this.#hasHeardClient ||= fragmentCount > 0;
-    return fragmentCount + this.#clients.connecting.poll(nowNs);
+    return fragmentCount;
   }
 
   #pollTasks(): number {

@@ -11,7 +11,6 @@ import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
-import { longestParkNs } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
@@ -160,7 +159,6 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
     agent: new ConsensusModuleAgent(dependencies, markFile, archiveConfig),
-    dormantParkPeriodNs: longestParkNs(config),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

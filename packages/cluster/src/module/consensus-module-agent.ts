@@ -8,7 +8,8 @@
 import type { ArchiveClientConfig } from '@aeron/archive';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { isAeronError, type MarkFile, type Task } from '@aeron/core/internal';
+import { type Duty, DutyCycleTracker, isAeronError, type MarkFile, Schedule, type Task } from '@aeron/core/internal';
+import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import { Operator } from './operating/maintenance.ts';
 import { type StartedMember, startMember } from './recovery/start-member.ts';
@@ -16,25 +17,20 @@ import { pauseAfterDivergence } from './services/divergence-guard.ts';
 import { serviceRequestHandlers } from './services/service-requests.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
-/** The interval while the thread of a dormant member sleeps between duty cycles. */
-const DORMANT_SLOW_WORK_INTERVAL_NS = 100_000_000;
-/** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
-const ALERT_NS = 100_000_000;
 const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 
 export class ConsensusModuleAgent implements Agent {
   readonly roleName: string;
+  readonly schedule: Schedule;
   readonly operator = new Operator(() => this.#member?.maintenance);
   readonly #dependencies: MemberDependencies;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
   #starting: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
-  #lastSlowWorkNs = Number.NEGATIVE_INFINITY;
-  #hasRested = false;
-  #alertUntilNs = 0;
-  #lastCycleNs = Number.POSITIVE_INFINITY;
-  #maxCycleNs = 0;
+  readonly #slowDuty: Duty;
+  readonly #startDuty: Duty;
+  #nextSlowWorkNs = Number.NEGATIVE_INFINITY;
   #markFileAtNs = 0;
 
   constructor(dependencies: MemberDependencies, markFile: MarkFile, archiveConfig: ArchiveClientConfig) {
@@ -44,7 +40,16 @@ export class ConsensusModuleAgent implements Agent {
     this.#markFile = markFile;
     this.#archiveConfig = archiveConfig;
     const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
-    const { config, platform } = shared;
+    const { aeron, config, counters, platform } = shared;
+    const tracker = new DutyCycleTracker({
+      maxCycleTime: counters.maxCycleTime,
+      cycleTimeThresholdExceededCount: counters.cycleTimeThresholdExceeded,
+      cycleTimeThresholdNs: config.cycleThresholdNs,
+    });
+    this.schedule = new Schedule(platform, { tracker });
+    aeron.poller.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
+    this.#slowDuty = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
+    this.#startDuty = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
     const view = () => this.#member?.view;
     const handlers = serviceRequestHandlers({
       config,
@@ -60,33 +65,8 @@ export class ConsensusModuleAgent implements Agent {
     serviceLink.handlers = { ...handlers, ...this.operator.toolHandlers(serviceLink) };
   }
 
-  get isDormant(): boolean {
-    return this.#lastSlowWorkNs >= this.#alertUntilNs && this.#member?.isDormant === true;
-  }
-
-  get longestParkNs(): number | undefined {
-    return this.#member?.longestParkNs;
-  }
-
-  onResume(): void {
-    this.#hasRested = true;
-    this.#lastCycleNs = Number.POSITIVE_INFINITY;
-  }
-
   doWork(): number {
-    const nowNs = this.#dependencies.shared.platform.clock.nanoTime();
-    let workCount = 0;
-    this.#measureCycle(nowNs);
-    const { aeron } = this.#dependencies.shared;
-    if (aeron.hasDriverEvents) {
-      this.#alertUntilNs = nowNs + ALERT_NS;
-      workCount += this.#invokeClient();
-    }
-    const intervalNs = this.#hasRested && this.isDormant ? DORMANT_SLOW_WORK_INTERVAL_NS : SLOW_WORK_INTERVAL_NS;
-    if (nowNs >= this.#lastSlowWorkNs + intervalNs) {
-      workCount += this.#slowWork(nowNs);
-    }
-    return workCount + (this.#member === undefined ? this.#start() : this.#member.work(nowNs));
+    return this.schedule.doWork();
   }
 
   onClose(): void {
@@ -94,17 +74,12 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** Includes the time that the thread spent on other work, because the member was unresponsive then too. */
-  #measureCycle(nowNs: number): void {
-    const durationNs = nowNs - this.#lastCycleNs;
-    this.#lastCycleNs = nowNs;
-    if (durationNs > this.#maxCycleNs) {
-      this.#maxCycleNs = durationNs;
-      this.#dependencies.shared.counters.maxCycleTime.set(durationNs);
-    }
-    if (durationNs > this.#dependencies.shared.config.cycleThresholdNs) {
-      this.#dependencies.shared.counters.cycleTimeThresholdExceeded.increment();
-    }
+  /** For an event of the driver, and for all topics that have no duty of their own. */
+  #onSignal(): number {
+    const { hasDriverEvents } = this.#dependencies.shared.aeron;
+    const workCount = hasDriverEvents ? this.#invokeClient() : 0;
+    this.#member?.wake(hasDriverEvents);
+    return workCount;
   }
 
   #invokeClient(): number {
@@ -117,15 +92,22 @@ export class ConsensusModuleAgent implements Agent {
   }
 
   #slowWork(nowNs: number): number {
-    this.#lastSlowWorkNs = nowNs;
-    this.#hasRested = false;
-    const { events, platform } = this.#dependencies.shared;
+    const { config, events, platform } = this.#dependencies.shared;
+    const isDue = nowNs >= this.#nextSlowWorkNs;
+    if (isDue) {
+      this.#nextSlowWorkNs = nowNs + SLOW_WORK_INTERVAL_NS;
+    }
+    this.#slowDuty.wakeAt(this.#nextSlowWorkNs, this.#member?.isSteady ? longestParkNs(config) : 0);
+    if (!isDue) {
+      return 0;
+    }
     events.refresh();
     const workCount = this.#invokeClient();
     if (nowNs >= this.#markFileAtNs) {
       this.#markFileAtNs = nowNs + MARK_FILE_INTERVAL_NS;
       this.#markFile.updateActivity(platform.clock.epochMs());
     }
+    this.#member?.wake();
     this.#member?.slowWork(nowNs);
     return workCount;
   }
@@ -134,12 +116,14 @@ export class ConsensusModuleAgent implements Agent {
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
     this.#starting ??= this.#newStart();
+    this.#startDuty.poll();
     const workCount = serviceLink.poll();
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#starting.next();
       if (done === true) {
-        this.#member = new ActiveMember(this.#dependencies, value);
+        this.#startDuty.close();
+        this.#member = new ActiveMember(this.#dependencies, value, this.#slowDuty);
       }
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {

@@ -38,7 +38,7 @@ import type { LogState } from './log-state.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
 import { ServiceTap } from './observe/service-tap.ts';
-import { DORMANT_PARK_PERIOD_NS, ServiceAgent } from './service-agent.ts';
+import { ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import { ServiceFailures } from './service-failures.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
@@ -173,7 +173,6 @@ async function assemble(
   return {
     failures,
     agent: new ServiceAgent(dependencies, markFile),
-    dormantParkPeriodNs: DORMANT_PARK_PERIOD_NS,
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

@@ -10,7 +10,7 @@ import {
   type CountersReader,
   type ReadableCounter,
 } from '@aeron/core';
-import { isAeronError, type MarkFile, type Task, toError } from '@aeron/core/internal';
+import { type Duty, isAeronError, type MarkFile, Schedule, type Task, toError } from '@aeron/core/internal';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { ServiceLife } from './service-life.ts';
 
@@ -18,20 +18,23 @@ const TICK_INTERVAL_NS = 1_000_000;
 const ACTIVITY_INTERVAL_MS = 1000;
 /** Background work that fails would fail in each duty cycle. */
 const FAILURE_PAUSE_NS = 1_000_000_000;
-/** All work of a dormant service causes a wake-up. Only its heartbeats need a timer. */
-export const DORMANT_PARK_PERIOD_NS = 250_000_000;
+/** All work of a service that reads the log causes a wake-up. Only its heartbeats need a timer. */
+const TICK_SLACK_NS = 250_000_000;
 
 export class ServiceAgent implements Agent {
   readonly roleName: string;
+  readonly schedule: Schedule;
+  readonly #duty: Duty;
   readonly #dependencies: ServiceDependencies;
   readonly #markFile: MarkFile;
   readonly #life: ServiceLife;
   readonly #task: Task<never>;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextActivityMs = 0;
+  #isResting = false;
   #backgroundAtNs = Number.NEGATIVE_INFINITY;
   /** The step that the task is waiting in. */
-  #step = '';
+  #stepName = '';
 
   constructor(dependencies: ServiceDependencies, markFile: MarkFile) {
     this.roleName = dependencies.config.serviceName;
@@ -39,45 +42,54 @@ export class ServiceAgent implements Agent {
     this.#markFile = markFile;
     this.#life = new ServiceLife(dependencies);
     this.#task = this.#life.run();
+    const { aeron, cycleTracker: tracker } = dependencies;
+    this.schedule = new Schedule(aeron.platform, { tracker });
+    this.#duty = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
+    aeron.poller.anything.wakes(this.#duty);
   }
 
   /** Whether all further work comes from the consensus module. */
-  get isDormant(): boolean {
+  get #isWaiting(): boolean {
     const { service, sessions, link } = this.#dependencies;
-    const isWaiting = this.#step === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
-    return isWaiting && link.isFlushed && !sessions.isBusy && service.doBackgroundWork === undefined;
+    const isReading = this.#stepName === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
+    return isReading && link.isFlushed && !sessions.isBusy && service.doBackgroundWork === undefined;
   }
 
   /** A service may use promises to load and to write snapshots. */
   get needsEventLoop(): boolean {
-    return this.#step === 'START_SERVICE' || this.#life.snapshots.needsEventLoop;
-  }
-
-  onStart(): void {
-    this.onResume();
-  }
-
-  onResume(): void {
-    this.#dependencies.cycleTracker.update(this.#dependencies.clock.nanoTime());
+    return this.#stepName === 'START_SERVICE' || this.#life.snapshots.needsEventLoop;
   }
 
   /** @throws AgentTerminationError for any error of the container. */
   doWork(): number {
-    const { callbacks, clock, link, sessions, tap, cycleTracker } = this.#dependencies;
-    const nowNs = clock.nanoTime();
-    cycleTracker.measureAndUpdate(nowNs);
+    return this.schedule.doWork();
+  }
+
+  #step(nowNs: number): number {
+    const { aeron, callbacks, link, sessions, tap } = this.#dependencies;
+    const duty = this.#duty;
     try {
       this.#life.workCount = 0;
-      let workCount = nowNs >= this.#nextTickNs || this.#dependencies.aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
-      workCount += this.#dependencies.requests.poll() + link.flush();
-      this.#step = this.#task.next().value;
-      workCount += this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
+      // A thread that rests ticks when its timer has fired.
+      const isTickDue = nowNs >= this.#nextTickNs && (duty.timerIndex < 0 || !this.#isResting);
+      const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
+      const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
+      this.#stepName = this.#task.next().value;
+      let workCount = inputCount + this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += this.#doBackgroundWork(nowNs);
       if (!callbacks.isWithinEntry) {
         tap.digests?.poll(nowNs);
       }
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
+      this.#isResting = inputCount === 0 && this.#isWaiting;
+      if (this.#isResting) {
+        duty.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
+      } else if (workCount > 0) {
+        duty.wake();
+      } else {
+        duty.poll();
+      }
       return workCount;
     } catch (error) {
       throw isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error));

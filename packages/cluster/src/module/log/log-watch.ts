@@ -3,13 +3,16 @@
 
 import type { Image } from '@aeron/client';
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { NS_PER_MS, NULL_COUNTER_ID, type Topic } from '@aeron/core/internal';
+import { counterTopic, type Duty, NS_PER_MS, NULL_COUNTER_ID, type Topic, type Watch } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 export class LogWatch {
   readonly #dependencies: LogDependencies;
+  readonly #duty: Duty;
+  #counterId: number | undefined;
+  #counterWatch: Watch | undefined;
   #recordedPosition = -1;
   #polledPosition: number;
   #publishedPosition = 0;
@@ -18,16 +21,22 @@ export class LogWatch {
   /** Where the image had a gap at the last check. */
   #gapPosition: number | undefined;
 
-  /** @param polledPosition the position up to which the module has applied the log. */
-  constructor(dependencies: LogDependencies, polledPosition: number) {
+  /**
+   * @param polledPosition the position up to which the module has applied the log.
+   * @param duty calls `poll`. The recorded position wakes it.
+   */
+  constructor(dependencies: LogDependencies, polledPosition: number, duty: Duty) {
+    this.#duty = duty;
     this.#dependencies = dependencies;
     this.#polledPosition = polledPosition;
   }
 
   /** @returns the positions if one has changed. */
   poll(): LogProgress | undefined {
-    const { aeron, reader, recording } = this.#dependencies;
-    aeron.poller.watchCounter(aeron.countersReader, recording.counterId);
+    const { reader, recording } = this.#dependencies;
+    if (recording.counterId !== this.#counterId) {
+      this.#watchCounter(recording.counterId);
+    }
     const recordedPosition = recording.position;
     const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
     if (recordedPosition === this.#recordedPosition && polledPosition === this.#polledPosition) {
@@ -89,6 +98,16 @@ export class LogWatch {
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
     return { type: 'logFailed', reason: 'the log of the leader has ended', isEndOfStream };
+  }
+
+  #watchCounter(counterId: number | undefined): void {
+    const { poller, countersReader } = this.#dependencies.aeron;
+    this.#counterId = counterId;
+    this.#counterWatch?.close();
+    this.#counterWatch =
+      counterId === undefined || counterId === NULL_COUNTER_ID
+        ? undefined
+        : this.#duty.watch(counterTopic(poller.file, countersReader, counterId));
   }
 
   /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */

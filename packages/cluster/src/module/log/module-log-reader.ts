@@ -31,6 +31,8 @@ export type LogEntryHandlers = SbeHandlers<typeof CLUSTER_SCHEMA.messages, numbe
 export class ModuleLogReader {
   /** The image of the log. Its position shows how far the log is applied. */
   image: Image | undefined;
+  /** Whether the last poll has stopped before its limit. */
+  isBehind = false;
   readonly #fragmentLimit: number;
   readonly #onFragment: ControlledFragmentHandler;
 
@@ -67,11 +69,21 @@ export class ModuleLogReader {
     };
   }
 
+  isBefore(position: number): boolean {
+    return this.image !== undefined && this.image.position < position;
+  }
+
   /** Reads no entry that begins at `limitPosition` or later. @returns the number of fragments read. */
   poll(limitPosition: number): number {
-    return this.image === undefined || this.image.position >= limitPosition
-      ? 0
-      : this.image.boundedControlledPoll(this.#onFragment, limitPosition, this.#fragmentLimit);
+    const { image } = this;
+    this.isBehind = this.isBefore(limitPosition);
+    if (image === undefined || !this.isBehind) {
+      return 0;
+    }
+    image.dataWatch.close(); // an entry is of no use before it is committed
+    const fragmentCount = image.boundedControlledPoll(this.#onFragment, limitPosition, this.#fragmentLimit);
+    this.isBehind = image.position < limitPosition;
+    return fragmentCount;
   }
 }
 

@@ -12,7 +12,7 @@ import { PeerReader } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { isAeronError } from '@aeron/core/internal';
+import { type Duty, isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage, ReadMessage, SurveyMessage } from '../../consensus/messages.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
@@ -128,6 +128,11 @@ export class MemberInbox {
       uri.put('endpoint', member.consensusEndpoint);
     }
     return aeron.addSubscription(uri.toString(), consensusStreamId);
+  }
+
+  /** See `PeerReader.wakes`. */
+  wakes(duty: Duty): void {
+    this.#reader.wakes(duty, this.#subscription);
   }
 
   /** @returns the number of fragments read. */

@@ -23,11 +23,12 @@ const INTERVAL_NS = 10_000_000;
 const MAX_HELD_LENGTH = 4096;
 
 export class MemberLinks {
+  /** The time at which `sendDue` has something to send. */
+  dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
   readonly #clock: Clock;
   readonly #stamp: ClusterStamp;
   readonly #memberFiles: ModuleDependencies['memberFiles'];
-  #dueNs = Number.POSITIVE_INFINITY;
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
@@ -38,11 +39,6 @@ export class MemberLinks {
     for (const member of members.filter(({ id }) => id !== own.id)) {
       this.#links.set(member.id, new MemberLink(dependencies, member, writer));
     }
-  }
-
-  /** The time until `sendDue` has something to send. */
-  get longestParkNs(): number {
-    return this.#dueNs === Number.POSITIVE_INFINITY ? this.#dueNs : this.#dueNs - this.#clock.nanoTime();
   }
 
   /** Opens the missing publications. Call it every few milliseconds. */
@@ -72,7 +68,7 @@ export class MemberLinks {
 
   /** Sends the commit positions that were held long enough. @returns the work count. */
   sendDue(nowNs: number): number {
-    if (nowNs < this.#dueNs) {
+    if (nowNs < this.dueNs) {
       return 0;
     }
     for (const { commits } of this.#links.values()) {
@@ -90,9 +86,9 @@ export class MemberLinks {
   }
 
   #updateDue(): void {
-    this.#dueNs = Number.POSITIVE_INFINITY;
+    this.dueNs = Number.POSITIVE_INFINITY;
     for (const { commits } of this.#links.values()) {
-      this.#dueNs = Math.min(this.#dueNs, commits.dueNs);
+      this.dueNs = Math.min(this.dueNs, commits.dueNs);
     }
   }
 }

@@ -14,7 +14,7 @@ import {
 } from '@aeron/client';
 import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import type { AtomicBuffer } from '@aeron/core';
+import type { AtomicBuffer, Duty } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Role } from '../../consensus/states.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
@@ -108,6 +108,16 @@ export class ServiceLink {
   /** Posted messages go first. @returns false if the services do not take the query now. */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
+  }
+
+  /** Whether all posted messages were sent. */
+  get isFlushed(): boolean {
+    return this.#unsent.length === 0;
+  }
+
+  /** Makes the requests of the services wake the duty that polls. */
+  wakes(duty: Duty): void {
+    this.#subscription.interest.wakes(duty);
   }
 
   /** Sends what waits, and reads requests. @returns the number of fragments read. */

@@ -27,9 +27,9 @@ export class ClientSide {
     );
   }
 
-  /** Whether no client is connecting, or waits for its turn or for a session event. */
+  /** Whether no client is connecting, or waits for a session event. */
   get isIdle(): boolean {
-    return this.ingress.isIdle && this.connecting.isIdle && this.#open.isIdle;
+    return this.connecting.isIdle && this.#open.isIdle;
   }
 
   /** Opens ingress after an election. A follower only redirects clients to the leader. */

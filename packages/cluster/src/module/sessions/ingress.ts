@@ -24,7 +24,7 @@ import {
 import { ChannelUri, Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
-import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, type Duty, NS_PER_MS, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { routeRequest } from '../../route-request.ts';
@@ -56,16 +56,13 @@ interface IngressStream {
 export class Ingress {
   readonly #dependencies: ModuleDependencies;
   readonly #requests: ClientRequests;
+  /** The duty that polls it. */
+  duty: Duty | undefined;
   #streams: IngressStream[] = [];
 
   constructor(dependencies: ModuleDependencies, requests: ClientRequests) {
     this.#dependencies = dependencies;
     this.#requests = requests;
-  }
-
-  /** Whether the last poll has looked at all images. */
-  get isIdle(): boolean {
-    return !this.#streams.some(hasSkipped);
   }
 
   open(isLeader: boolean): void {
@@ -89,6 +86,7 @@ export class Ingress {
         subscription: undefined,
       });
     }
+    this.duty?.wake();
   }
 
   /** @returns the number of fragments read. */
@@ -99,6 +97,7 @@ export class Ingress {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
         this.#await(stream, nowNs);
+        this.duty?.poll();
       } else {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
@@ -107,7 +106,8 @@ export class Ingress {
   }
 
   close(): void {
-    for (const { pending, subscription } of this.#streams) {
+    for (const { pending, reader, subscription } of this.#streams) {
+      reader.close();
       if (subscription === undefined) {
         pending?.cancel();
       } else {
@@ -125,6 +125,9 @@ export class Ingress {
     try {
       stream.pending ??= stream.add();
       stream.subscription = stream.pending.poll(nowNs);
+      if (stream.subscription !== undefined && this.duty !== undefined) {
+        stream.reader.wakes(this.duty, stream.subscription);
+      }
     } catch (error) {
       // The port may be in use for a moment. Without ingress a leader would serve nobody.
       stream.pending = undefined;
@@ -132,10 +135,6 @@ export class Ingress {
       this.#dependencies.onError(toError(error));
     }
   }
-}
-
-function hasSkipped({ reader }: IngressStream): boolean {
-  return reader.hasSkipped;
 }
 
 /** A follower can't redirect clients of a multicast group: the leader hears them too. */
