@@ -9,7 +9,10 @@ import {
   type AgentInbox,
   type AgentOutbox,
   AtomicBuffer,
+  type Duty,
   type ErrorHandler,
+  NS_PER_MS,
+  Schedule,
   toError,
 } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
@@ -50,6 +53,8 @@ export interface RecorderDependencies extends Omit<RecordingDependencies, 'store
     Pick<ArchiveConfig, 'recordChecksum' | 'lowStorageSpaceThreshold'>;
   /** Whether nothing else in the thread is urgent, so that a duty cycle may wait for further frames. Default: never. */
   readonly hasThreadToItself?: () => boolean;
+  /** An empty one. Default: one that polls. */
+  readonly schedule?: Schedule;
 }
 
 /** The queues between the recorder and the conductor. */
@@ -58,16 +63,29 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
+/** One recording, from its start or a request for a sync, until its last sync. Each has a duty of its own. */
+interface Recording {
+  readonly sync: RecordingSync;
+  readonly duty: Duty;
+  /** Undefined while nothing is recorded. */
+  session: RecordingSession | undefined;
+}
+
 export class Recorder implements Agent {
   readonly roleName = 'archive-recorder';
+  readonly schedule: Schedule;
   readonly #dependencies: RecordingDependencies & RecorderDependencies;
   readonly #queues: RecorderQueues;
   readonly #onError: ErrorHandler;
-  /** The syncs by recording id, also of recordings that have stopped. */
-  readonly #syncs = new Map<number, RecordingSync>();
+  /** By recording id. */
+  readonly #recordings = new Map<number, Recording>();
+  /** The duties of those that wait for a sync. */
+  readonly #syncing: Duty[] = [];
+  readonly #commandDuty: Duty;
+  readonly #watchDuty: Duty;
+  readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
-  /** Replaced and never changed, so that a session may end during a loop. */
-  #sessions: readonly RecordingSession[] = [];
+  #lastWriter: RecordingSession | undefined;
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
@@ -89,56 +107,23 @@ export class Recorder implements Agent {
     };
     this.#queues = queues;
     this.#onError = onError;
-  }
-
-  get isDormant(): boolean {
-    return !this.#queues.replies.hasUnsent;
-  }
-
-  get longestParkNs(): number {
-    let nextNs = Number.POSITIVE_INFINITY;
-    for (const sync of this.#syncs.values()) {
-      nextNs = Math.min(nextNs, sync.nextDeadlineNs);
-    }
-    return nextNs - this.#dependencies.clock.nanoTime();
-  }
-
-  hasPendingWork(): boolean {
-    return (
-      !this.#queues.commands.isEmpty ||
-      this.#syncs.size > 0 ||
-      this.#sessions.length > 0 ||
-      this.#dependencies.clock.nanoTime() >= this.#nextWatchNs
-    );
+    this.schedule = dependencies.schedule ?? new Schedule(dependencies);
+    this.#commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
+    this.#watchDuty = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
+    queues.commands.wakes(this.#commandDuty);
+    this.#stopListening = dependencies.files.onSyncEnd(() => {
+      while (this.#syncing.length > 0) {
+        this.#syncing.pop()?.wake();
+      }
+    });
   }
 
   doWork(): number {
-    const nowNs = this.#dependencies.clock.nanoTime();
-    this.#queues.replies.flush();
-    let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
-    workCount += this.#recordAll(nowNs);
-    for (const sync of this.#syncs.values()) {
-      workCount += this.#pollSync(sync, nowNs);
-    }
-    for (const session of this.#sessions) {
-      session.publishPosition(nowNs);
-      if (session.sync.isDone) {
-        this.#end(session);
-        workCount++;
-      }
-    }
-    if (workCount > 0) {
-      this.#nextWatchNs = Math.min(this.#nextWatchNs, this.#lastWatchNs + WATCH_INTERVAL_NS);
-    }
-    if (nowNs >= this.#nextWatchNs) {
-      this.#lastWatchNs = nowNs;
-      this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
-      this.#watch();
-    }
-    return workCount;
+    return this.schedule.doWork();
   }
 
   onClose(): void {
+    this.#stopListening();
     for (const { sync } of this.#sessions.filter(({ awaitsSync }) => awaitsSync)) {
       try {
         sync.finishNow();
@@ -152,26 +137,48 @@ export class Recorder implements Agent {
     }
   }
 
+  get #sessions(): RecordingSession[] {
+    return [...this.#recordings.values()].flatMap(({ session }) => session ?? []);
+  }
+
+  #takeCommands(): number {
+    const { commands, replies } = this.#queues;
+    replies.flush();
+    if (replies.hasUnsent) {
+      this.#commandDuty.poll();
+    }
+    return commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
+  }
+
+  #reply(reply: RecorderReply): void {
+    this.#queues.replies.send(reply);
+    if (this.#queues.replies.hasUnsent) {
+      this.#commandDuty.poll();
+    }
+  }
+
   #execute(command: RecorderCommand): void {
     if (command.type === 'startRecording') {
       this.#start(command);
       return;
     }
     if (command.type === 'syncRecording') {
-      this.#syncOf(command, command.position).request();
+      this.#recordingOf(command, command.position).sync.request();
       return;
     }
-    const session = this.#find(command.recordingId);
-    if (session !== undefined) {
-      this.#stop(session);
+    const recording = this.#recordings.get(command.recordingId);
+    if (recording?.session !== undefined) {
+      recording.duty.wake();
+      this.#stop(recording.session);
     }
   }
 
   #start(command: StartRecordingCommand): void {
     const { recordingId, joinPosition } = command;
-    const sync = this.#syncOf(command, joinPosition);
+    const recording = this.#recordingOf(command, joinPosition);
+    const { sync, duty } = recording;
     try {
-      this.#sessions = [...this.#sessions, new RecordingSession(command, this.#dependencies, sync)];
+      recording.session = new RecordingSession(command, this.#dependencies, sync, duty);
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
@@ -179,28 +186,63 @@ export class Recorder implements Agent {
       }
       const failure = failureOf(error);
       this.#warnIfFull(failure);
-      this.#queues.replies.send({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
+      this.#reply({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
     }
   }
 
-  #find(recordingId: number): RecordingSession | undefined {
-    return this.#sessions.find((session) => session.recordingId === recordingId);
+  /** Writes new frames, and goes on with the syncs. @returns the work count, which includes the bytes recorded. */
+  #visit(recording: Recording, nowNs: number): number {
+    const { sync, duty } = recording;
+    const length = recording.session === undefined ? 0 : this.#recordAll(recording.session, nowNs);
+    let workCount = length + (this.#isCurrent(sync) ? this.#pollSync(sync, nowNs) : 0);
+    recording.session?.publishPosition(nowNs);
+    if (sync.isDone && this.#isCurrent(sync)) {
+      if (recording.session !== undefined) {
+        this.#end(recording.session);
+        workCount++;
+      }
+      this.#forget(recording);
+    }
+    if (sync.isSyncing && !this.#syncing.includes(duty)) {
+      this.#syncing.push(duty);
+    }
+    if (sync.nextDeadlineNs < duty.deadlineNs) {
+      duty.wakeAt(sync.nextDeadlineNs, NS_PER_MS);
+    }
+    if (workCount > 0 && this.#nextWatchNs > this.#lastWatchNs + WATCH_INTERVAL_NS) {
+      this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
+      this.#watchDuty.wake();
+    }
+    return workCount;
   }
 
-  /** Gives each session a turn, and further turns while frames keep coming. @returns bytes recorded. */
-  #recordAll(nowNs: number): number {
-    const mayGoOn = this.#dependencies.hasThreadToItself?.() === true;
-    let totalLength = 0;
-    let emptyPolls = 0;
-    let isLate = false;
-    do {
-      for (const session of this.#sessions) {
+  /** False after a failed sync. */
+  #isCurrent(sync: RecordingSync): boolean {
+    return this.#recordings.get(sync.recording.recordingId)?.sync === sync;
+  }
+
+  #forget({ sync, duty }: Recording): void {
+    if (this.#isCurrent(sync)) {
+      this.#recordings.delete(sync.recording.recordingId);
+    }
+    duty.close();
+  }
+
+  /** Writes a block. The only busy recording goes on while frames keep coming. @returns bytes recorded. */
+  #recordAll(session: RecordingSession, nowNs: number): number {
+    let totalLength = this.#record(session, nowNs);
+    if (totalLength > 0) {
+      const mayGoOn = this.#lastWriter === session && this.#dependencies.hasThreadToItself?.() === true;
+      this.#lastWriter = session;
+      for (let emptyPolls = 0; mayGoOn && emptyPolls < EMPTY_POLLS_MAX; ) {
+        if (session.sync.isStopped || session.writtenNs - nowNs > BUSY_CYCLE_NS) {
+          break;
+        }
         const length = this.#record(session, nowNs);
         totalLength += length;
         emptyPolls = length > 0 ? 0 : emptyPolls + 1;
-        isLate ||= session.writtenNs - nowNs > BUSY_CYCLE_NS;
       }
-    } while (mayGoOn && totalLength > 0 && emptyPolls < EMPTY_POLLS_MAX && !isLate && this.#sessions.length > 0);
+    }
     return totalLength;
   }
 
@@ -241,22 +283,30 @@ export class Recorder implements Agent {
   #end(session: RecordingSession): void {
     const { recordingId, position, failure: error } = session;
     session.publishPosition(this.#dependencies.clock.nanoTime());
-    this.#sessions = this.#sessions.filter((other) => other !== session);
+    const recording = this.#recordings.get(recordingId);
+    if (recording?.session === session) {
+      recording.session = undefined;
+    }
     this.#warnIfFull(error);
     this.#attempt(() => session.close());
     if (error !== undefined) {
       this.#discardTail(session);
     }
     const reply = { type: 'recordingStopped', recordingId, position } as const;
-    this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
+    this.#reply(error === undefined ? reply : { ...reply, error });
   }
 
-  /** Finds or creates the sync of a recording. @param position a lower bound of the written position. */
-  #syncOf(recording: SyncedRecording, position: number): RecordingSync {
-    const sync = this.#syncs.get(recording.recordingId) ?? new RecordingSync(this.#dependencies, recording);
-    this.#syncs.set(recording.recordingId, sync);
-    sync.update(recording, position);
-    return sync;
+  /** Finds or creates it, and makes it due. @param position a lower bound of the written position. */
+  #recordingOf(described: SyncedRecording, position: number): Recording {
+    const recording: Recording = this.#recordings.get(described.recordingId) ?? {
+      sync: new RecordingSync(this.#dependencies, described),
+      duty: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1 }),
+      session: undefined,
+    };
+    this.#recordings.set(described.recordingId, recording);
+    recording.sync.update(described, position);
+    recording.duty.wake();
+    return recording;
   }
 
   /** @returns the work count. */
@@ -268,9 +318,6 @@ export class Recorder implements Agent {
         workCount++;
         this.#reportDurable(sync);
       }
-      if (sync.isDone) {
-        this.#syncs.delete(sync.recording.recordingId);
-      }
       return workCount;
     } catch (error) {
       this.#failSync(sync, error);
@@ -279,7 +326,7 @@ export class Recorder implements Agent {
   }
 
   #reportDurable({ recording: { recordingId, revision }, durablePosition: position }: RecordingSync): void {
-    this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
+    this.#reply({ type: 'recordingDurable', recordingId, position, revision });
   }
 
   /**
@@ -292,9 +339,13 @@ export class Recorder implements Agent {
     if (sync.durablePosition > sync.checkpointPosition) {
       this.#reportDurable(sync);
     }
-    this.#syncs.delete(recordingId);
-    this.#queues.replies.send({ type: 'syncFailed', recordingId });
-    const session = this.#find(recordingId);
+    const recording = this.#recordings.get(recordingId);
+    const session = recording?.session;
+    if (recording !== undefined) {
+      recording.session = undefined;
+      this.#forget(recording);
+    }
+    this.#reply({ type: 'syncFailed', recordingId });
     if (session === undefined) {
       this.#onError(toError(error));
     } else {
@@ -303,10 +354,25 @@ export class Recorder implements Agent {
     }
   }
 
-  #watch(): void {
+  #watch(nowNs: number): number {
+    if (nowNs >= this.#nextWatchNs) {
+      this.#lastWatchNs = nowNs;
+      this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
+      this.#checkDisk();
+      // Nothing signals that an image has gone.
+      for (const { duty } of this.#recordings.values()) {
+        duty.wake();
+      }
+    }
+    this.#watchDuty.wakeAt(this.#nextWatchNs, WATCH_INTERVAL_NS);
+    return 0;
+  }
+
+  #checkDisk(): void {
+    const sessions = this.#sessions;
     this.#dependencies.fileIo?.publish();
-    this.#watchSpace(this.#sessions.some((session) => session.writer.isSpaceShort));
-    for (const session of this.#sessions) {
+    this.#watchSpace(sessions.some((session) => session.writer.isSpaceShort));
+    for (const session of sessions) {
       this.#attempt(() => {
         const segmentFile = session.writer.restoreDeletedSegment();
         if (segmentFile !== undefined) {
@@ -325,6 +391,7 @@ export class Recorder implements Agent {
       this.#watchSpace(true);
       this.#lastWatchNs = this.#dependencies.clock.nanoTime();
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
+      this.#watchDuty.wake();
     }
   }
 
@@ -343,7 +410,7 @@ export class Recorder implements Agent {
   }
 
   #warn(warning: RecordingWarning): void {
-    this.#queues.replies.send({ type: 'recordingWarning', warning });
+    this.#reply({ type: 'recordingWarning', warning });
   }
 
   /** Reports an error of this step instead of ending the duty cycle. */

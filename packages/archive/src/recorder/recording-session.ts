@@ -23,11 +23,12 @@ import {
   type AtomicBuffer,
   announcedCounterTopic,
   type CountersReader,
+  type Duty,
   type FileMapper,
+  NS_PER_MS,
   type Topic,
   type WakeFile,
   type Watch,
-  type WatchSet,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
@@ -45,7 +46,6 @@ const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 export interface RecordingDependencies extends SegmentDependencies {
   readonly counters: CountersReader;
   readonly wakeFile?: WakeFile | undefined;
-  readonly watches?: WatchSet | undefined;
   readonly mapper: FileMapper;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'fileIoMaxLength'>;
@@ -70,16 +70,17 @@ export class RecordingSession {
   readonly #consumed: Topic;
   readonly #stepLength: number;
   /** Wakes the recorder for new data. */
-  readonly #data: Watch | undefined;
+  readonly #data: Watch;
+  readonly #duty: Duty;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
   #publishedPosition: number;
   #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
-  constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync) {
+  constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync, duty: Duty) {
     const { joinPosition, segmentFileLength } = command;
-    const { counters, mapper, wakeFile, watches } = dependencies;
+    const { counters, mapper, wakeFile } = dependencies;
     this.sync = sync;
     this.awaitsSync = command.syncLevel > 0;
     this.#publishedPosition = joinPosition;
@@ -98,7 +99,8 @@ export class RecordingSession {
     this.#recorded = announcedCounterTopic(wakeFile, counters, command.recordingPosition.counterId);
     this.#consumed = logTopic(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);
-    this.#data = watches?.add(logTopic(wakeFile, metadata, 'data'));
+    this.#duty = duty;
+    this.#data = duty.watch(logTopic(wakeFile, metadata, 'data'));
   }
 
   get recordingId(): number {
@@ -130,6 +132,8 @@ export class RecordingSession {
       if (nowNs >= this.#nextEndCheckNs) {
         this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
         this.isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+      } else if (this.#nextEndCheckNs < this.#duty.deadlineNs) {
+        this.#duty.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
       }
       return 0;
     }
@@ -160,7 +164,7 @@ export class RecordingSession {
   }
 
   close(): void {
-    this.#data?.close();
+    this.#data.close();
     this.#log.close();
     this.writer.close(); // last, because it throws if the disk fails
   }

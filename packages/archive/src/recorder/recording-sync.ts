@@ -83,6 +83,11 @@ export class RecordingSync {
     );
   }
 
+  /** Whether it waits for the end of a sync. */
+  get isSyncing(): boolean {
+    return this.#syncs !== undefined || this.#confirmationSync !== undefined;
+  }
+
   /** The time at which `doWork` has work that no wake-up announces. */
   get nextDeadlineNs(): number {
     const hasUnsynced = this.writtenPosition > Math.max(this.#syncedPosition, this.#target);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The dependencies that the replays of one replayer share. */
-import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile, WatchSet } from '@aeron/core/internal';
+import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { FileIoCounters } from '../status/file-io-counters.ts';
@@ -12,7 +12,6 @@ export interface ReplayDependencies {
   readonly clock: Clock;
   readonly counters: CountersReader;
   readonly wakeFile?: WakeFile | undefined;
-  readonly watches?: WatchSet | undefined;
   readonly fileIo?: FileIoCounters;
   readonly config: Pick<ArchiveConfig, 'archiveDirectoryName' | 'connectTimeoutNs' | 'replayStallTimeoutNs'>;
   /** Room for a frame header. */

@@ -15,7 +15,7 @@ import {
   PublicationLog,
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, AtomicCounter, type Topic, type Watch } from '@aeron/core/internal';
+import { type AtomicBuffer, AtomicCounter, type Duty, type Topic, type Watch } from '@aeron/core/internal';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 
 /** @source aeron-client/ExclusivePublication */
@@ -24,16 +24,16 @@ export class ReplayPublication {
   readonly #log: PublicationLog;
   readonly #limit: AtomicCounter;
   readonly #dataTopic: Topic;
-  readonly #windowWatch: Watch | undefined;
+  readonly #windowWatch: Watch;
 
   /** @throws AeronError if the log can't be mapped or is not a publication's. */
-  constructor({ mapper, counters, wakeFile, watches }: ReplayDependencies, logFile: string, limitId: number) {
+  constructor({ mapper, counters, wakeFile }: ReplayDependencies, logFile: string, limitId: number, duty: Duty) {
     this.#limit = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);
     openExclusive(this.#log);
     this.#dataTopic = logTopic(wakeFile, this.#log.metadata, 'data');
-    this.#windowWatch = watches?.add(logTopic(wakeFile, this.#log.metadata, 'window'), 'on-demand');
+    this.#windowWatch = duty.watch(logTopic(wakeFile, this.#log.metadata, 'window'), 'on-demand');
   }
 
   get sessionId(): number {
@@ -68,7 +68,7 @@ export class ReplayPublication {
 
   /** Makes the driver wake this thread when the limit moves. */
   watchWindow(): void {
-    this.#windowWatch?.want();
+    this.#windowWatch.want();
   }
 
   /** The term of the next frame; valid after `prepareBlock`. */
@@ -102,7 +102,7 @@ export class ReplayPublication {
   }
 
   close(): void {
-    this.#windowWatch?.close();
+    this.#windowWatch.close();
     this.#buffers.close();
   }
 }

@@ -17,7 +17,7 @@ import {
   DATA_HEADER_BLOCK_LENGTH,
   isPaddingFrame,
 } from '@aeron/codecs/internal';
-import { AeronError, counterTopic, type Watch } from '@aeron/core/internal';
+import { AeronError, counterTopic, type Duty } from '@aeron/core/internal';
 import { NO_EPOCH } from '../checksum/epoch-spans.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { findCorruptFrame } from '../checksum/payload-checksums.ts';
@@ -41,6 +41,8 @@ export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';
 
 export class ReplaySession {
   readonly replaySessionId: bigint;
+  /** Calls `doWork`. Close it before the session. */
+  readonly duty: Duty;
   readonly #command: StartReplayCommand;
   readonly #dependencies: ReplayDependencies;
   readonly #publication: ReplayPublication;
@@ -48,7 +50,6 @@ export class ReplaySession {
   readonly #reader: SegmentReader;
   readonly #store: SegmentStore;
   readonly #deadlineNs: number;
-  readonly #limitWatch: Watch | undefined;
   #verifier: FrameVerifier | undefined;
   /** The last frame that was verified alone. It may wait for the bound of the replay. */
   #heldPosition = -1;
@@ -64,7 +65,8 @@ export class ReplaySession {
   #failure: ArchiveFailure | undefined;
 
   /** @throws AeronError if the publication's log can't be mapped or does not fit the recording. */
-  constructor(command: StartReplayCommand, dependencies: ReplayDependencies) {
+  constructor(command: StartReplayCommand, dependencies: ReplayDependencies, duty: Duty) {
+    this.duty = duty;
     const { files, config, counters, clock } = dependencies;
     this.replaySessionId = command.replaySessionId;
     this.#command = command;
@@ -82,12 +84,10 @@ export class ReplaySession {
     this.#reader = new SegmentReader(this.#store, command);
     this.#verifier = command.spans && new FrameVerifier(command, command.spans);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
-    this.#publication = openPublication(command, dependencies);
+    this.#publication = openPublication(command, dependencies, duty);
     this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
     if (typeof command.readLimit === 'object') {
-      this.#limitWatch = dependencies.watches?.add(
-        counterTopic(dependencies.wakeFile, counters, command.readLimit.counterId),
-      );
+      duty.watch(counterTopic(dependencies.wakeFile, counters, command.readLimit.counterId));
     }
   }
 
@@ -143,7 +143,6 @@ export class ReplaySession {
 
   close(): void {
     this.#state = 'ENDED';
-    this.#limitWatch?.close();
     this.#reader.close();
     this.#publication.close();
     this.#freshPages.close();
@@ -352,9 +351,9 @@ export class ReplaySession {
   }
 }
 
-function openPublication(command: StartReplayCommand, dependencies: ReplayDependencies): ReplayPublication {
+function openPublication(command: StartReplayCommand, dependencies: ReplayDependencies, duty: Duty): ReplayPublication {
   const { logFile, publicationLimitId, replayPosition, termBufferLength } = command;
-  const publication = new ReplayPublication(dependencies, logFile, publicationLimitId);
+  const publication = new ReplayPublication(dependencies, logFile, publicationLimitId, duty);
   if (publication.termLength !== termBufferLength || publication.position !== replayPosition) {
     const { termLength, position } = publication;
     publication.close();

@@ -10,7 +10,9 @@ import {
   type AgentInbox,
   type AgentOutbox,
   AtomicBuffer,
+  type Duty,
   type ErrorHandler,
+  Schedule,
   toError,
 } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
@@ -21,10 +23,14 @@ import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';
 
 const COMMANDS_PER_CYCLE = 10;
+/** Nothing signals that the subscribers of a replay have gone, or have stalled for too long. */
+const CHECK_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
 export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header' | 'checksum'> {
   readonly config: ReplayDependencies['config'] & Pick<ArchiveConfig, 'replayChecksum'>;
+  /** An empty one. Default: one that polls. */
+  readonly schedule?: Schedule;
 }
 
 /** The queues between the replayer and the conductor. */
@@ -35,6 +41,8 @@ export interface ReplayerQueues {
 
 export class Replayer implements Agent {
   readonly roleName = 'archive-replayer';
+  readonly schedule: Schedule;
+  readonly #commandDuty: Duty;
   readonly #dependencies: ReplayDependencies;
   readonly #queues: ReplayerQueues;
   readonly #onError: ErrorHandler;
@@ -51,39 +59,37 @@ export class Replayer implements Agent {
     };
     this.#queues = queues;
     this.#onError = onError;
-  }
-
-  get isDormant(): boolean {
-    for (const { state } of this.#sessions.values()) {
-      if (state !== 'REPLAYING') {
-        return false;
-      }
-    }
-    return true;
+    this.schedule = dependencies.schedule ?? new Schedule(dependencies);
+    this.#commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
+    queues.commands.wakes(this.#commandDuty);
   }
 
   get hasSessions(): boolean {
     return this.#sessions.size > 0;
   }
 
-  hasPendingWork(): boolean {
-    return !this.#queues.commands.isEmpty;
-  }
-
   doWork(): number {
-    this.#queues.replies.flush();
-    let workCount = this.#queues.commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
-    for (const session of this.#sessions.values()) {
-      workCount += this.#replay(session);
-    }
-    this.#dependencies.fileIo?.publish();
-    return workCount;
+    return this.schedule.doWork();
   }
 
   onClose(): void {
     for (const session of this.#sessions.values()) {
       this.#end(session);
     }
+  }
+
+  #takeCommands(): number {
+    const { commands, replies } = this.#queues;
+    replies.flush();
+    if (replies.hasUnsent) {
+      this.#commandDuty.poll();
+    }
+    return commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
+  }
+
+  #reply(reply: ReplayerReply): void {
+    this.#queues.replies.send(reply);
+    this.#commandDuty.wake(); // in case the queue is full
   }
 
   #execute(command: ReplayerCommand): void {
@@ -97,17 +103,22 @@ export class Replayer implements Agent {
     } else {
       for (const session of this.#sessions.values()) {
         session.onRecordingChanged(command);
+        session.duty.wake();
       }
     }
   }
 
   #start(command: StartReplayCommand): void {
     const { replaySessionId, replayPosition: position } = command;
+    let session: ReplaySession;
+    const duty = this.schedule.add({ doWork: ({ ns }) => this.#replay(session, ns) }, { stage: 1, needsWakeUps: true });
     try {
-      this.#sessions.set(replaySessionId, new ReplaySession(command, this.#dependencies));
+      session = new ReplaySession(command, this.#dependencies, duty);
+      this.#sessions.set(replaySessionId, session);
     } catch (error) {
+      duty.close();
       const failure = { code: 'GENERIC', message: toError(error).message } as const;
-      this.#queues.replies.send({
+      this.#reply({
         type: 'replayEnded',
         replaySessionId,
         position,
@@ -117,16 +128,21 @@ export class Replayer implements Agent {
     }
   }
 
-  #replay(session: ReplaySession): number {
+  #replay(session: ReplaySession, nowNs: number): number {
     try {
       const { state } = session;
       const workCount = session.doWork();
       if (state === 'OPENING' && session.state === 'CONNECTING') {
-        this.#queues.replies.send({ type: 'replayStarted', replaySessionId: session.replaySessionId });
+        this.#reply({ type: 'replayStarted', replaySessionId: session.replaySessionId });
       }
       if (session.state === 'ENDED') {
         this.#end(session, session.failure);
+      } else if (session.state !== 'REPLAYING') {
+        session.duty.poll();
+      } else if (session.duty.timerIndex < 0) {
+        session.duty.wakeAt(nowNs + 1, CHECK_INTERVAL_NS);
       }
+      this.#dependencies.fileIo?.publish();
       return workCount;
     } catch (error) {
       this.#end(session, { code: 'GENERIC', message: toError(error).message });
@@ -137,12 +153,13 @@ export class Replayer implements Agent {
   #end(session: ReplaySession, error?: ArchiveFailure): void {
     const { replaySessionId, position, isComplete } = session;
     this.#sessions.delete(replaySessionId);
+    session.duty.close();
     try {
       session.close();
     } catch (closeError) {
       this.#onError(toError(closeError));
     }
     const reply = { type: 'replayEnded', replaySessionId, position, isComplete } as const;
-    this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
+    this.#reply(error === undefined ? reply : { ...reply, error });
   }
 }

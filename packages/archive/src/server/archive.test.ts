@@ -28,18 +28,6 @@ async function read(stage: ArchiveStage, subscription: Subscription, count: numb
 }
 
 describe('an archive', () => {
-  it('is dormant without clients', async () => {
-    const stage = await ArchiveStage.open();
-    const { agent } = stage.archive.invoker;
-    await stage.until(() => agent.isDormant === true);
-    await stage.until(() => agent.hasPendingWork?.() === false);
-    const client = await RawArchiveClient.connect(stage);
-    expect(agent.isDormant).toBe(false);
-    await client.aeron.close();
-    await stage.until(() => agent.isDormant === true);
-    await stage.stopArchive();
-  });
-
   it('records a stream, lists it and replays it', async () => {
     const MESSAGES = 1000;
     const stage = await ArchiveStage.open();

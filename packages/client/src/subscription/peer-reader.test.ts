@@ -51,14 +51,15 @@ it.each([
 ])('the empty images of a peer rest only while another peer sends: sender=%s', (identity, pollCount) => {
   const many = Array.from({ length: 200 }, () => image('client:many', 0));
   const sender = image(identity, 0);
-  const { reader, poll } = pollerOf([sender, ...many]);
+  const { poll } = pollerOf([sender, ...many]);
   for (let i = 0; i < 100; i++) {
     sender.waitingCount = 1;
     poll(i * 100_000);
   }
-  expect([sender.readCount, reader.hasSkipped]).toEqual([100, pollCount < 100]);
+  expect(sender.readCount).toBe(100);
   expect(many[0]?.pollCount).toBeCloseTo(pollCount, -0.5);
+  const countBefore = many[0]?.pollCount ?? 0;
   poll(20_000_000);
   poll(20_000_001);
-  expect(reader.hasSkipped).toBe(false);
+  expect(many[0]?.pollCount).toBe(countBefore + 2);
 });

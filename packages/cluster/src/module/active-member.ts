@@ -431,6 +431,7 @@ export class ActiveMember {
     streams.publication?.close();
     streams.subscription?.close();
     this.#links.close();
+    this.#watch.close();
     archive.close();
     this.#logDependencies.extension?.close();
   }

@@ -8,7 +8,15 @@
 import type { ArchiveClientConfig } from '@aeron/archive';
 import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { type Duty, DutyCycleTracker, isAeronError, type MarkFile, Schedule, type Task } from '@aeron/core/internal';
+import {
+  AtomicCounter,
+  type Duty,
+  DutyCycleTracker,
+  isAeronError,
+  type MarkFile,
+  Schedule,
+  type Task,
+} from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
 import { Operator } from './operating/maintenance.ts';
@@ -41,9 +49,10 @@ export class ConsensusModuleAgent implements Agent {
     this.#archiveConfig = archiveConfig;
     const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
     const { aeron, config, counters, platform } = shared;
+    const { valuesBuffer } = aeron.countersReader;
     const tracker = new DutyCycleTracker({
-      maxCycleTime: counters.maxCycleTime,
-      cycleTimeThresholdExceededCount: counters.cycleTimeThresholdExceeded,
+      maxCycleTime: new AtomicCounter(valuesBuffer, counters.maxCycleTime.id),
+      cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, counters.cycleTimeThresholdExceeded.id),
       cycleTimeThresholdNs: config.cycleThresholdNs,
     });
     this.schedule = new Schedule(platform, { tracker });

@@ -5,14 +5,15 @@
  *     Aeron client ─▶ replies of recorder and replayer ─▶ requests of clients ─▶ sessions
  *
  * Work that takes longer than one cycle is a session. The conductor runs all sessions alike, and does not depend on
- * what they do.
+ * what they do. It rests while all of them are dormant. Recording and replaying need no visit of the conductor.
  *
  * @source aeron-archive/ArchiveConductor
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import type { AgentInbox, AgentQueues, DutyCycleTracker, ThreadUse } from '@aeron/core/internal';
+import { type AgentInbox, type AgentQueues, type Duty, Schedule, type ThreadUse } from '@aeron/core/internal';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
+import { longestParkNs } from '../config/idle-strategies.ts';
 import type { ControlSessions } from '../control/control-sessions.ts';
 import type { ServerOperations } from '../server-operations.ts';
 import { cycleTracker } from '../status/cycle-tracker.ts';
@@ -23,27 +24,22 @@ import { conductorThreadName } from '../threads/thread-names.ts';
 const TICK_NS = 1_000_000;
 /** The interval at which the activity timestamp of the mark file is updated. */
 const ACTIVITY_INTERVAL_NS = 1_000_000_000;
-/**
- * A conductor that found no work skips its duty cycles for this time, in SHARED mode. Otherwise it would delay each
- * write of the recorder. A busy recorder extends the pause: see `BUSY_CYCLE_NS` in recorder.ts.
- */
-const IDLE_PAUSE_NS = 50_000;
 const REPLIES_PER_CYCLE = 100;
 
 export class ArchiveConductor implements Agent {
   readonly roleName: string;
-  /** Whether its last cycle found no work, and it leaves the thread to recorder and replayer. */
-  isPausing = false;
+  readonly schedule: Schedule;
+  /** Whether its last visit found no work, so that a recorder may keep the thread that they own together. */
+  isIdle = false;
+  readonly #duty: Duty;
   readonly #archive: ServerOperations;
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
   readonly #replayerReplies: AgentInbox<ReplayerReply>;
-  readonly #dutyCycle: DutyCycleTracker;
   readonly #onRecorderReply = (reply: RecorderReply): void => this.#archive.recordings.onReply(reply);
   readonly #onReplayerReply = (reply: ReplayerReply): void => this.#archive.replays.onReply(reply);
-  readonly #idlePauseNs: number;
-  #pauseDeadlineNs = Number.NEGATIVE_INFINITY;
-  #changeCount: number | undefined;
+  readonly #ownsThread: boolean;
+  readonly #tickSlackNs: number;
   #tickDeadlineNs = Number.NEGATIVE_INFINITY;
   #activityDeadlineNs = Number.NEGATIVE_INFINITY;
 
@@ -53,60 +49,28 @@ export class ArchiveConductor implements Agent {
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
     threadUse: ThreadUse | undefined,
   ) {
-    const { config, counters, aeron } = archive.dependencies;
+    const { config, counters, aeron, platform, sessions } = archive.dependencies;
     this.roleName = conductorThreadName(config);
-    this.#idlePauseNs = threadUse === 'owner' && config.threadingMode === 'SHARED' ? IDLE_PAUSE_NS : 0;
+    this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
+    this.#tickSlackNs = longestParkNs(config, aeron.poller.file !== undefined);
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
     this.#replayerReplies = queues.inbox('from-replayer');
-    this.#dutyCycle = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
-  }
-
-  get isDormant(): boolean {
-    const { sessions, recorder, replayer } = this.#archive.dependencies;
-    return sessions.areDormant && !recorder.hasUnsent && !replayer.hasUnsent;
-  }
-
-  hasPendingWork(): boolean {
-    const { platform, aeron } = this.#archive.dependencies;
-    return (
-      !this.#recorderReplies.isEmpty ||
-      !this.#replayerReplies.isEmpty ||
-      platform.clock.nanoTime() > this.#activityDeadlineNs ||
-      aeron.conductorAgentInvoker?.agent.hasPendingWork?.() !== false
-    );
-  }
-
-  onStart(): void {
-    this.onResume();
-  }
-
-  onResume(): void {
-    this.#dutyCycle.update(this.#archive.dependencies.platform.clock.nanoTime());
+    const tracker = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
+    this.schedule = new Schedule(platform, { tracker });
+    const duty = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
+    this.#duty = duty;
+    sessions.duty = duty;
+    aeron.poller.anything.wakes(duty);
+    controlSessions.wakes(duty);
+    this.#recorderReplies.wakes(duty);
+    this.#replayerReplies.wakes(duty);
   }
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */
   doWork(): number {
-    const { platform, aeron, sessions, recorder, replayer } = this.#archive.dependencies;
-    const nowNs = platform.clock.nanoTime();
-    const changeCount = aeron.poller.agentWatches?.changeCount;
-    const hasNews =
-      changeCount !== this.#changeCount || !this.#recorderReplies.isEmpty || !this.#replayerReplies.isEmpty;
-    if (nowNs < this.#pauseDeadlineNs && !hasNews) {
-      return 0;
-    }
-    this.#changeCount = changeCount;
-    this.#dutyCycle.measureAndUpdate(nowNs);
-    let workCount = nowNs > this.#tickDeadlineNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
-    workCount += recorder.flush() + replayer.flush();
-    workCount += this.#takeReplies();
-    workCount += this.#controlSessions.poll();
-    workCount += sessions.doWork(nowNs);
-    this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
-    this.isPausing = workCount === 0 && this.#idlePauseNs > 0;
-    this.#pauseDeadlineNs = this.isPausing ? nowNs + this.#idlePauseNs : nowNs;
-    return workCount;
+    return this.schedule.doWork();
   }
 
   /** Recorder and replayer close first, so they have reported where their recordings and replays ended. */
@@ -115,6 +79,23 @@ export class ArchiveConductor implements Agent {
       // more than one cycle takes
     }
     this.#archive.dependencies.sessions.closeAll();
+  }
+
+  #visit(nowNs: number): number {
+    const { aeron, sessions, recorder, replayer } = this.#archive.dependencies;
+    let workCount = nowNs >= this.#tickDeadlineNs || aeron.hasDriverEvents ? this.#onTick(nowNs) : 0;
+    workCount += recorder.flush() + replayer.flush();
+    workCount += this.#takeReplies();
+    workCount += this.#controlSessions.poll();
+    workCount += sessions.doWork(nowNs);
+    this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
+    this.isIdle = workCount === 0 && this.#ownsThread;
+    if (sessions.areDormant && !recorder.hasUnsent && !replayer.hasUnsent) {
+      this.#duty.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);
+    } else {
+      this.#duty.poll();
+    }
+    return workCount;
   }
 
   #takeReplies(): number {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Work that takes many duty cycles of the conductor. A session that fails ends, and does not affect the others. */
 import type { ErrorHandler } from '@aeron/core';
-import { isAeronError, toError } from '@aeron/core/internal';
+import { type Duty, isAeronError, toError } from '@aeron/core/internal';
 
 export interface Session {
   /** One step. If it throws, the session has failed. @returns the work count. */
   doWork(nowNs: number): number;
   /** Whether nothing is left to do. The session is then closed and forgotten. */
   readonly isDone: boolean;
-  /** Whether all its work either wakes the thread or can wait for 100 ms. Default: false. */
+  /** Whether all its work either wakes the conductor or can wait for 100 ms. Default: false. */
   readonly isDormant?: boolean;
   /** Reports the failure to the client that waits for the session. `close` follows. */
   fail?(error: Error): void;
@@ -17,6 +17,8 @@ export interface Session {
 }
 
 export class Sessions {
+  /** The duty that runs them, once the conductor exists. */
+  duty: Duty | undefined;
   readonly #sessions: Session[] = [];
   readonly #onError: ErrorHandler;
 
@@ -31,6 +33,7 @@ export class Sessions {
 
   add(session: Session): void {
     this.#sessions.push(session);
+    this.duty?.wake();
   }
 
   doWork(nowNs: number): number {

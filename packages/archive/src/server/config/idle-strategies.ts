@@ -38,7 +38,7 @@ export function threadIdleStrategy(thread: ArchiveThread, config: ThreadConfig, 
 /** The events of a Java or C driver wake nobody. */
 const UNWOKEN_PARK_NS = 20_000_000;
 
-/** The recorder ends its park earlier when a sync is due. */
+/** How late the timers of a conductor that rests may be. */
 export function longestParkNs({ dormantParkPeriodNs }: ThreadConfig, isWoken: boolean): number {
   return isWoken ? dormantParkPeriodNs : Math.min(dormantParkPeriodNs, UNWOKEN_PARK_NS);
 }

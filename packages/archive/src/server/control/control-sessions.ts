@@ -18,7 +18,7 @@ import {
 import { ChannelUri, Ledger, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { type Duty, toError } from '@aeron/core/internal';
 import type { StorageSpace } from '../../client/storage-space.ts';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
@@ -112,6 +112,13 @@ export class ControlSessions {
 
   get count(): number {
     return this.#sessions.size;
+  }
+
+  /** Makes requests wake the duty that polls. */
+  wakes(duty: Duty): void {
+    for (const { subscription, reader } of this.#inputs) {
+      reader.wakes(duty, subscription);
+    }
   }
 
   /** Serves some requests of each client. */

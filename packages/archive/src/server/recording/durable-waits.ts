@@ -48,13 +48,14 @@ export class DurableWaits {
 }
 
 class RecordingWaits implements Session {
-  /** The counter of the recording, the replies of the recorder and the end of a sync all wake the thread. */
+  /** The counter of the recording, the replies of the recorder and the end of a sync all wake the conductor. */
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #recordingId: number;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
+  readonly #stopListening: () => void;
   #waits: Wait[] = [];
   #lowestPosition = Number.POSITIVE_INFINITY;
   /** A sync has been requested up to here. */
@@ -68,6 +69,7 @@ class RecordingWaits implements Session {
     this.#recordingId = recordingId;
     this.#onClosed = onClosed;
     this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
+    this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.duty?.wake());
   }
 
   get isDone(): boolean {
@@ -122,6 +124,7 @@ class RecordingWaits implements Session {
 
   close(): void {
     this.#counterWatch?.close();
+    this.#stopListening();
     this.#onClosed();
   }
 
@@ -142,13 +145,13 @@ class RecordingWaits implements Session {
 
   #watchCounter(counterId: number | undefined): void {
     if (counterId !== this.#counterId) {
-      const { poller, countersReader } = this.#dependencies.aeron;
+      const { aeron, sessions } = this.#dependencies;
       this.#counterId = counterId;
       this.#counterWatch?.close();
       this.#counterWatch =
         counterId === undefined
           ? undefined
-          : poller.agentWatches?.add(counterTopic(poller.file, countersReader, counterId));
+          : sessions.duty?.watch(counterTopic(aeron.poller.file, aeron.countersReader, counterId));
     }
   }
 }

@@ -12,9 +12,8 @@ import {
   WakeFile,
 } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';
-import { longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
+import { threadIdleStrategy } from '../config/idle-strategies.ts';
 import { cycleTracker } from '../status/cycle-tracker.ts';
-import { MeasuredAgent } from '../status/measured-agent.ts';
 import type { CycleCounterIds, ServerCounters } from '../status/server-counters.ts';
 import { type ArchiveQueueContents, createRecorder, createReplayer, threadQueues } from './archive-agents.ts';
 import { agentThreadModule } from './thread-modules.ts';
@@ -55,18 +54,12 @@ export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, o
     config,
     fileIoCounterIds,
     queues: threadQueues(data.queues, cycles, common),
+    tracker: cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]),
     onError,
   };
   const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
-  const tracker = cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]);
-  const measured = new MeasuredAgent(agent, platform.clock, tracker);
   const idleStrategy = threadIdleStrategy(thread, config, 'owner');
-  const dormantParkPeriodNs = longestParkNs(config, common.wakeFile !== undefined);
-  const running = runAgent(
-    { agent: measured, idleStrategy, dormantParkPeriodNs, errorHandler: onError },
-    platform,
-    'owner',
-  );
+  const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
   // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
   const unmap = (): void => {
     common.wakeFile?.close();

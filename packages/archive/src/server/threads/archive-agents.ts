@@ -8,10 +8,12 @@ import {
   type AgentQueues,
   announcedCounterTopic,
   CompositeAgent,
+  type DutyCycleTracker,
   NO_TOPIC,
   type Platform,
   type RingQueueMemory,
   RingQueues,
+  Schedule,
   type Topic,
   threadWatches,
   type WakeFile,
@@ -47,20 +49,32 @@ export interface AgentDependencies {
   readonly fileIoCounterIds: ServerCounters['fileIo'];
   readonly queues: AgentQueues<ArchiveQueueContents>;
   readonly wakeFile: WakeFile | undefined;
+  /** For an agent with a thread of its own. */
+  readonly tracker?: DutyCycleTracker;
   /** Takes errors that concern no client. */
   readonly onError: ErrorHandler;
 }
 
 /** @param hasThreadToItself whether nothing else in its thread is urgent. */
 export function createRecorder(
-  { platform, config, counters, fileIoCounterIds, queues, wakeFile, onError }: AgentDependencies,
+  { platform, config, counters, fileIoCounterIds, queues, wakeFile, tracker, onError }: AgentDependencies,
   hasThreadToItself: () => boolean,
 ): Agent {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-recorder'), replies: outbox(queues.proxy('from-recorder')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.recorder);
   return new Recorder(
-    { files, mapper, clock, counters, fileIo, config, hasThreadToItself, wakeFile, watches: threadWatches(platform) },
+    {
+      files,
+      mapper,
+      clock,
+      counters,
+      fileIo,
+      config,
+      hasThreadToItself,
+      wakeFile,
+      schedule: new Schedule(platform, { ...(tracker && { tracker }) }),
+    },
     ends,
     onError,
   );
@@ -73,13 +87,23 @@ export function createReplayer({
   fileIoCounterIds,
   queues,
   wakeFile,
+  tracker,
   onError,
 }: AgentDependencies): Replayer {
   const { files, mapper, clock } = platform;
   const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
   const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
   return new Replayer(
-    { files, mapper, clock, counters, fileIo, config, wakeFile, watches: threadWatches(platform) },
+    {
+      files,
+      mapper,
+      clock,
+      counters,
+      fileIo,
+      config,
+      wakeFile,
+      schedule: new Schedule(platform, { ...(tracker && { tracker }) }),
+    },
     ends,
     onError,
   );
@@ -88,13 +112,13 @@ export function createReplayer({
 /** All agents as one, for the modes with a single thread. */
 export function createSharedAgent(
   dependencies: AgentDependencies,
-  conductor: Agent & { readonly isPausing: boolean },
+  conductor: Agent & { readonly isIdle: boolean },
 ): Agent {
   const replayer = createReplayer(dependencies);
-  const recorder = createRecorder(dependencies, () => conductor.isPausing && !replayer.hasSessions);
+  const recorder = createRecorder(dependencies, () => conductor.isIdle && !replayer.hasSessions);
   // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have
   // ended.
-  return new CompositeAgent([recorder, replayer, conductor], conductor.roleName);
+  return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
 /** The queues between threads. A command wakes its receiver, by the topic of a counter that this agent owns. */

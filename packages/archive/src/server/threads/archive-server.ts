@@ -31,7 +31,7 @@ import { checkEndpoints } from '../checks/endpoint-check.ts';
 import { ArchiveConductor } from '../conductor/archive-conductor.ts';
 import { Sessions } from '../conductor/sessions.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
-import { longestParkNs, threadIdleStrategy } from '../config/idle-strategies.ts';
+import { threadIdleStrategy } from '../config/idle-strategies.ts';
 import { ControlSessions } from '../control/control-sessions.ts';
 import { Scrub } from '../integrity/scrub.ts';
 import { type ArchiveStorage, hasOwnVersion, openStorage } from '../open-storage.ts';
@@ -148,7 +148,6 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
       archiveId,
       agent: isDedicated ? conductor : createSharedAgent(agentDependencies, conductor),
       idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
-      dormantParkPeriodNs: longestParkNs(config, thread.wakeFile !== undefined),
       threads,
       onError,
       close: () => release(resources),

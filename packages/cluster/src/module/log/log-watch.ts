@@ -100,6 +100,10 @@ export class LogWatch {
     return { type: 'logFailed', reason: 'the log of the leader has ended', isEndOfStream };
   }
 
+  close(): void {
+    this.#counterWatch?.close();
+  }
+
   #watchCounter(counterId: number | undefined): void {
     const { poller, countersReader } = this.#dependencies.aeron;
     this.#counterId = counterId;
