@@ -85,7 +85,6 @@ export class Recorder implements Agent {
   readonly #watchDuty: Duty;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
-  #lastWriter: RecordingSession | undefined;
   #lastWatchNs = 0;
   #nextWatchNs = 0;
   #isSpaceLow = false;
@@ -228,12 +227,11 @@ export class Recorder implements Agent {
     duty.close();
   }
 
-  /** Writes a block. The only busy recording goes on while frames keep coming. @returns bytes recorded. */
+  /** Writes a block, and further ones while frames keep coming. @returns bytes recorded. */
   #recordAll(session: RecordingSession, nowNs: number): number {
     let totalLength = this.#record(session, nowNs);
     if (totalLength > 0) {
-      const mayGoOn = this.#lastWriter === session && this.#dependencies.hasThreadToItself?.() === true;
-      this.#lastWriter = session;
+      const mayGoOn = this.#dependencies.hasThreadToItself?.() === true;
       for (let emptyPolls = 0; mayGoOn && emptyPolls < EMPTY_POLLS_MAX; ) {
         if (session.sync.isStopped || session.writtenNs - nowNs > BUSY_CYCLE_NS) {
           break;

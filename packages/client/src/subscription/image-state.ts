@@ -83,6 +83,7 @@ export abstract class ImageState {
   /** @internal Makes new data wake this client. An agent that waits for something else instead may close it. */
   dataWatch: Watch;
 
+  /** @internal */
   readonly dataTopic: Topic;
   protected readonly consumedTopic: Topic;
   /** The driver is woken when one of these bits of the position changes. */

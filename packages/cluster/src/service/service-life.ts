@@ -256,6 +256,7 @@ export class ServiceLife {
   /** Reads the log until it has ended, or up to where the next one begins. */
   *#read({ request, image }: JoinedLog): Task<void> {
     const { requests, state, sessions } = this.#dependencies;
+    image.dataWatch.close(); // an entry is of no use before it is committed
     try {
       for (;;) {
         const endPosition = requests.join?.logPosition ?? request.maxLogPosition;
@@ -293,7 +294,6 @@ export class ServiceLife {
       return 1; // there is more, but not now
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);
-    image.dataWatch.close(); // an entry is of no use before it is committed
     const fragments = reader.poll(image, limitPosition);
     this.isBehind = image.position < limitPosition;
     this.workCount += fragments;

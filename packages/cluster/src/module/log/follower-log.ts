@@ -80,6 +80,7 @@ export function* joinLogAsFollower(
   const { channel, streamId } = subscription;
   yield* recording.start({ channel, streamId, sourceLocation: 'REMOTE' });
   reader.image = image;
+  image.dataWatch.close(); // an entry is of no use before it is committed
   yield* joinServices(dependencies, {
     channel,
     streamId,

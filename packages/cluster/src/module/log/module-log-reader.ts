@@ -80,7 +80,6 @@ export class ModuleLogReader {
     if (image === undefined || !this.isBehind) {
       return 0;
     }
-    image.dataWatch.close(); // an entry is of no use before it is committed
     const fragmentCount = image.boundedControlledPoll(this.#onFragment, limitPosition, this.#fragmentLimit);
     this.isBehind = image.position < limitPosition;
     return fragmentCount;
