@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A simulated driver process, which can be started, stepped, stopped, killed, and started again in the same directory. */
+
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';
 import { ManyToOneRingBuffer } from '@aeron/core/internal';
@@ -8,6 +9,7 @@ import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron
 import { launchInterleaved, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
 import { ClientTimeouts } from '../model/client-timeouts.ts';
 import { expectThat } from '../model/expect.ts';
+import { wokenPlatform } from '../wake/woken-platform.ts';
 
 export type DriverState = 'absent' | 'live' | 'paused';
 
@@ -24,6 +26,8 @@ export interface DriverNodeOptions {
   readonly onProblem: (problem: Error) => void;
   /** Interleaves its agents at random, as threads do. Otherwise each pass runs each agent once, in the same order. */
   readonly interleaving?: SeededRandom | undefined;
+  /** Whether its agents visit only what was woken, as in a thread with the default idle strategy. */
+  readonly isWoken?: boolean;
 }
 
 export class DriverNode {
@@ -166,7 +170,7 @@ export class DriverNode {
       threadingMode: 'INVOKER',
       timerIntervalNs: `${timerIntervalMs}ms`,
       driverTimeoutMs,
-      platform,
+      platform: this.options.isWoken ? wokenPlatform(platform) : platform,
       environment: {},
       notice: () => undefined,
       errorHandler: (error) => {

@@ -78,6 +78,7 @@ export class UdpSimulation {
           ...driverOptions(name, random, isSecure),
           onProblem,
           interleaving: this.#interleaving,
+          isWoken: this.#interleaving === undefined && seed % 4 !== 0,
         }),
     );
     this.#watches = this.drivers.map((driver) => new CounterWatch(driver));

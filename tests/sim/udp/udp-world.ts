@@ -3,11 +3,13 @@
  * Simulated hosts, each with a driver and a client, on a simulated network. The test advances virtual time step by step, so a seed always gives
  * the same run.
  */
+
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
+import { wokenPlatform } from '../wake/woken-platform.ts';
 
 const MS = 1_000_000;
 const STEP_NS = 100_000;
@@ -92,7 +94,7 @@ export class UdpWorld {
     const platform = this.world.platform(host);
     const errors: string[] = [];
     const driver = await MediaDriver.launch({
-      platform,
+      platform: wokenPlatform(platform),
       environment: {},
       aeronDirectoryName: DIRECTORY,
       threadingMode: 'INVOKER',
