@@ -21,7 +21,7 @@ import {
   storeInt64Release,
   storeInt64Volatile,
 } from './int64.ts';
-import { loadInt32Acquire } from './memory-order.ts';
+import { IS_STRONGLY_ORDERED } from './memory-order.ts';
 
 const { add, compareExchange, load, store } = Atomics;
 const NO_BYTES = new ArrayBuffer(0);
@@ -190,63 +190,78 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Load with acquire order. `offset` must be a multiple of 4. */
   getInt32Volatile(offset: number): number {
-    const index = wordIndex(offset);
-    return loadInt32Acquire(this.int32, index) ?? throwOutOfRange('access', offset, 4, this.capacity);
+    const index = (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4);
+    return (
+      (IS_STRONGLY_ORDERED ? this.int32[index] : load(this.int32, index)) ??
+      throwOutOfRange('access', offset, 4, this.capacity)
+    );
   }
 
   /** Store with release order. `offset` must be a multiple of 4. */
   putInt32Release(offset: number, value: number): void {
-    store(this.int32, wordIndex(offset), value);
+    store(this.int32, (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4), value);
   }
 
   /** Atomic addition. @returns the previous value. */
   getAndAddInt32(offset: number, delta: number): number {
-    return add(this.int32, wordIndex(offset), delta);
+    return add(this.int32, (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4), delta);
   }
 
   /** Atomic compare and set. `offset` must be a multiple of 4. @returns whether `value` was stored. */
   compareAndSetInt32(offset: number, expected: number, value: number): boolean {
-    return compareExchange(this.int32, wordIndex(offset), expected, value) === expected;
+    return (
+      compareExchange(
+        this.int32,
+        (offset & ~3) === offset ? offset >> 2 : throwUnaligned(offset, 4),
+        expected,
+        value,
+      ) === expected
+    );
   }
 
   /** Plain load as a number, exact up to 2^53. Does not tear. `offset` must be a multiple of 8. */
   getInt64(offset: number): number {
-    return loadInt64(this, longIndex(offset));
+    return loadInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
   /** As `getInt64`, but stores the result in `target[0]`, which avoids the allocation of a large number. */
   getInt64Into(offset: number, target: Float64Array): void {
-    loadInt64Into(this, longIndex(offset), target);
+    loadInt64Into(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), target);
   }
 
   /** Plain store of an integer, exact up to 2^53. Does not tear. `offset` must be a multiple of 8. */
   putInt64(offset: number, value: number): void {
-    storeInt64(this, longIndex(offset), value);
+    storeInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
   /** Load with acquire order. */
   getInt64Volatile(offset: number): number {
-    return loadInt64Volatile(this, longIndex(offset));
+    return loadInt64Volatile(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
   /** Store with release order, for a field with one writer at a time. */
   putInt64Release(offset: number, value: number): void {
-    storeInt64Release(this, longIndex(offset), value);
+    storeInt64Release(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
   /** Store with release order, for a field with several writers. Slower, and allocates. */
   putInt64Volatile(offset: number, value: number): void {
-    storeInt64Volatile(this, longIndex(offset), value);
+    storeInt64Volatile(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
   /** Atomic addition. @returns the previous value. */
   getAndAddInt64(offset: number, delta: number): number {
-    return getAndAddInt64(this, longIndex(offset), delta);
+    return getAndAddInt64(this, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), delta);
   }
 
   /** Atomic compare and set. `offset` must be a multiple of 8. @returns whether `value` was stored. */
   compareAndSetInt64(offset: number, expected: number, value: number): boolean {
-    return compareAndSetInt64(this, longIndex(offset), expected, value);
+    return compareAndSetInt64(
+      this,
+      (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8),
+      expected,
+      value,
+    );
   }
 
   /** Loads all 64 bits. Any alignment. Can tear if another thread writes the field. */
@@ -261,17 +276,24 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Loads all 64 bits with acquire order. Allocates. `offset` must be a multiple of 8. */
   getBigInt64Volatile(offset: number): bigint {
-    return load(this.bigInt64, longIndex(offset));
+    return load(this.bigInt64, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8));
   }
 
   /** Stores all 64 bits with release order. `offset` must be a multiple of 8. */
   putBigInt64Release(offset: number, value: bigint): void {
-    store(this.bigInt64, longIndex(offset), value);
+    store(this.bigInt64, (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8), value);
   }
 
   /** As `compareAndSetInt64`, with all 64 bits. Allocates. */
   compareAndSetBigInt64(offset: number, expected: bigint, value: bigint): boolean {
-    return compareExchange(this.bigInt64, longIndex(offset), expected, value) === expected;
+    return (
+      compareExchange(
+        this.bigInt64,
+        (offset & ~7) === offset ? offset >> 3 : throwUnaligned(offset, 8),
+        expected,
+        value,
+      ) === expected
+    );
   }
 
   /** Loads an int64 as a number, exact up to 2^53. Any alignment. Can tear if another thread writes the field. */
@@ -288,8 +310,18 @@ export class AtomicBuffer implements Int64Views, CopyViews {
 
   /** Copies bytes from another buffer. Ranges in the same memory must not overlap. */
   putBytes(offset: number, source: AtomicBuffer, sourceOffset: number, length: number): void {
-    this.boundsCheck(offset, length);
-    source.boundsCheck(sourceOffset, length);
+    if (
+      !(
+        offset >= 0 &&
+        sourceOffset >= 0 &&
+        length >= 0 &&
+        offset + length <= this.capacity &&
+        sourceOffset + length <= source.capacity
+      )
+    ) {
+      this.boundsCheck(offset, length);
+      source.boundsCheck(sourceOffset, length);
+    }
     copyBytes(this, offset, source, sourceOffset, length);
   }
 
@@ -353,21 +385,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// The second test rejects offsets that the shift would wrap into range: fractions, and values beyond 31 bits.
-function wordIndex(offset: number): number {
-  if ((offset & 3) !== 0 || (offset | 0) !== offset) {
-    throwUnaligned(offset, 4);
-  }
-  return offset >> 2;
-}
-
-function longIndex(offset: number): number {
-  if ((offset & 7) !== 0 || (offset | 0) !== offset) {
-    throwUnaligned(offset, 8);
-  }
-  return offset >> 3;
-}
-
+// The test for alignment is written out in each method, because a call costs much until V8 has optimised it. It also rejects offsets
+// that the shift would wrap into range: fractions, and values beyond 31 bits.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

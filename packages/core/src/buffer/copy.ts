@@ -58,7 +58,12 @@ export function copyBytes(
 ): void {
   if (length >= WHOLE_LENGTH && length === source.capacity) {
     target.bytes.set(source.bytes, targetOffset);
-  } else if (isAligned(target, targetOffset, source, sourceOffset) && length <= SHORT_ALIGNED_LENGTH) {
+  } else if (
+    ((targetOffset | sourceOffset) & 7) === 0 &&
+    length <= SHORT_ALIGNED_LENGTH &&
+    target.bigInt64.length > 0 &&
+    source.bigInt64.length > 0
+  ) {
     copyLongs(target, targetOffset, source, sourceOffset, length);
   } else if (length <= SHORT_UNALIGNED_LENGTH) {
     copyInts(target.view, targetOffset, source.view, sourceOffset, length);
@@ -151,10 +156,6 @@ function copyRest(
     const copied = length & ~7;
     copyInts(target.view, targetOffset + copied, source.view, sourceOffset + copied, length & 7);
   }
-}
-
-function isAligned(target: CopyViews, targetOffset: number, source: CopyViews, sourceOffset: number): boolean {
-  return ((targetOffset | sourceOffset) & 7) === 0 && target.bigInt64.length > 0 && source.bigInt64.length > 0;
 }
 
 function copyInts(

@@ -11,7 +11,7 @@
  * @hot
  */
 
-import { loadInt32Acquire } from './memory-order.ts';
+import { IS_STRONGLY_ORDERED } from './memory-order.ts';
 
 // Imported by name, because a global look-up takes microseconds in the separate contexts of tests.
 const { add, compareExchange, load, store } = Atomics;
@@ -76,7 +76,7 @@ export function loadInt64Volatile(views: Int64Views, index: number): number {
       return Number(load(views.bigInt64, index));
     }
     const low = scratchWords[0] as number;
-    if (loadInt32Acquire(views.int32, lowIndex) === low) {
+    if ((IS_STRONGLY_ORDERED ? views.int32[lowIndex] : load(views.int32, lowIndex)) === low) {
       return high * TWO_POW_32 + (low >>> 0);
     }
   }
@@ -124,7 +124,11 @@ export function loadInt64VolatileCell(views: Int64Views, index: number, cell: In
   scratchFloat[0] = views.float64[index] as number;
   const low = scratchWords[0] as number;
   const high = scratchWords[1] as number;
-  if (high >= 0 && high < NAN_EXPONENT && loadInt32Acquire(views.int32, index << 1) === low) {
+  if (
+    high >= 0 &&
+    high < NAN_EXPONENT &&
+    (IS_STRONGLY_ORDERED ? views.int32[index << 1] : load(views.int32, index << 1)) === low
+  ) {
     cell.value = high * TWO_POW_32 + (low >>> 0);
   } else {
     cell.value = loadInt64Volatile(views, index);

@@ -6,7 +6,14 @@
  * @hot
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { Int64Cell, loadInt64VolatileCell, storeInt64ReleaseCell } from '../buffer/int64.ts';
+import {
+  Int64Cell,
+  loadInt64,
+  loadInt64Volatile,
+  loadInt64VolatileCell,
+  storeInt64Release,
+  storeInt64ReleaseCell,
+} from '../buffer/int64.ts';
 import { counterOffset } from './counters-descriptor.ts';
 
 const current = new Int64Cell();
@@ -55,7 +62,7 @@ export class AtomicCounter {
   }
 
   get(): number {
-    return this.buffer.getInt64Volatile(this.offset);
+    return loadInt64Volatile(this.buffer, this.offset >> 3);
   }
 
   /** As `get`, without allocating. @returns whether the cell had another value. @internal */
@@ -72,30 +79,30 @@ export class AtomicCounter {
 
   /** As `setFrom`, but does not write a value that the counter has already. @internal */
   updateFrom(cell: Int64Cell): void {
-    this.getInto(current);
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     if (cell.value !== current.value) {
-      this.setFrom(cell);
+      storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
     }
   }
 
   /** As `proposeMaxRelease`, without allocating. @internal */
   proposeMaxFrom(cell: Int64Cell): void {
-    this.getInto(current);
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     if (cell.value > current.value) {
-      this.setFrom(cell);
+      storeInt64ReleaseCell(this.buffer, this.offset >> 3, cell);
     }
   }
 
   /** As `getAndAddRelease`, without a result that could be allocated. */
   addRelease(delta: number): void {
-    this.getInto(current);
+    loadInt64VolatileCell(this.buffer, this.offset >> 3, current);
     current.value += delta;
-    this.setFrom(current);
+    storeInt64ReleaseCell(this.buffer, this.offset >> 3, current);
   }
 
   /** Without memory order. For the single writer, or where an old value does no harm. */
   getPlain(): number {
-    return this.buffer.getInt64(this.offset);
+    return loadInt64(this.buffer, this.offset >> 3);
   }
 
   /** The value with all 64 bits. */
@@ -105,7 +112,7 @@ export class AtomicCounter {
 
   /** Stores with release order. For a single writer. */
   set(value: number): void {
-    this.buffer.putInt64Release(this.offset, value);
+    storeInt64Release(this.buffer, this.offset >> 3, value);
   }
 
   setPlain(value: number): void {
@@ -138,8 +145,8 @@ export class AtomicCounter {
 
   /** For a single writer. @returns the previous value. */
   getAndAddRelease(delta: number): number {
-    const before = this.buffer.getInt64(this.offset);
-    this.buffer.putInt64Release(this.offset, before + delta);
+    const before = loadInt64(this.buffer, this.offset >> 3);
+    storeInt64Release(this.buffer, this.offset >> 3, before + delta);
     return before;
   }
 
@@ -150,7 +157,7 @@ export class AtomicCounter {
   /** Raises the value to `proposed` if that is larger. @returns whether the value has changed. */
   proposeMax(proposed: number): boolean {
     for (;;) {
-      const before = this.buffer.getInt64Volatile(this.offset);
+      const before = loadInt64Volatile(this.buffer, this.offset >> 3);
       if (proposed <= before) {
         return false;
       }
@@ -162,10 +169,10 @@ export class AtomicCounter {
 
   /** As `proposeMax`, for a single writer. */
   proposeMaxRelease(proposed: number): boolean {
-    if (proposed <= this.buffer.getInt64(this.offset)) {
+    if (proposed <= loadInt64(this.buffer, this.offset >> 3)) {
       return false;
     }
-    this.buffer.putInt64Release(this.offset, proposed);
+    storeInt64Release(this.buffer, this.offset >> 3, proposed);
     return true;
   }
 }

@@ -20,7 +20,6 @@ import {
   COUNTER_TYPE_ID_OFFSET,
   CounterState,
   counterMetadataOffset,
-  counterOffset,
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   NULL_COUNTER_ID,
@@ -175,13 +174,15 @@ export class CountersReader {
   }
 
   protected offsetOf(counterId: number): number {
-    this.validateCounterId(counterId);
-    return counterOffset(counterId);
+    return counterId >= 0 && counterId <= this.maxCounterId
+      ? counterId * COUNTER_LENGTH
+      : this.throwOutOfRange(counterId);
   }
 
   protected metadataOffsetOf(counterId: number): number {
-    this.validateCounterId(counterId);
-    return counterMetadataOffset(counterId);
+    return counterId >= 0 && counterId <= this.maxCounterId
+      ? counterId * COUNTER_METADATA_LENGTH
+      : this.throwOutOfRange(counterId);
   }
 
   private hasRegistrationId(counterId: number, registrationId: number | bigint): boolean {
@@ -190,13 +191,11 @@ export class CountersReader {
       : this.getCounterRegistrationId(counterId) === registrationId;
   }
 
-  private validateCounterId(counterId: number): void {
-    if (!(counterId >= 0 && counterId <= this.maxCounterId)) {
-      throw new AeronError(
-        'INVALID_ARGUMENT',
-        `counter id out of range: counterId=${counterId} maxCounterId=${this.maxCounterId}`,
-      );
-    }
+  private throwOutOfRange(counterId: number): never {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `counter id out of range: counterId=${counterId} maxCounterId=${this.maxCounterId}`,
+    );
   }
 
   /** Text for logs, without the counters. */

@@ -12,28 +12,25 @@ export type Transitions<S extends string> = Readonly<Record<S, readonly S[]>>;
 export type TransitionObserver<S extends string> = (from: S, to: S) => void;
 
 export class StateMachine<S extends string> {
+  /** A field, because it is read in every duty cycle. */
+  readonly current: S;
   readonly #name: string;
   readonly #allowed: Transitions<S>;
   readonly #onTransition: TransitionObserver<S> | undefined;
-  #current: S;
 
   /** @param name of the resource, for error messages. */
   constructor(name: string, allowed: Transitions<S>, initial: S, onTransition?: TransitionObserver<S>) {
     this.#name = name;
     this.#allowed = allowed;
-    this.#current = initial;
+    this.current = initial;
     this.#onTransition = onTransition;
-  }
-
-  get current(): S {
-    return this.#current;
   }
 
   /** @throws AssertionError if the table does not allow the transition; the state stays as it is. */
   transition(to: S): void {
-    const from = this.#current;
+    const from = this.current;
     assert(this.#allowed[from].includes(to), `forbidden transition: resource=${this.#name} from=${from} to=${to}`);
-    this.#current = to;
+    (this as { current: S }).current = to;
     this.#onTransition?.(from, to);
   }
 }

@@ -150,31 +150,32 @@ export class ThreadOwnerRunner {
     const startNs = clock.nanoTime();
     const wait = this.#wait(); // once per slice: a socket opened during the slice is waited for from the next one on
     let busySinceNs = startNs;
-    do {
+    for (;;) {
       const answer = this.#idleStrategy.idle(this.#invoker.invoke());
+      if (!this.#mayRun || this.#needsEventLoop()) {
+        return IDLE_YIELD;
+      }
       const nowNs = clock.nanoTime();
       if (answer > 0 && this.#sleeper !== undefined) {
         // The event loop turns before a sleep. After it, that would delay the work.
-        const sliceNs = this.#isAtRest ? REST_NS : SLICE_NS;
-        if (nowNs - startNs >= sliceNs || !this.#mayRun || this.#needsEventLoop() || !this.#sleep(answer, wait)) {
-          break;
+        if (nowNs - startNs >= (this.#isAtRest ? REST_NS : SLICE_NS) || !this.#sleep(answer, wait)) {
+          return IDLE_YIELD;
         }
         busySinceNs = clock.nanoTime();
         continue;
       }
-      this.#park(answer, wait);
-      // The end of a sync arrives on the event loop.
-      if (nowNs + Math.max(answer, 0) - busySinceNs >= (files?.pendingSyncCount ? EVENT_LOOP_SLICE_NS : SLICE_NS)) {
-        break;
+      if (answer !== IDLE_CONTINUE) {
+        this.#park(answer, wait);
       }
-    } while (this.#mayRun && !this.#needsEventLoop());
-    return IDLE_YIELD;
+      // The end of a sync arrives on the event loop.
+      const busyNs = nowNs + Math.max(answer, 0) - busySinceNs;
+      if (busyNs >= SLICE_NS || (busyNs >= EVENT_LOOP_SLICE_NS && files?.pendingSyncCount)) {
+        return IDLE_YIELD;
+      }
+    }
   }
 
   #park(answer: number, wait: Datagrams['wait']): void {
-    if (answer === IDLE_CONTINUE) {
-      return;
-    }
     if (wait === undefined) {
       this.#ports.threads.park(Math.max(answer, 0));
     } else {
@@ -205,7 +206,7 @@ export class ThreadOwnerRunner {
 
   #resume(): void {
     this.#sleeper?.takeSignals();
-    if (this.#isParkLong && this.#mayRun) {
+    if (this.#isParkLong && this.#invoker.isRunning) {
       this.#isParkLong = false;
       resume(this.#agent);
     }

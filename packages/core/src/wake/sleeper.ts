@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The owner of one doorbell: the thread of an agent, or the poller of a client. It passes signals on to its watches. */
 import type { Doorbell } from '../platform/ports.ts';
-import type { Berth, TopicFile } from './topic.ts';
+import { AWAKE, type Berth, type TopicFile } from './topic.ts';
 
 const KEYS_PER_FALLBACK_INTERVAL = 200;
 const MAX_FALLBACK_FACTOR = 5;
@@ -65,7 +65,7 @@ export class Sleeper {
 
   /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */
   takeSignals(): boolean {
-    return this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) ?? false;
+    return this.words[this.stateIndex] !== AWAKE && this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) === true;
   }
 
   /** Stretches the interval of `fireAll` for many topics, so that it takes a fixed share of the time. */

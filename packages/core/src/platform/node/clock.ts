@@ -61,7 +61,10 @@ export class NodeClock implements Clock {
 
   nanoTime(): number {
     const times = this.#times;
-    const realNs = this.elapsedNs();
+    // As `elapsedNs`, without its call.
+    reading[0] = readClock();
+    const high = (readingWords[1] as number) - (this.#zero[1] as number);
+    const realNs = high * TWO_POW_32 + ((readingWords[0] as number) - (this.#zero[0] as number));
     if (realNs < (times[1] as number)) {
       return realNs - (times[0] as number);
     }

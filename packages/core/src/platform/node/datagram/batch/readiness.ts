@@ -160,7 +160,7 @@ export class Readiness {
     this.#isSurveyOld = false;
     const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SURVEY, 0);
     for (let i = 0; i < count; i++) {
-      const watch = this.#watches.get(this.#events.getInt32(i * EVENT_LENGTH + EVENT_DATA));
+      const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA, true));
       if (watch !== undefined) {
         watch.readySurvey = this.#survey;
         watch.onReadable?.();

@@ -71,7 +71,7 @@ export class ReceiveBatch {
     // Before the first delivery: a handler that throws must not leave headers that are not ready for the next call.
     for (let i = 0; i < count; i++) {
       const header = i * MessageHeader.LENGTH;
-      const hasControl = headers.getInt32(header + MessageHeader.CONTROL_LENGTH) > 0;
+      const hasControl = headers.view.getInt32(header + MessageHeader.CONTROL_LENGTH, true) > 0;
       this.#segmentLengths[i] = hasControl ? this.#segmentLengthAt(i * ControlMessage.LENGTH) : 0;
       this.#makeReady(header);
     }
@@ -82,7 +82,7 @@ export class ReceiveBatch {
   deliver(count: number, handler: DatagramHandler, context: number): number {
     let bytesReceived = 0;
     for (let i = 0; i < count; i++) {
-      const length = this.#headers.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED);
+      const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED, true);
       const name = i * SocketName.LENGTH;
       const address = this.#sources.textOf(this.#names, name);
       const port = this.#names.getUint16BigEndian(name + SocketName.PORT);
@@ -111,7 +111,7 @@ export class ReceiveBatch {
 
   /** The kernel reads the available length where it wrote the used length before. */
   #makeReady(header: number): void {
-    this.#headers.putInt32(header + MessageHeader.NAME_LENGTH, SocketName.LENGTH);
-    this.#headers.putInt32(header + MessageHeader.CONTROL_LENGTH, ControlMessage.LENGTH);
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, SocketName.LENGTH, true);
+    this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, ControlMessage.LENGTH, true);
   }
 }

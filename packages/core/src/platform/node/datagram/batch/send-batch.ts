@@ -69,7 +69,7 @@ export class SendBatch {
   /** Sends one datagram. @returns false if it failed; see `errno`. */
   sendOne(descriptor: number, length: number): boolean {
     this.#describe(0, length);
-    this.#headers.putInt32(MessageHeader.CONTROL_LENGTH, 0);
+    this.#headers.view.setInt32(MessageHeader.CONTROL_LENGTH, 0, true);
     return this.#native.sendmmsg(descriptor, this.#headers.bytes, 1, SEND_FLAGS) === 1;
   }
 
@@ -101,7 +101,7 @@ export class SendBatch {
     }
     this.#describe(index, bytes);
     const header = index * MessageHeader.LENGTH;
-    this.#headers.putInt32(header + MessageHeader.CONTROL_LENGTH, count > 1 ? ControlMessage.LENGTH : 0);
+    this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, count > 1 ? ControlMessage.LENGTH : 0, true);
     if (count > 1) {
       this.#controls.putUint16(index * ControlMessage.LENGTH + ControlMessage.VALUE, lengths[from] as number);
     }
@@ -117,7 +117,7 @@ export class SendBatch {
     this.#iovecs.putWord(iovec + Iovec.BASE, this.registers[CONTENT] as number);
     this.#iovecs.putWord(iovec + Iovec.BYTES, length);
     this.#headers.putWord(header + MessageHeader.NAME, this.nameLength > 0 ? (this.registers[TARGET] as number) : 0);
-    this.#headers.putInt32(header + MessageHeader.NAME_LENGTH, this.nameLength);
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.nameLength, true);
   }
 
   #tally(sentCount: number, messageCount: number): number {
