@@ -137,6 +137,25 @@ it('inspect shows the calls of a running member, and its tables at any position'
   ]);
 });
 
+it('the logs of handlers go to standard error, and a reader that leaves ends the tool', async () => {
+  const scratch = join(root, 'scratch');
+  const args = [directory, 'inspect', deployed, 'calls', '--json', '--scratch-dir', scratch];
+  const start = () => new Child(TOOL, args, { env: { ...process.env, SHOP_LOG: 'info' } });
+  const { code, stdout, stderr } = await start().ended;
+  expect([code, stdout.match(/.+/g)?.length, stdout.includes('buying')]).toEqual([0, 6, false]);
+  expect(stderr).toContain('"msg":"buying"');
+
+  const unread = start();
+  unread.process.stdout?.destroy();
+  unread.process.stderr?.destroy();
+  expect(await unread.ended).toMatchObject({ code: 0 });
+  expect(readdirSync(scratch)).toEqual([]);
+});
+
+it('compare fails if there is nothing to compare', async () => {
+  expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([255, expect.stringContaining('no calls')]);
+});
+
 it('a replay records no spans if the module of the service sets up tracing', async () => {
   const tracing = pathToFileURL(join(__dirname, 'programs', 'console-tracing.mjs'));
   const traced = moduleOf('traced', `shopWith(10);\nimport '${tracing}'`);

@@ -5,10 +5,14 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { runProgram } from '@aeron/core/program';
 import { clusterBackupSettings } from '../backup/backup-settings.ts';
+import { parentOutput, runInChild } from '../launcher/separate-output.ts';
 import { ClusterTool, usageText } from '../tools/cluster-tool.ts';
 import { commandHelp } from '../tools/commands.ts';
 import { FAILURE } from '../tools/tool-call.ts';
 import { clusterToolSettings, TOOL_OPTIONS } from '../tools/tool-settings.ts';
+
+/** They run the user's handlers, which may log to standard output. */
+const REPLAYING_COMMANDS = ['inspect', 'compare'];
 
 void runProgram({
   name: 'cluster-tool',
@@ -41,6 +45,10 @@ void runProgram({
       return FAILURE;
     }
     const options = { ...call.resolve(), properties: call.sources.properties, signal: call.signal };
-    return await new ClusterTool(directory, options).run(command, ...args);
+    const parent = parentOutput();
+    if (parent === undefined && REPLAYING_COMMANDS.includes(command)) {
+      return await runInChild(options.scratchDirectoryName, call.signal);
+    }
+    return await new ClusterTool(directory, { ...options, ...parent }).run(command, ...args);
   },
 });

@@ -47,6 +47,10 @@ export function compare(call: ClusterToolCall, [newPath = '', deployedPath]: rea
         );
       }
       const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
+      if (callCount === 0) {
+        const advice = 'Use a history with commands, or widen --from and --to';
+        return fail(call, `there are no calls to compare: ${range}. ${advice}`);
+      }
       call.print(`no difference: calls=${callCount} ${range}`);
       rehearseMigrations(call, service, rules);
       return SUCCESS;
