@@ -16,6 +16,7 @@ import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
 import { answerProbes } from '../launcher/health/answer-probes.ts';
+import { limitHeapGrowth } from '../launcher/heap-growth.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 
 const settings = settingsTable({
@@ -96,6 +97,7 @@ async function runNode({
   const properties = { ...sources.properties };
   properties['aeron.cluster.members'] ??=
     sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
+  limitHeapGrowth();
   const node = await launchNode({
     parts: parts as NodePart[],
     sources: { properties, environment: { ...sources.environment } },

@@ -19,6 +19,7 @@ import { createTypedService } from '../typed/service/typed-service.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { answerProbes } from './health/answer-probes.ts';
+import { limitHeapGrowth } from './heap-growth.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { SNAPSHOT_DEFAULTS } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
@@ -80,6 +81,7 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 
 /**
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
+ * It sets V8's `--heap-growing-percent` for the process, unless Node was started with that option.
  *
  *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
@@ -90,6 +92,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const { self = DEFAULT_ADDRESS, peers = [self], credentialsSupplier } = options;
   const { errorHandler = (error) => console.error(consoleText(error)) } = options;
   const sources = sourcesOf(options, self, peers);
+  limitHeapGrowth();
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
       ...sources,

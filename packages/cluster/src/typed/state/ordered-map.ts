@@ -17,10 +17,12 @@ interface Tree<Key, Value> {
   entriesReversed(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
 }
 
-type TreeClass = new <Key, Value>(entries: undefined, compare: (a: Key, b: Key) => number) => Tree<Key, Value>;
+type TreeClass = new <K, V>(entries: undefined, compare: (a: K, b: K) => number, nodeSize: number) => Tree<K, V>;
 
 /** Loaders differ in what the default export of a CommonJS module is. */
 const BTree = ((library as { default?: unknown }).default ?? library) as TreeClass;
+/** When a shorter node is split, V8 does not release the unused part of its arrays, which is more than half. */
+const NODE_SIZE = 128;
 
 /** It never changes. */
 export interface Entry<Key = TableKey, Value = unknown> {
@@ -33,11 +35,7 @@ export interface Entry<Key = TableKey, Value = unknown> {
 /** An entry, or a place between entries. Of a place, only the first `fieldCount` fields count. */
 type Place = Pick<Entry, 'value' | 'order'> & { readonly fieldCount?: number };
 type Row = Readonly<Record<string, TableKey>>;
-
-interface Field {
-  readonly name: string;
-  readonly sign: 1 | -1;
-}
+type Field = { readonly name: string; readonly sign: 1 | -1 };
 
 /** The entries in one order. Entries whose fields are equal are in the order in which their keys were added. */
 export class Index {
@@ -51,7 +49,7 @@ export class Index {
     this.spec = spec;
     this.#fields = spec.fields.map((text) => ({ name: text.replace(/^-/, ''), sign: text.startsWith('-') ? -1 : 1 }));
     this.#compare = comparatorOf(this.#fields);
-    this.#tree = tree ?? new BTree(undefined, this.#compare);
+    this.#tree = tree ?? new BTree(undefined, this.#compare, NODE_SIZE);
   }
 
   get first(): Entry | undefined {
@@ -138,7 +136,7 @@ const BY_ORDER: IndexSpec = { fields: [], isUnique: false };
 export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<Key, Value>> {
   /** Whoever adds an index must fill it. */
   readonly indexes = new Map<string, Index>();
-  #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues);
+  #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
   #byOrder = new Index(BY_ORDER);
   #nextOrder = 0;
 

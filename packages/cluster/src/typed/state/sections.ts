@@ -24,28 +24,10 @@ export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
  * Encodes the rows as the result is read. The values are: the format, for each section that has rows `{ section: name }`
  * and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
  */
-export function writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
-  function* records(): Generator<unknown> {
-    yield FORMAT;
-    for (const [section, rows] of sections) {
-      let isFirst = true;
-      for (const row of rows) {
-        if (isFirst) {
-          isFirst = false;
-          yield { section };
-        }
-        yield row;
-      }
-    }
-    yield null;
-  }
-  return piecesOf(records());
-}
-
-function* piecesOf(records: Iterable<unknown>): Generator<Uint8Array> {
+export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
   const piece = new Uint8Array(MAX_PIECE_LENGTH);
   let length = 0;
-  for (const record of records) {
+  for (const record of recordsOf(sections)) {
     let bytes = encode(record);
     if (length + bytes.length > piece.length) {
       // A copy, because the service uses the encoder while this waits.
@@ -63,6 +45,21 @@ function* piecesOf(records: Iterable<unknown>): Generator<Uint8Array> {
   }
 }
 
+function* recordsOf(sections: readonly Section[]): Generator<unknown> {
+  yield FORMAT;
+  for (const [section, rows] of sections) {
+    let isFirst = true;
+    for (const row of rows) {
+      if (isFirst) {
+        isFirst = false;
+        yield { section };
+      }
+      yield row;
+    }
+  }
+  yield null;
+}
+
 /** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
 export async function readSections(
   pieces: Pieces,
@@ -75,10 +72,7 @@ export async function readSections(
   let isComplete = false;
   for await (const { data } of pieces) {
     if (pieceCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
-      throw new AeronError(
-        'SNAPSHOT_UNUSABLE',
-        `the snapshot is not that of a typed service: expectedFormat=${FORMAT}`,
-      );
+      throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
     }
     parts.push(Buffer.from(data.subarray(1)));
     for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {

@@ -211,7 +211,7 @@ describe('a snapshot', () => {
     await expect(load([Buffer.from('42')])).rejects.toThrow(
       expect.objectContaining({
         code: 'SNAPSHOT_UNUSABLE',
-        message: expect.stringContaining('not that of a typed service'),
+        message: expect.stringContaining('not from a typed service'),
       }),
     );
   });

@@ -92,10 +92,8 @@ export class TableStore {
   /** @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside a transaction. */
   requireOpen(operation: string): void {
     if (!this.#isOpen) {
-      throw new AeronError(
-        'CLUSTER_CALL_NOT_ALLOWED',
-        `${operation} is possible only while a command, a timer or a migration runs`,
-      );
+      const message = `${operation} is possible only while a command, a timer or a migration runs`;
+      throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', message);
     }
   }
 

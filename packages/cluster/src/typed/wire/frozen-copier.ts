@@ -15,6 +15,9 @@ const FIRST_SURROGATE = 0xd800;
 /** Mixed into the hash, so that 0, an empty text and an empty object differ. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
 const float = new DataView(new ArrayBuffer(8));
+/** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
+const sharedTexts = Array<string>(16_384).fill('');
+const MAX_SHARED_LENGTH = 64;
 
 /** One step of a 32-bit hash. It finds mistakes, not attacks. */
 export function mix(hash: number, word: number): number {
@@ -28,6 +31,14 @@ export function mixText(hash: number, text: string): number {
     mixed = mix(mixed, text.charCodeAt(i));
   }
   return mixed;
+}
+
+function shared(text: string, hash: number): string {
+  const slot = hash & (sharedTexts.length - 1);
+  if (sharedTexts[slot] !== text) {
+    sharedTexts[slot] = text;
+  }
+  return sharedTexts[slot] as string;
 }
 
 /** The public fields describe the value that was copied last. */
@@ -60,7 +71,7 @@ export class FrozenCopier {
     this.#count(HEADER_LENGTH);
     switch (typeof value) {
       case 'string':
-        return this.#text(value);
+        return this.#text(value).length > MAX_SHARED_LENGTH ? value : shared(value, this.hash);
       case 'number':
         return this.#number(value);
       case 'boolean':
@@ -93,7 +104,7 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      return Object.freeze(copy);
+      return Object.freeze(copy.slice()); // `push` has reserved room for 16 more items
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);

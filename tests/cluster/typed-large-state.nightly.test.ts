@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Typed services with millions of rows, in real processes with default settings. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ClusterTool } from '@aeron/cluster';
+import { connect } from '@aeron/cluster/typed';
+import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+const ROOT = join(__dirname, '..', '..');
+const LIMIT_MS = 600_000;
+const PATIENT = { timeoutMs: LIMIT_MS };
+const ORDER_COUNT = 1_000_000;
+const MAX_RESIDENT_MIB = 500;
+
+jest.setTimeout(3 * LIMIT_MS);
+
+let folder: string;
+let children: Child[];
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'aeron-large-'));
+  children = [];
+});
+
+afterEach(async () => {
+  await Promise.all(children.map(stop));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function start(program: string, ...args: string[]): Child {
+  const child = new Child(join(ROOT, program), args);
+  children.push(child);
+  return child;
+}
+
+function stop(child: Child): Promise<unknown> {
+  child.signal('SIGTERM');
+  return child.ended;
+}
+
+async function snapshot(directory: string): Promise<boolean> {
+  const tool = new ClusterTool(join(directory, 'cluster'), { print: () => undefined, timeoutNs: '600s' });
+  return (await tool.isLeader()) && (await tool.run('snapshot')) === 0;
+}
+
+/** The most that was ever resident, with all threads and the shared memory of the driver. */
+function peakMiB({ pid }: Child): number {
+  return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}
+
+(process.platform === 'linux' ? it : it.skip)('a million resting orders take at most 500 MiB', async () => {
+  const newKey = (...args: string[]) =>
+    execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });
+  newKey('node0.key');
+  newKey('operator.key', '--client');
+  const [self, http] = [await freeAddress(), await freeAddress()];
+  const [directory, securityPeersFile] = [join(folder, 'member'), join(folder, 'peers.txt')];
+  const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];
+  const startMember = () =>
+    start('samples/dist/exchange-member.js', `--self=${self}`, `--directory=${directory}`, `--http=${http}`, ...keys);
+  const securityKeyFile = join(folder, 'operator.key');
+  const newClient = () =>
+    connect(v2, { peers: [self], securityKeyFile, securityPeersFile, connectTimeoutMs: LIMIT_MS });
+  const accounts = Array.from({ length: 1000 }, (_, index) => `account-${index}`);
+  const orderOf = (id: number) => {
+    const [side, price] = id % 2 === 0 ? (['bids', 1] as const) : (['asks', 10_000] as const);
+    const account = accounts[(id >> 1) % accounts.length] as string;
+    return { account, symbol: 'ACME', side, price: price + ((id * 7919) % 4999), quantity: 10 };
+  };
+  const inParallel = (count: number, call: (index: number) => Promise<unknown>) => {
+    let next = 0;
+    const loop = async (): Promise<void> => {
+      while (next < count) {
+        await call(next++);
+      }
+    };
+    return Promise.all(Array.from({ length: 500 }, loop));
+  };
+
+  const first = startMember();
+  {
+    await using exchange = await newClient();
+    await inParallel(accounts.length, async (index) => {
+      const account = accounts[index] as string;
+      await exchange.open({ account, traders: ['operator'] }, PATIENT);
+      await exchange.deposit({ account, asset: CASH, amount: 1e9 }, PATIENT);
+      await exchange.deposit({ account, asset: 'ACME', amount: 1e9 }, PATIENT);
+    });
+    await inParallel(ORDER_COUNT, (index) => exchange.place(orderOf(index + 1), PATIENT));
+  }
+  await until(() => snapshot(directory), 'a snapshot', LIMIT_MS);
+  const filledMiB = peakMiB(first);
+  await stop(first);
+
+  const second = startMember();
+  await using exchange = await newClient();
+  expect(await exchange.orders({ account: 'account-0', side: 'bids' }, PATIENT)).toHaveLength(500);
+  const restartedMiB = peakMiB(second);
+  // Each order that is replaced leaves garbage in the old generation.
+  await inParallel(ORDER_COUNT / 4, async (index) => {
+    const order = orderOf(index + 1);
+    await exchange.cancel({ side: order.side, id: index + 1 }, PATIENT);
+    await exchange.place(order, PATIENT);
+  });
+  const peaks = { filledMiB, restartedMiB, tradedMiB: peakMiB(second) };
+  console.log(peaks);
+  expect(Object.entries(peaks).filter(([, each]) => !(each <= MAX_RESIDENT_MIB))).toEqual([]);
+});
+
+it('three members with three million rows start again from their snapshots', async () => {
+  const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+  const directories = peers.map((_, id) => join(folder, `${id}`));
+  const startMember = (id: number, fill = 0): Child =>
+    start(
+      'tests/cluster/programs/large-member.mjs',
+      JSON.stringify({ self: peers[id], peers, directory: directories[id], fill }),
+    );
+  const wait = (condition: () => unknown) =>
+    until(
+      () => {
+        expect(members.filter(({ isRunning }) => !isRunning).map(({ stderr }) => stderr)).toEqual([]);
+        return condition();
+      },
+      () => members.map(({ stdout, stderr }) => stdout + stderr).join('\n---\n'),
+      LIMIT_MS,
+    );
+  const hasAllRows = ({ stdout }: Child) => stdout.includes('rows: 3000000 order-2999999\n');
+  const snapshotPosition = (directory: string) =>
+    new ClusterTool(join(directory, 'cluster')).recordingLog().findLast(({ type }) => type === 'SNAPSHOT')?.logPosition;
+
+  let members = [startMember(0, 3_000_000), startMember(1), startMember(2)];
+  await wait(() => members.some(hasAllRows));
+  await wait(async () => (await Promise.all(directories.map(snapshot))).includes(true));
+  await wait(() => directories.every(snapshotPosition));
+  await Promise.all(members.map((member) => member.kill()));
+
+  members = peers.map((_, id) => startMember(id));
+  await wait(() => members.every(hasAllRows));
+});
