@@ -69,6 +69,8 @@ interface Recording {
   readonly duty: Duty;
   /** Undefined while nothing is recorded. */
   session: RecordingSession | undefined;
+  /** Its syncs are done, or one has failed. */
+  isOver: boolean;
 }
 
 export class Recorder implements Agent {
@@ -191,22 +193,28 @@ export class Recorder implements Agent {
 
   /** Writes new frames, and goes on with the syncs. @returns the work count, which includes the bytes recorded. */
   #visit(recording: Recording, nowNs: number): number {
-    const { sync, duty } = recording;
-    const length = recording.session === undefined ? 0 : this.#recordAll(recording.session, nowNs);
-    let workCount = length + (this.#isCurrent(sync) ? this.#pollSync(sync, nowNs) : 0);
+    const { session, sync, duty } = recording;
+    const length = session === undefined ? 0 : this.#recordAll(session, nowNs);
+    const syncCount = recording.isOver ? 0 : this.#pollSync(sync, nowNs);
+    let workCount = length + syncCount;
     recording.session?.publishPosition(nowNs);
-    if (sync.isDone && this.#isCurrent(sync)) {
+    if (sync.isStopped && sync.isDone) {
       if (recording.session !== undefined) {
         this.#end(recording.session);
         workCount++;
       }
       this.#forget(recording);
     }
-    if (sync.isSyncing && !this.#syncing.includes(duty)) {
+    const { isSyncing, nextDeadlineNs } = sync;
+    if (isSyncing && !this.#syncing.includes(duty)) {
       this.#syncing.push(duty);
     }
-    if (sync.nextDeadlineNs < duty.deadlineNs) {
-      duty.wakeAt(sync.nextDeadlineNs, NS_PER_MS);
+    if (nextDeadlineNs < duty.deadlineNs) {
+      duty.wakeAt(nextDeadlineNs, NS_PER_MS);
+    }
+    const isSyncLeft = sync.isStopped || (!isSyncing && sync.durablePosition < sync.writtenPosition);
+    if (session?.hasMore || (syncCount > 0 && (isSyncLeft || session?.isHeldBack))) {
+      duty.wake();
     }
     if (workCount > 0 && this.#nextWatchNs > this.#lastWatchNs + WATCH_INTERVAL_NS) {
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
@@ -215,16 +223,12 @@ export class Recorder implements Agent {
     return workCount;
   }
 
-  /** False after a failed sync. */
-  #isCurrent(sync: RecordingSync): boolean {
-    return this.#recordings.get(sync.recording.recordingId)?.sync === sync;
-  }
-
-  #forget({ sync, duty }: Recording): void {
-    if (this.#isCurrent(sync)) {
-      this.#recordings.delete(sync.recording.recordingId);
+  #forget(recording: Recording): void {
+    if (!recording.isOver) {
+      recording.isOver = true;
+      this.#recordings.delete(recording.sync.recording.recordingId);
+      recording.duty.close();
     }
-    duty.close();
   }
 
   /** Writes a block, and further ones while frames keep coming. @returns bytes recorded. */
@@ -298,8 +302,9 @@ export class Recorder implements Agent {
   #recordingOf(described: SyncedRecording, position: number): Recording {
     const recording: Recording = this.#recordings.get(described.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, described),
-      duty: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1 }),
+      duty: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1, repeats: false }),
       session: undefined,
+      isOver: false,
     };
     this.#recordings.set(described.recordingId, recording);
     recording.sync.update(described, position);

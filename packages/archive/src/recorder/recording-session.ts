@@ -58,6 +58,10 @@ export class RecordingSession {
   readonly awaitsSync: boolean;
   /** Whether the stream has ended or the image has gone. */
   isEnded = false;
+  /** Whether the last call of `doWork` may have left frames behind. */
+  hasMore = false;
+  /** Whether it has left them because it is too far ahead of its syncs. */
+  isHeldBack = false;
   /** The reason why it ends early. */
   failure: ArchiveFailure | undefined;
   /** The time at which the last block was written. */
@@ -121,7 +125,9 @@ export class RecordingSession {
   doWork(nowNs: number): number {
     const { writer } = this;
     const { position } = writer;
-    if (this.sync.isStopped || position - this.position > MAX_UNSYNCED_LENGTH) {
+    this.hasMore = false;
+    this.isHeldBack = this.awaitsSync && position - this.sync.durablePosition > MAX_UNSYNCED_LENGTH;
+    if (this.sync.isStopped || this.isHeldBack) {
       return 0;
     }
     const { termLength, terms } = this.#log;
@@ -129,12 +135,7 @@ export class RecordingSession {
     const offset = computeTermOffsetFromPosition(position, termLength);
     const length = scanTermBlock(termBuffer, offset, offset + this.#dependencies.config.fileIoMaxLength) - offset;
     if (length === 0) {
-      if (nowNs >= this.#nextEndCheckNs) {
-        this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
-        this.isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
-      } else if (this.#nextEndCheckNs < this.#duty.deadlineNs) {
-        this.#duty.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
-      }
+      this.#checkEnd(nowNs);
       return 0;
     }
     const { clock, fileIo } = this.#dependencies;
@@ -150,7 +151,22 @@ export class RecordingSession {
     }
     this.writtenNs = endNs;
     fileIo?.add(writtenLength, endNs - startNs);
+    const end = offset + length;
+    this.hasMore = end === termLength || termBuffer.getInt32Volatile(end) > 0;
+    if (!this.hasMore && !this.isEnded) {
+      this.#checkEnd(nowNs);
+    }
     return length;
+  }
+
+  #checkEnd(nowNs: number): void {
+    if (nowNs >= this.#nextEndCheckNs) {
+      this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
+      const { position } = this.writer;
+      this.isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+    } else if (this.#nextEndCheckNs < this.#duty.deadlineNs) {
+      this.#duty.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
+    }
   }
 
   /** Moves the counter `rec-pos`. */

@@ -33,13 +33,13 @@ export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length
     result = mix(mix(result, 0), second);
   }
   for (; i + 4 <= end; i += 4) {
-    result = mix(
-      result,
+    const word =
       (bytes[i] as number) |
-        ((bytes[i + 1] as number) << 8) |
-        ((bytes[i + 2] as number) << 16) |
-        ((bytes[i + 3] as number) << 24),
-    );
+      ((bytes[i + 1] as number) << 8) |
+      ((bytes[i + 2] as number) << 16) |
+      ((bytes[i + 3] as number) << 24);
+    const product = Math.imul((result ^ word) + 1, MULTIPLIER); // `mix`, without a call for each word
+    result = product ^ (product >>> 15);
   }
   for (; i < end; i++) {
     result = mix(result, bytes[i] as number);
