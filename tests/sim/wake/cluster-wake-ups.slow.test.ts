@@ -13,7 +13,7 @@ const SYNCED_MS = 5;
 /** Less than the interval of a client's retries. */
 const CONNECTED_MS = 15;
 /** The longest time for which a leader holds a commit position. */
-const HELD_MS = 10;
+const HELD_MS = 50;
 const TIMER_DELAY_MS = 1337;
 
 /** Echoes each message. A message of one byte schedules a timer, which sends an empty message. */
@@ -91,7 +91,7 @@ describe('without the fall-back timer, a dormant cluster', () => {
       await world.within(AT_ONCE_MS, request(2));
       await world.within(AT_ONCE_MS, request(2));
       await world.pass(2);
-      expect(onApplied).toHaveBeenCalledTimes(4);
+      expect(onApplied).toHaveBeenCalledTimes(2);
       await world.pass(HELD_MS);
       expect(onApplied).toHaveBeenCalledTimes(6);
       await world.pass(137);

@@ -5,7 +5,7 @@ import { CommitPacer } from './member-links.ts';
 /** A pacer that has sent position 64 of term 1 at the time 0. */
 function pacerAfterFirstCommit() {
   const sent: number[] = [];
-  const pacer = new CommitPacer(({ logPosition }) => sent.push(logPosition));
+  const pacer = new CommitPacer(({ logPosition }) => sent.push(logPosition), 10 * NS_PER_MS);
   const offer = (logPosition: number, nowMs: number, leadershipTermId = 1): void =>
     pacer.offer({ type: 'CommitPosition', leadershipTermId, logPosition, leaderMemberId: 0 }, nowMs * NS_PER_MS);
   offer(64, 0);
@@ -16,14 +16,13 @@ it('sends only the last of the positions that follow each other quickly, 10 ms a
   const { pacer, sent, offer } = pacerAfterFirstCommit();
   offer(128, 1);
   offer(192, 9);
-  expect([sent, pacer.dueNs]).toEqual([[64], 10 * NS_PER_MS]);
-  pacer.flush(pacer.dueNs);
-  pacer.flush(20 * NS_PER_MS);
+  expect([sent, pacer.dueNs]).toEqual([[64], 11 * NS_PER_MS]);
+  pacer.flush();
+  pacer.flush();
   expect([sent, pacer.dueNs]).toEqual([[64, 192], Number.POSITIVE_INFINITY]);
 });
 
 it.each<[string, number, number, number]>([
-  ['after a pause', 128, 10, 1],
   ['a long advance', 64 + 4128, 1, 1],
   ['a heartbeat', 64, 1, 1],
   ['a position of another term', 128, 1, 2],

@@ -17,8 +17,9 @@ import type { PeerMessage } from './member-inbox.ts';
 import { ClusterStamp } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
-/** The longest time for which a position is held. */
-const INTERVAL_NS = 10_000_000;
+/** The longest time for which a position is held, and its largest share of the heartbeat interval. */
+const HOLD_NS = 50_000_000;
+const HOLD_SHARE = 1 / 4;
 /** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
 const MAX_HELD_LENGTH = 4096;
 
@@ -60,7 +61,7 @@ export class MemberLinks {
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {
-      link.commits.flush(nowNs);
+      link.commits.flush();
       link.send(message);
     }
     this.#updateDue();
@@ -72,7 +73,7 @@ export class MemberLinks {
       return 0;
     }
     for (const { commits } of this.#links.values()) {
-      commits.flush(nowNs);
+      commits.flush();
     }
     this.#updateDue();
     return 1;
@@ -80,7 +81,7 @@ export class MemberLinks {
 
   close(): void {
     for (const link of this.#links.values()) {
-      link.commits.flush(this.#clock.nanoTime());
+      link.commits.flush();
       link.close();
     }
   }
@@ -95,7 +96,7 @@ export class MemberLinks {
 
 class MemberLink {
   publication: ExclusivePublication | undefined;
-  readonly commits = new CommitPacer((message) => this.send(message));
+  readonly commits: CommitPacer;
   readonly #writer: MessageWriter;
   readonly #dependencies: ModuleDependencies;
   readonly #channel: string;
@@ -107,6 +108,8 @@ class MemberLink {
     this.#dependencies = dependencies;
     this.#channel = channelTo(dependencies, member);
     this.#writer = writer;
+    const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
+    this.commits = new CommitPacer((message) => this.send(message), holdNs);
   }
 
   send(message: PeerMessage): void {
@@ -153,18 +156,19 @@ function channelTo({ config }: ModuleDependencies, { consensusEndpoint }: Cluste
 
 /**
  * Coalesces the commit positions for one follower (ADR 133). No answer waits for them, and each wakes the follower and
- * its services. To the consensus rules this is a network that delays or drops a message.
+ * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or drops a message.
  */
 export class CommitPacer {
   /** The time at which `flush` must be called; Infinity while nothing is held. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #send: (message: CommitPosition) => void;
+  readonly #holdNs: number;
   #held: CommitPosition | undefined;
   #sent: CommitPosition | undefined;
-  #sentNs = Number.NEGATIVE_INFINITY;
 
-  constructor(send: (message: CommitPosition) => void) {
+  constructor(send: (message: CommitPosition) => void, holdNs: number) {
     this.#send = send;
+    this.#holdNs = holdNs;
   }
 
   /** Sends the message, or holds it in place of an earlier one. */
@@ -172,20 +176,19 @@ export class CommitPacer {
     const sent = this.#sent;
     const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
     this.#held = message;
-    this.dueNs = this.#sentNs + INTERVAL_NS;
+    this.dueNs = Math.min(this.dueNs, nowNs + this.#holdNs);
     if (nowNs >= this.dueNs || length <= 0 || length > MAX_HELD_LENGTH) {
-      this.flush(nowNs);
+      this.flush();
     }
   }
 
   /** Sends what is held. */
-  flush(nowNs: number): void {
+  flush(): void {
     const message = this.#held;
     if (message !== undefined) {
       this.#held = undefined;
       this.dueNs = Number.POSITIVE_INFINITY;
       this.#sent = message;
-      this.#sentNs = nowNs;
       this.#send(message);
     }
   }

@@ -4,6 +4,7 @@
  * that loads a snapshot would differ from one that has applied the log.
  */
 import { AeronError } from '@aeron/core';
+import { mixBytes } from '../../divergence/rolling-hash.ts';
 
 const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -109,7 +110,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.hasBytes = true;
-      this.hash = value.reduce(mix, mix(mix(this.hash, TAGS.bytes), value.length));
+      this.hash = mixBytes(mix(this.hash, TAGS.bytes), value, 0, value.length);
       return new Uint8Array(value);
     }
     // Not a comparison with Object.prototype: a test runner has more than one.
