@@ -23,11 +23,15 @@ const COMMAND_MS = 5;
 const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
 
 const takeCounts = countFunctionCalls((url) => url === import.meta.url);
-const counter = defineService({ version: 1, state: { counts: table<number, number>() } }).command(
-  'add',
-  v.number(),
-  ({ state }, id) => void state.counts.set(id, (state.counts.get(id) ?? 0) + 1),
+const echo = defineService({ version: 1, state: { last: table<number, Uint8Array>() } }).command(
+  'echo',
+  v.instance(Uint8Array),
+  ({ state }, bytes) => {
+    state.last.set(0, bytes);
+    return bytes;
+  },
 );
+const MESSAGE = new Uint8Array(32);
 const members = HOSTS.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
 const ingressEndpoints = HOSTS.map((host, id) => `${id}=${host}:9002`).join();
 const world = new SleepyWorld(1, {
@@ -46,7 +50,7 @@ for (const [clusterMemberId, host] of HOSTS.entries()) {
   await startNode(host, clusterMemberId);
 }
 const options = () => ({ ...world.process('client'), ingressEndpoints, egressChannel: 'aeron:udp?endpoint=client:0' });
-const client = await world.within(10_000, connect(counter, { ...options(), aeron: world.client('client') }));
+const client = await world.within(10_000, connect(echo, { ...options(), aeron: world.client('client') }));
 const alone = await countCommands();
 const archive = await world.within(1000, ArchiveClient.connect(world.process('a')));
 for (let i = 0; i < IDLE_COUNT; i++) {
@@ -68,16 +72,16 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   node.add('archive', (await world.within(100, Archive.launch({ ...invoked, controlChannel }))).invoker);
   const module = ConsensusModule.launch({ ...common, clusterMemberId, callingThread: 'invoked' });
   node.add('module', (await world.within(100, module)).invoker);
-  const service = createTypedService({ rules: () => counter.rules });
+  const service = createTypedService({ rules: () => echo.rules });
   await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
 }
 
 async function countCommands(): Promise<Record<string, number>> {
-  await world.within(1000, client.add(0));
+  await world.within(1000, client.echo(MESSAGE));
   await world.pass(1000);
   takeCounts();
   for (let i = 0; i < COMMAND_COUNT; i++) {
-    await world.within(COMMAND_MS, client.add(i));
+    await world.within(COMMAND_MS, client.echo(MESSAGE));
   }
   const counts = takeCounts();
   // The bundler puts the path of each file before its code.
