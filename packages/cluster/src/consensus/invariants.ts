@@ -7,10 +7,11 @@ import type { Follower, Leader } from './roles.ts';
 /** Runs before the effects of the step are carried out, so a member that breaks a rule ends before it does harm. */
 export function checkInvariants(member: Member): void {
   const { electionState, log, role, votes } = member;
-  check(member, log.commitPosition <= log.quorumPosition, 'only committed entries are applied');
-  check(member, log.quorumPosition <= log.appendPosition, 'committed entries stay in the log');
-  check(member, log.terms.lastBasePosition <= log.appendPosition, 'every term begins within the log');
-  check(member, log.terms.lastTermId <= votes.latestTermId, 'the next candidacy is after all terms of the log');
+  const { appendPosition, quorumPosition, terms } = log;
+  check(member, log.commitPosition <= quorumPosition, 'only committed entries are applied');
+  check(member, quorumPosition <= appendPosition, 'committed entries stay in the log');
+  check(member, terms.lastBasePosition <= appendPosition, 'every term begins within the log');
+  check(member, terms.lastTermId <= votes.latestTermId, 'the next candidacy is after all terms of the log');
   check(
     member,
     !log.isClosing || electionState === 'INIT',
