@@ -4,7 +4,7 @@
  * that loads a snapshot would differ from one that has applied the log.
  */
 import { AeronError } from '@aeron/core';
-import { mixBytes } from '../../divergence/rolling-hash.ts';
+import { mix, mixBytes } from '../../divergence/rolling-hash.ts';
 
 const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -19,12 +19,6 @@ const float = new DataView(new ArrayBuffer(8));
 /** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
 const sharedTexts = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
-
-/** One step of a 32-bit hash. It finds mistakes, not attacks. */
-export function mix(hash: number, word: number): number {
-  const mixed = Math.imul(hash ^ word, 0x9e3779b1);
-  return ((mixed ^ (mixed >>> 15)) + 0x7f4a7c15) | 0;
-}
 
 export function mixText(hash: number, text: string): number {
   let mixed = mix(hash, text.length);
