@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { mix } from '../../divergence/rolling-hash.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { Handler, HandlerKind, Rules } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/schema.ts';
@@ -11,7 +10,7 @@ import type { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { checkpointText, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
-import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
+import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { type ClusterValues, runDeterministically } from './determinism.ts';
 import type { Replies } from './replies.ts';
 

@@ -6,9 +6,9 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { mix } from '../../divergence/rolling-hash.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
+import { mix } from '../wire/frozen-copier.ts';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
-import { mix } from '../../divergence/rolling-hash.ts';
 import type { Bounds, IndexSpec, TableKey, TableSpecs } from '../definition/shape.ts';
-import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
+import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from './budgets.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 import type { RowLoader, Section } from './sections.ts';

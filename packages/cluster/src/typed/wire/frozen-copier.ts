@@ -3,8 +3,8 @@
  * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
  * that loads a snapshot would differ from one that has applied the log.
  */
+import { crc32 } from 'node:zlib';
 import { AeronError } from '@aeron/core';
-import { mix, mixBytes } from '../../divergence/rolling-hash.ts';
 
 const MAX_DEPTH = 64;
 /** The longest header of a value in MessagePack. */
@@ -19,6 +19,12 @@ const float = new DataView(new ArrayBuffer(8));
 /** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
 const sharedTexts = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
+
+/** One step of a 32-bit hash. It finds mistakes, not attacks. */
+export function mix(hash: number, word: number): number {
+  const mixed = Math.imul(hash ^ word, 0x9e3779b1);
+  return ((mixed ^ (mixed >>> 15)) + 0x7f4a7c15) | 0;
+}
 
 export function mixText(hash: number, text: string): number {
   let mixed = mix(hash, text.length);
@@ -104,7 +110,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.hasBytes = true;
-      this.hash = mixBytes(mix(this.hash, TAGS.bytes), value, 0, value.length);
+      this.hash = mix(mix(mix(this.hash, TAGS.bytes), value.length), crc32(value));
       return new Uint8Array(value);
     }
     // Not a comparison with Object.prototype: a test runner has more than one.
@@ -141,8 +147,7 @@ export class FrozenCopier {
       this.hash = mix(mix(this.hash, TAGS.integer), value);
       return value | 0;
     }
-    // Processors differ in the bits of a NaN.
-    const canonical = Number.isNaN(value) ? Number.NaN : value;
+    const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
     float.setFloat64(0, canonical);
     this.hash = mix(mix(mix(this.hash, TAGS.float), float.getInt32(0)), float.getInt32(4));
     return canonical;
