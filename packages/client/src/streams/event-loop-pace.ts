@@ -91,6 +91,13 @@ export class EventLoopPace implements Poll {
     return this.#callback !== undefined;
   }
 
+  /** Call this before a poll. If no spin will follow, it arms the interest now, which saves the poll after arming. */
+  beforePoll(): void {
+    if (this.#spin.isSkipping && this.#alarm === undefined) {
+      this.#version = this.interest.arm();
+    }
+  }
+
   /** Call this after a poll that found work. */
   worked(workCount: number): void {
     this.#strategy.idle(workCount);

@@ -156,6 +156,7 @@ export class Pump {
     const polled = this.#polled;
     const pace = this.#pace;
     if (this.#isAwaited) {
+      pace.beforePoll();
       invokeAgents(polled.aeron, this.#config);
     }
     const workCount = polled.poll();

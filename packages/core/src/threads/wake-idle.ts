@@ -67,7 +67,8 @@ export class WakeIdleStrategy implements IdleStrategy {
         this.#load.onBytes(workCount);
         watches.isArming = !this.#load.isHeavy;
       }
-      if (schedule === undefined || agent.isDormant !== undefined) {
+      // A spin begins without giving the core away: the work may have caused more, such as a datagram to this host.
+      if (schedule === undefined || agent.isDormant !== undefined || (maySpin && !this.#spin.isSkipping)) {
         return IDLE_CONTINUE;
       }
     }

@@ -34,6 +34,11 @@ export class Spin {
     this.#doorbells = doorbells;
   }
 
+  /** Whether the next spin is left out. */
+  get isSkipping(): boolean {
+    return this.#skipsLeft > 0;
+  }
+
   onWork(): void {
     if (this.#state === 'spinning') {
       this.#skipCount >>= 1;

@@ -57,8 +57,8 @@ export const threadSettings = settingsTable(
       property: 'aeron.driver.dormant.park.period',
       default: '20ms',
       doc:
-        'Longest sleep of a thread with the idle strategy `wake`. It can delay timers, and the first command of a Java or C ' +
-        'client. At least 1 ms is used.',
+        'How late heartbeats and other long timers may be in a thread with the idle strategy `wake`, so that they share their ' +
+        'wake-ups. The first command of a Java or C client waits as long, and at least 1 ms.',
     }),
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',
