@@ -165,6 +165,18 @@ describe('a schedule', () => {
     expect([pass(), pass()]).toEqual(['abc', 'ba']);
   });
 
+  it('surveys the sockets once in a pass: first, or after the first stage if that is due', () => {
+    const { add, pass, ports } = scene();
+    const [first, second] = [add('a'), add('b', undefined, { stage: 1 })];
+    pass();
+    const survey = jest.fn(() => first.wake());
+    ports.watches.surveySockets = survey;
+    expect(pass()).toBe('a');
+    survey.mockImplementation(() => second.wake());
+    first.wake();
+    expect([pass(), survey.mock.calls.length]).toEqual(['ab', 2]);
+  });
+
   it('finds and counts forgotten work once a second', () => {
     const { add, pass, schedule } = scene();
     let workCount = 0;

@@ -82,6 +82,7 @@ export class Duty {
   timerIndex = -1;
   state = RESTING;
   next: Duty | undefined = undefined;
+  /** During a visit: whether it polls, because one of its topics is not armed. */
   hasUnarmed = false;
   isSwept = false;
   watches: readonly DutyWatch[] = [];
@@ -270,7 +271,8 @@ export class Schedule implements DutyWork {
   doWork(): number {
     const { watches, outer } = this;
     const now = this.#now;
-    if (outer !== undefined && outer.schedule.#visited === outer) {
+    const isNested = outer !== undefined && outer.schedule.#visited === outer;
+    if (isNested) {
       now.ns = outer.schedule.#now.ns;
       this.#cycleNs = outer.schedule.#cycleNs;
       this.isRunning = true;
@@ -293,8 +295,17 @@ export class Schedule implements DutyWork {
         if (watches !== undefined && ((watches.sleeper.words[watches.sleeper.stateIndex] as number) & ~ASLEEP) !== 0) {
           watches.sleeper.takeSignals();
         }
+        // The sockets are surveyed once in a pass. A first stage that is due does not wait for that system call.
+        if (watches?.isSurveyDue === true && stage.length === 0 && !isNested) {
+          watches.isSurveyDue = false;
+          watches.surveySockets?.();
+        }
         if (stage.length > 0) {
           workCount += this.#visit(stage);
+          if (watches?.isSurveyDue === true) {
+            watches.isSurveyDue = false;
+            watches.surveySockets?.();
+          }
         }
       }
       this.#firstStage = 0;
@@ -357,8 +368,8 @@ export class Schedule implements DutyWork {
     if (nowNs >= this.#sweepNs) {
       this.#onSweepTime();
     }
-    if (this.watches?.isWoken === true) {
-      this.watches.surveySockets?.();
+    if (this.watches !== undefined) {
+      this.watches.isSurveyDue = this.watches.isWoken;
     }
   }
 

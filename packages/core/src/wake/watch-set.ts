@@ -34,6 +34,8 @@ export class WatchSet {
   isArming = false;
   /** See `Datagrams.survey`. */
   surveySockets: (() => void) | undefined = undefined;
+  /** Whether the current pass has not surveyed the sockets yet. */
+  isSurveyDue = false;
   /** Result of `arm`: whether there is a producer that wakes nobody. */
   isPolled = false;
   /** Result of `arm`: whether the owner must poll again in a millisecond. See `Topic`. */

@@ -116,7 +116,6 @@ export class SenderPublication {
   readonly #resend: Resend;
   readonly #duty: Duty;
   readonly #wakes: StreamWakes;
-  readonly #isWoken: boolean;
   readonly #slackNs: number;
   readonly #reportStepLength: number;
   readonly #receipts: Receipts;
@@ -202,9 +201,9 @@ export class SenderPublication {
     this.#showRequiredReceivers();
     this.#receipts = new Receipts(log.metadata);
     this.#receipts.open(this.#position.get());
-    this.#isWoken = options.schedule.watches?.isWoken === true;
+    const isWoken = options.schedule.watches?.isWoken === true;
     this.#slackNs = config.timerSlackNs;
-    this.#reportStepLength = this.#isWoken ? reportStepLength(spec.publicationWindowLength) : 0;
+    this.#reportStepLength = isWoken ? reportStepLength(spec.publicationWindowLength) : 0;
     this.#duty = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
     this.#duty.watch(options.dataTopic);
     this.#wakes = options.wakes;
@@ -214,8 +213,8 @@ export class SenderPublication {
   /** @returns bytes of data and heartbeats sent. */
   doWork(now: CycleTime): number {
     const dataSender = this.#dataSender;
-    // A thread that polls comes here in each pass, and there may be thousands of idle streams.
-    if (!this.#isWoken && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
+    // A duty that polls comes here in each pass, and there may be thousands of idle streams.
+    if (this.#duty.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
       return 0;
     }
     if (!this.output.endpoint.isOpen) {
@@ -262,7 +261,7 @@ export class SenderPublication {
     const duty = this.#duty;
     const isConnected = this.#hasInitialConnection;
     const heartbeatNs = this.#lastDataNs + HEARTBEAT_INTERVAL_NS;
-    if (!this.#isWoken) {
+    if (duty.hasUnarmed) {
       const isResting =
         (isConnected || this.#isForPeer) && !this.#isSetupElicited && !mustPoll && !this.spec.spiesSimulateConnection;
       const checkNs = Math.min(now.ns + REST_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
@@ -270,6 +269,7 @@ export class SenderPublication {
       this.#isMute = !isConnected || (!hasSent && this.#state.isEndOfStream);
       return;
     }
+    this.#nextCheckNs = Number.NEGATIVE_INFINITY;
     if (mustPoll) {
       duty.poll();
     }
