@@ -3,12 +3,17 @@
 
 import { DutyCycleTracker } from './agent/duty-cycle-tracker.ts';
 import { BackoffIdleStrategy, ControllableIdleStrategy, FixedIdleStrategy } from './agent/idle-strategy.ts';
+import { Schedule } from './agent/schedule.ts';
 import { AtomicBuffer } from './buffer/atomic-buffer.ts';
 import { Int64Cell } from './buffer/int64.ts';
 import { ManyToOneRingBuffer } from './concurrent/many-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from './concurrent/ring-buffer-descriptor.ts';
 import { AtomicCounter } from './counters/atomic-counter.ts';
+import { SimulatedWorld } from './platform/sim/simulated-world.ts';
 import { allocationPerCall } from './testing/allocation.ts';
+import { Sleeper } from './wake/sleeper.ts';
+import { namedTopic, WakeFile } from './wake/wake-file.ts';
+import { WatchSet } from './wake/watch-set.ts';
 
 const CALLS = 100_000;
 /** Smaller results are noise of the measurement. */
@@ -102,6 +107,14 @@ const tracker = new DutyCycleTracker({
   cycleTimeThresholdNs: 100,
 });
 
+const topic = namedTopic(WakeFile.create(new SimulatedWorld(1).platform('host'), '/dev/shm/aeron'), 'sender');
+const clock = { nanoTime: () => SMALL };
+const watches = Object.assign(new WatchSet(new Sleeper(), clock), { isWoken: true, isArming: true });
+const [outer, inner] = [new Schedule({ clock, watches }), new Schedule({ clock, watches })];
+outer.add(inner, { inner });
+inner.add({ doWork: () => 1 }, { repeats: false }).watch(topic);
+const timed = inner.add({ doWork: () => 0 }, { stage: 1 });
+
 const AGENTS: Record<string, () => void> = {
   'idling by backoff': () => {
     for (let i = 0; i < 40; i++) {
@@ -111,6 +124,11 @@ const AGENTS: Record<string, () => void> = {
   },
   'idling by the other strategies': () => {
     sum = (sum + fixed.idle(0) + controllable.idle(0)) | 0;
+  },
+  'a pass for a signal and a deadline': () => {
+    topic.signal();
+    timed.wakeAt(SMALL);
+    sum = (sum + outer.doWork() + outer.restNs()) | 0;
   },
   'measuring duty cycles': () => {
     tracker.update(10);
