@@ -23,7 +23,7 @@ const COMMAND_MS = 5;
 const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
 
 const takeCounts = countFunctionCalls((url) => url === import.meta.url);
-const echo = defineService({ version: 1, state: { last: table<number, Uint8Array>() } }).command(
+const echo = defineService({ version: 1, state: { last: table<Uint8Array, number>() } }).command(
   'echo',
   v.instance(Uint8Array),
   ({ state }, bytes) => {

@@ -29,7 +29,7 @@ const EPOCH_INVERSE = 0x0e8b2f51;
 export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: number): void {
   const salt = Math.imul(epoch, EPOCH_FACTOR);
   for (let offset = 0; offset < length; ) {
-    const frameLength = block.getInt32(offset);
+    const frameLength = block.view.getInt32(offset, true);
     block.putInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, digestOf(block, offset, frameLength) ^ salt);
     offset += alignFrame(frameLength);
   }
@@ -37,7 +37,7 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
 
 /** The epoch in the checksum of a frame. If the frame is damaged or has no frame checksum, it is an arbitrary 32-bit number. */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
-  const checksum = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
+  const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
   return Math.imul(checksum ^ digestOf(buffer, offset, frameLength), EPOCH_INVERSE);
 }
 
@@ -45,8 +45,8 @@ function digestOf(buffer: AtomicBuffer, offset: number, frameLength: number): nu
   const storedLength = isPaddingFrame(buffer, offset) ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
   return (
     Math.imul(frameLength, LENGTH_FACTOR) ^
-    Math.imul(buffer.getInt32(offset + DATA_HEADER_VERSION_OFFSET), TYPE_FACTOR) ^
-    buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET) ^
+    Math.imul(buffer.view.getInt32(offset + DATA_HEADER_VERSION_OFFSET, true), TYPE_FACTOR) ^
+    buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true) ^
     crc32c(buffer, offset + DATA_HEADER_STREAM_ID_OFFSET, storedLength - DATA_HEADER_STREAM_ID_OFFSET)
   );
 }

@@ -39,6 +39,8 @@ import { type SegmentDependencies, SegmentWriter } from './segment-writer.ts';
 
 /** Reading the end of an open stream allocates, and takes a cache line from the publisher. */
 const END_CHECK_INTERVAL_NS = 50_000;
+/** Each write shows whether the image is still there. */
+const IMAGE_CHECK_DELAY_NS = 20_000_000;
 /** A recording that waits for its syncs holds back the publisher when it is this many bytes ahead of them. */
 const MAX_UNSYNCED_LENGTH = 64 * 1024 * 1024;
 
@@ -163,7 +165,9 @@ export class RecordingSession {
     if (nowNs >= this.#nextEndCheckNs) {
       this.#nextEndCheckNs = nowNs + END_CHECK_INTERVAL_NS;
       const { position } = this.writer;
-      this.isEnded = !this.#subscriberPosition.isOurs || position >= endOfStreamPosition(this.#log.metadata);
+      const isImageDue = nowNs - this.writtenNs > IMAGE_CHECK_DELAY_NS;
+      this.isEnded =
+        (isImageDue && !this.#subscriberPosition.isOurs) || position >= endOfStreamPosition(this.#log.metadata);
     } else if (this.#nextEndCheckNs < this.#duty.deadlineNs) {
       this.#duty.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
     }

@@ -25,7 +25,6 @@ import {
   formatDurationNs,
   NS_PER_MS,
   namedTopic,
-  threadWatches,
   WakeFile,
   type Watch,
 } from '@aeron/core/internal';
@@ -91,13 +90,9 @@ export class ClientConductor implements Agent, ConductorDependencies {
     wake: () => void,
   ) {
     this.config = config;
-    const { platform, dependencies } = config;
+    const { platform } = config;
     const wakeFile = WakeFile.open(platform, config.aeronDirectory);
-    this.poller = new Poller(
-      platform,
-      wakeFile,
-      dependencies.useConductorAgentInvoker ? threadWatches(platform) : undefined,
-    );
+    this.poller = new Poller(platform, wakeFile);
     this.#eventsWatch = this.poller.watch(namedTopic(wakeFile, 'events'), 'optional');
     this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
@@ -125,11 +120,6 @@ export class ClientConductor implements Agent, ConductorDependencies {
 
   get closeReason(): Error | undefined {
     return this.callbacks.guard.closeReason;
-  }
-
-  /** Whether the driver has sent something, or expects a heartbeat. */
-  hasPendingWork(): boolean {
-    return this.#adapter.hasNext || this.#liveness.isKeepAliveDue(this.config.platform.clock.nanoTime());
   }
 
   /** When a duty cycle has work that the driver does not signal: a heartbeat, or the timeout of a command. */

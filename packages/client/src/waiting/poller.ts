@@ -34,8 +34,6 @@ export class Poller {
   readonly file: WakeFile | undefined;
   /** Any event of the driver, any image, and the window of any publication that has refused an offer. */
   readonly anything: Interest;
-  /** Of the thread, if an agent runs the client. */
-  readonly agentWatches: WatchSet | undefined;
   readonly turns: Turns;
   readonly #sleeper = new Sleeper();
   /** For each watch of the agent that runs the client: what moves it to the duty that it belongs to now. */
@@ -52,12 +50,11 @@ export class Poller {
   #counterId = NULL_COUNTER_ID;
   #counterWatch: Watch | undefined;
 
-  constructor(ports: PollerPorts, file?: WakeFile, agentWatches?: WatchSet) {
+  constructor(ports: PollerPorts, file?: WakeFile) {
     const { scheduler } = ports;
     this.ports = ports;
     this.turns = new Turns(ports);
     this.file = file;
-    this.agentWatches = agentWatches;
     this.anything = this.newInterest();
     this.#turn = new Alarm(scheduler, 0, () => this.#runTurn(false));
     this.#tick = new Alarm(scheduler, TICK_MS, () => this.#runTurn(true));
@@ -176,8 +173,7 @@ export class Poller {
   }
 
   #watchForAgent(topic: Topic, kind: WatchKind, interest?: Interest): Watch {
-    const add = (): Watch | undefined =>
-      (interest?.duty ?? this.anything.duty)?.watch(topic, kind) ?? this.agentWatches?.add(topic, kind);
+    const add = (): Watch | undefined => (interest?.duty ?? this.anything.duty)?.watch(topic, kind);
     let watch = add();
     const route = (changed: Interest): void => {
       if (changed === interest || (changed === this.anything && interest?.duty === undefined)) {

@@ -61,5 +61,5 @@ export function putFrameType(termBuffer: AtomicBuffer, offset: number, type: num
 }
 
 export function isPaddingFrame(termBuffer: AtomicBuffer, offset: number): boolean {
-  return termBuffer.getUint16(offset + DATA_HEADER_TYPE_OFFSET) === PADDING_FRAME_TYPE;
+  return termBuffer.view.getUint16(offset + DATA_HEADER_TYPE_OFFSET, true) === PADDING_FRAME_TYPE;
 }

@@ -23,7 +23,7 @@ export function insertPacket(
   offset: number,
   length: number,
 ): void {
-  if (termBuffer.getInt32(termOffset) === 0) {
+  if (termBuffer.view.getInt32(termOffset, true) === 0) {
     insertFrames(termBuffer, termOffset, packet, offset, length);
   }
 }
@@ -45,7 +45,7 @@ export function insertFrames(
 
 function readInt32(source: PayloadSource, offset: number): number {
   if ('view' in source) {
-    return source.getInt32(offset);
+    return source.view.getInt32(offset, true);
   }
   const low = (source[offset] as number) | ((source[offset + 1] as number) << 8);
   const high = (source[offset + 2] as number) | ((source[offset + 3] as number) << 8);

@@ -25,7 +25,7 @@ export class TermScanner {
   scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
     const capacity = termBuffer.capacity;
     const limit = Math.min(maxLength, capacity - offset);
-    if (limit <= 0 || termBuffer.getInt32(offset) <= 0) {
+    if (limit <= 0 || termBuffer.view.getInt32(offset, true) <= 0) {
       this.padding = 0;
       return 0; // the usual result; an ordered load is only needed to read the frame
     }

@@ -35,11 +35,11 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   if (length <= FRAME_HEADER_BLOCK_LENGTH || offset < 0 || offset + length > buffer.capacity) {
     return false;
   }
-  const frameLength = buffer.getInt32(offset + FRAME_HEADER_FRAME_LENGTH_OFFSET);
+  const frameLength = buffer.view.getInt32(offset + FRAME_HEADER_FRAME_LENGTH_OFFSET, true);
   if (frameLength < 0 || buffer.getUint8(offset + FRAME_HEADER_VERSION_OFFSET) !== FRAME_PROTOCOL_VERSION) {
     return false;
   }
-  const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
+  const type = buffer.view.getUint16(offset + FRAME_HEADER_TYPE_OFFSET, true);
   if (type === FrameType.DATA || type === FrameType.PAD) {
     // The frame length of a heartbeat is 0, and that of padding exceeds the datagram. So the length of the datagram is checked.
     return length >= DATA_HEADER_BLOCK_LENGTH && (length & FRAME_ALIGNMENT_MASK) === 0;

@@ -9,7 +9,6 @@
  */
 import { assert } from '../errors/assert.ts';
 import { NO_TOPIC, type Topic } from '../wake/topic.ts';
-import type { WatchSet } from '../wake/watch-set.ts';
 import { type AgentInbox, type AgentProxy, ThreadLocalQueue } from './agent-queue.ts';
 import { createQueueMemory, RingQueueInbox, RingQueueProxy } from './ring-queue.ts';
 
@@ -49,16 +48,10 @@ export function createRingQueueMemory<Contents>(names: readonly (keyof Contents)
 export class RingQueues<Contents> implements AgentQueues<Contents> {
   readonly #memory: RingQueueMemory<Contents>;
   readonly #topicOf: (name: keyof Contents) => Topic;
-  readonly #watches: WatchSet | undefined;
 
-  /** @param topicOf what wakes the receiving end of a queue. @param watches of a thread whose agents have no schedule. */
-  constructor(
-    memory: RingQueueMemory<Contents>,
-    topicOf: (name: keyof Contents) => Topic = () => NO_TOPIC,
-    watches?: WatchSet,
-  ) {
+  /** @param topicOf what wakes the receiving end of a queue. */
+  constructor(memory: RingQueueMemory<Contents>, topicOf: (name: keyof Contents) => Topic = () => NO_TOPIC) {
     this.#topicOf = topicOf;
-    this.#watches = watches;
     this.#memory = memory;
   }
 
@@ -67,7 +60,6 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
   }
 
   inbox<N extends keyof Contents>(name: N): AgentInbox<Contents[N]> {
-    this.#watches?.add(this.#topicOf(name));
     return new RingQueueInbox(this.#memoryOf(name), this.#topicOf(name));
   }
 

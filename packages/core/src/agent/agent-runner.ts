@@ -9,7 +9,7 @@ import { assert } from '../errors/assert.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Scheduler } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
-import { type Agent, resume } from './agent.ts';
+import type { Agent } from './agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
@@ -132,10 +132,11 @@ export class AgentRunner {
     this.#isInSlice = true;
     try {
       this.#sleeper?.takeSignals();
-      if (this.#isParkLong) {
-        this.#isParkLong = false;
-        resume(this.agent);
+      const { schedule } = this.#invoker.agent;
+      if (this.#isParkLong && schedule !== undefined) {
+        schedule.hasRested = true;
       }
+      this.#isParkLong = false;
       answer = this.#runPasses();
     } catch (error) {
       this.#fail(error);

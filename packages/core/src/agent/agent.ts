@@ -17,27 +17,11 @@ export interface Agent {
   doWork(): number;
   /** @internal What `doWork` runs. It tells the runner when the next duty cycle is due. */
   readonly schedule?: Schedule | undefined;
-  /** Whether all its work either wakes its thread or can wait for the end of a long park; default false. */
-  readonly isDormant?: boolean | undefined;
-  /** The time until its next timer that must not be late, in ns. It shortens a long park; default unlimited. */
-  readonly longestParkNs?: number | undefined;
   /** Whether the agent waits for promises, so that a thread that it owns must not block; default false. */
   readonly needsEventLoop?: boolean;
-  /** Whether a duty cycle would find something to do. Called after a long park without a wake-up; default true. */
-  hasPendingWork?(): boolean;
-  /** Called before the first duty cycle after a long park, so that the pause is not taken for a stall. */
-  onResume?(): void;
   /** Called once after the last `doWork`, also if that failed. */
   onClose?(): void;
 }
 
 /** Takes errors that can't be thrown to a caller. */
 export type ErrorHandler = (error: Error) => void;
-
-/** @internal Tells an agent that a long park has ended. */
-export function resume(agent: Agent): void {
-  if (agent.schedule !== undefined) {
-    agent.schedule.hasRested = true;
-  }
-  agent.onResume?.();
-}

@@ -14,35 +14,6 @@ describe('CompositeAgent', () => {
     expect(() => new CompositeAgent([])).toThrow('at least one agent');
   });
 
-  it('is dormant if all agents are', () => {
-    const part = (isDormant?: boolean) => ({
-      roleName: 'part',
-      doWork: () => 0,
-      ...(isDormant !== undefined && { isDormant }),
-    });
-    expect(new CompositeAgent([part(true), part(true)]).isDormant).toBe(true);
-    expect(new CompositeAgent([part(true), part(false)]).isDormant).toBe(false);
-    expect(new CompositeAgent([part(true), part()]).isDormant).toBe(false);
-  });
-
-  it('has pending work if any agent has, or does not tell', () => {
-    const part = (isPending?: boolean) => ({
-      roleName: 'part',
-      doWork: () => 0,
-      ...(isPending !== undefined && { hasPendingWork: () => isPending }),
-    });
-    expect(new CompositeAgent([part(false), part(false)]).hasPendingWork()).toBe(false);
-    expect(new CompositeAgent([part(false), part(true)]).hasPendingWork()).toBe(true);
-    expect(new CompositeAgent([part(false), part()]).hasPendingWork()).toBe(true);
-  });
-
-  it('tells all agents that a rest is over', () => {
-    const resumed: string[] = [];
-    const part = (roleName: string) => ({ roleName, doWork: () => 0, onResume: () => resumed.push(roleName) });
-    new CompositeAgent([part('a'), { roleName: 'b', doWork: () => 0 }, part('c')]).onResume();
-    expect(resumed).toEqual(['a', 'c']);
-  });
-
   it('continues after an agent that throws', () => {
     const calls: string[] = [];
     const agent = new CompositeAgent([

@@ -30,37 +30,6 @@ export class CompositeAgent implements Agent {
     }
   }
 
-  /** True if all agents are dormant. */
-  get isDormant(): boolean | undefined {
-    return this.schedule !== undefined ? undefined : this.#agents.every((agent) => agent.isDormant === true);
-  }
-
-  /** The shortest of all agents. */
-  get longestParkNs(): number {
-    let parkNs = Number.POSITIVE_INFINITY;
-    for (let i = 0; i < this.#agents.length; i++) {
-      parkNs = Math.min(parkNs, this.#agents[i]?.longestParkNs ?? parkNs);
-    }
-    return parkNs;
-  }
-
-  /** True if any agent has pending work. */
-  hasPendingWork(): boolean {
-    const agents = this.#agents;
-    for (let i = 0; i < agents.length; i++) {
-      if (agents[i]?.hasPendingWork?.() !== false) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  onResume(): void {
-    for (let i = 0; i < this.#agents.length; i++) {
-      this.#agents[i]?.onResume?.();
-    }
-  }
-
   /** Starts all agents. @throws AggregateError with the errors of those that failed. */
   onStart(): void {
     this.#forAll('start', (agent) => agent.onStart?.());

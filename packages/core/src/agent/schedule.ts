@@ -310,7 +310,11 @@ export class Schedule implements DutyWork {
       }
       this.#firstStage = 0;
     } finally {
-      this.#end();
+      this.isRunning = false;
+      this.#visited = undefined;
+      if (this.outer !== undefined) {
+        this.#tellOuter(this.outer);
+      }
     }
     return workCount;
   }
@@ -373,21 +377,18 @@ export class Schedule implements DutyWork {
     }
   }
 
-  #end(): void {
-    const { outer, counts } = this;
-    this.isRunning = false;
-    this.#visited = undefined;
-    if (outer !== undefined) {
-      let state = DUE;
-      while (state > RESTING && counts[state] === 0) {
-        state--;
-      }
-      if (state > RESTING) {
-        outer.wake(state);
-      }
-      if (this.#timerCount > 0 && (this.#timers[0] as Duty).timerNs < outer.timerNs) {
-        outer.wakeAt((this.#timers[0] as Duty).timerNs);
-      }
+  /** After a pass of an inner schedule: tells the outer duty what is left. */
+  #tellOuter(outer: Duty): void {
+    const { counts } = this;
+    let state = DUE;
+    while (state > RESTING && counts[state] === 0) {
+      state--;
+    }
+    if (state > RESTING) {
+      outer.wake(state);
+    }
+    if (this.#timerCount > 0 && (this.#timers[0] as Duty).timerNs < outer.timerNs) {
+      outer.wakeAt((this.#timers[0] as Duty).timerNs);
     }
   }
 

@@ -48,14 +48,6 @@ function closingServer(server: Server, onClosed: () => void): Agent {
   return {
     roleName: agent.roleName,
     schedule: agent.schedule,
-    get isDormant() {
-      return agent.isDormant;
-    },
-    get longestParkNs() {
-      return agent.longestParkNs;
-    },
-    hasPendingWork: () => agent.hasPendingWork?.() !== false,
-    onResume: () => agent.onResume?.(),
     onStart: () => agent.onStart?.(),
     doWork: agent.doWork.bind(agent),
     onClose: () => {

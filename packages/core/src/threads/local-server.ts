@@ -17,9 +17,9 @@ export async function runServer(server: Server, platform: ThreadPlatform, use: T
     termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
     server.onError(error);
   };
-  const { agent: work, idleStrategy, dormantParkPeriodNs, countsBytes } = server;
+  const { agent: work, idleStrategy, countsBytes } = server;
   try {
-    const options = { agent: work, idleStrategy, dormantParkPeriodNs, countsBytes, errorHandler };
+    const options = { agent: work, idleStrategy, countsBytes, errorHandler };
     const agent = runAgent(options, platform, use);
     return new LocalServer(server, agent, () => termination);
   } catch (error) {

@@ -20,8 +20,6 @@ export type ThreadUse = 'guest' | 'owner';
 export interface RunAgentOptions {
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
-  readonly dormantParkPeriodNs?: number | undefined;
   /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
   readonly countsBytes?: boolean | undefined;
   readonly errorHandler: ErrorHandler;
@@ -91,7 +89,7 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
 
 function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): AgentRunner | ThreadOwnerRunner {
   const { clock, scheduler, eventLoop, watches, doorbells } = platform;
-  const { agent, errorHandler, idleStrategy: backoff, dormantParkPeriodNs = 0, countsBytes = false } = options;
+  const { agent, errorHandler, idleStrategy: backoff, countsBytes = false } = options;
   const isWoken = backoff.alias === 'wake';
   const seesSyncs = isWoken && doorbells?.wait !== undefined;
   const needsEventLoop = (): boolean =>
@@ -99,7 +97,7 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;
   // A guest that spins would hold up the application, which may be what it waits for.
   const maySpin = use === 'owner';
-  const wake = { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin, countsBytes };
+  const wake = { agent, watches, backoff, hasUnwatchedSockets, maySpin, countsBytes };
   const idling = isWoken
     ? { idleStrategy: new WakeIdleStrategy(wake, platform), sleeper: watches.sleeper }
     : { idleStrategy: backoff };

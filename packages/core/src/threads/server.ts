@@ -16,8 +16,6 @@ export interface Server {
   /** What runs in this thread: the conductor, or a CompositeAgent of all agents. */
   readonly agent: Agent;
   readonly idleStrategy: IdleStrategy;
-  /** How long the strategy `wake` parks a dormant agent, in ns; default 1 ms. */
-  readonly dormantParkPeriodNs?: number | undefined;
   /** Whether large work counts are bytes. The strategy `wake` then polls under a heavy load; default false. */
   readonly countsBytes?: boolean | undefined;
   /** Running threads with the other agents. They are closed before `agent`. */

@@ -13,7 +13,7 @@ function newFixture(
   doWork: (pass: number) => number = () => 0,
   needsEventLoop = () => false,
   hasSockets = () => false,
-  rest: { wait: () => WaitResult; hasPendingWork: () => boolean } | undefined = undefined,
+  rest: { wait: () => WaitResult } | undefined = undefined,
 ) {
   let nowNs = 0;
   let pass = 0;
@@ -37,11 +37,6 @@ function newFixture(
       return doWork(++pass);
     },
     onClose: () => life.push('close'),
-    hasPendingWork: () => {
-      life.push('check');
-      return rest?.hasPendingWork() ?? true;
-    },
-    onResume: () => life.push('resume'),
   };
   const runner = new ThreadOwnerRunner(
     {
@@ -123,25 +118,9 @@ describe('ThreadOwnerRunner', () => {
     expect(new Set(fixture.waits)).toEqual(new Set([PARK_NS]));
   });
 
-  it.each([
-    ['a wake-up', ['timeout', 'woken'], [false], 2],
-    ['pending work', [], [false, false, true], 3],
-    ['100 ms', [], [], 5],
-  ] as [string, WaitResult[], boolean[], number][])(
-    'sleeps without duty cycles until %s',
-    (_what, results, pending, waitCount) => {
-      const rest = { wait: () => results.shift() ?? 'timeout', hasPendingWork: () => pending.shift() ?? false };
-      const fixture = newFixture(20 * PARK_NS, undefined, undefined, undefined, rest);
-      fixture.runner.start();
-      fixture.turn();
-      expect([fixture.passes(), fixture.waits.length, fixture.life.at(-1)]).toEqual([2, waitCount, 'resume']);
-    },
-  );
-
   it('returns to the event loop as soon as that has events', () => {
     const fixture = newFixture(PARK_NS, undefined, undefined, undefined, {
       wait: () => 'event-loop',
-      hasPendingWork: () => true,
     });
     fixture.runner.start();
     fixture.turn();

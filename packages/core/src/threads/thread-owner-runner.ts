@@ -4,7 +4,7 @@
  * every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While the agent waits for
  * something on the event loop (see EventLoopUse), the runner returns to it whenever the agent idles, and often while it works.
  */
-import { type Agent, resume } from '../agent/agent.ts';
+import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from '../agent/idle-strategy.ts';
 import { toError } from '../errors/to-error.ts';
@@ -192,12 +192,7 @@ export class ThreadOwnerRunner {
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.fallAsleep()) {
-      let leftNs = this.#isParkLong ? REST_NS : 0;
-      // A duty cycle with cold caches costs much more than asking the agent.
-      do {
-        result = waitForAll(sleeper.doorbell, durationNs);
-        leftNs -= durationNs;
-      } while (result === 'timeout' && leftNs > 0 && this.#agent.hasPendingWork?.() === false);
+      result = waitForAll(sleeper.doorbell, durationNs);
     }
     this.#isAtRest = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
     this.#resume();
@@ -206,10 +201,11 @@ export class ThreadOwnerRunner {
 
   #resume(): void {
     this.#sleeper?.takeSignals();
-    if (this.#isParkLong && this.#invoker.isRunning) {
-      this.#isParkLong = false;
-      resume(this.#agent);
+    const { schedule } = this.#agent;
+    if (this.#isParkLong && schedule !== undefined) {
+      schedule.hasRested = true;
     }
+    this.#isParkLong = false;
   }
 
   /** Prepares a park on the event loop. @returns its duration, or IDLE_YIELD if there is a signal already. */

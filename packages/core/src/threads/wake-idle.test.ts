@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { BackoffIdleStrategy } from '../agent/idle-strategy.ts';
+import { Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { namedTopic, WakeFile } from '../wake/wake-file.ts';
@@ -7,7 +8,7 @@ import { WatchSet } from '../wake/watch-set.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
 const BURST_COUNT = 200;
-const DORMANT_PARK_NS = 20e6;
+const LONGEST_PARK_NS = 100e6;
 
 function scene(countsBytes: boolean) {
   const world = new SimulatedWorld(1);
@@ -16,14 +17,13 @@ function scene(countsBytes: boolean) {
   let nowNs = 0;
   const clock = { nanoTime: () => nowNs, epochMs: () => Math.floor(nowNs / 1e6) };
   const watches = new WatchSet(new Sleeper(), clock);
-  const onSignal = jest.fn();
-  watches.add(topic, 'standing', onSignal);
+  const schedule = new Schedule({ clock, watches });
+  schedule.add({ doWork: () => 0 }).watch(topic);
   const strategy = new WakeIdleStrategy(
     {
-      agent: { roleName: 'test', doWork: () => 0, isDormant: true },
+      agent: { roleName: 'test', doWork: () => schedule.doWork(), schedule },
       watches,
       backoff: new BackoffIdleStrategy(),
-      dormantParkPeriodNs: DORMANT_PARK_NS,
       hasUnwatchedSockets: () => false,
       maySpin: true,
       countsBytes,
@@ -35,21 +35,21 @@ function scene(countsBytes: boolean) {
     const endNs = nowNs + durationNs;
     let answer = 0;
     while (nowNs < endNs) {
-      answer = strategy.idle(0);
+      answer = strategy.idle(schedule.doWork());
       nowNs = Math.min(nowNs + Math.max(answer, 2000), endNs);
     }
     return answer;
   };
   /** @returns how many bursts have woken the thread. */
   const produce = (length: number, pauseNs: number, count = BURST_COUNT): number => {
-    onSignal.mockClear();
+    let wokenCount = 0;
     for (let i = 0; i < count; i++) {
       idleFor(pauseNs);
       topic.signal();
-      watches.sleeper.takeSignals();
+      wokenCount += watches.sleeper.takeSignals() ? 1 : 0;
       strategy.idle(length);
     }
-    return onSignal.mock.calls.length;
+    return wokenCount;
   };
   return { idleFor, produce };
 }
@@ -70,7 +70,7 @@ describe('the idle strategy wake', () => {
   it('sleeps again, and can be woken, soon after a heavy load has ended', () => {
     const { produce, idleFor } = scene(true);
     produce(16_384, 250_000);
-    expect(idleFor(3e6)).toBe(DORMANT_PARK_NS);
+    expect(idleFor(3e6)).toBe(LONGEST_PARK_NS);
     expect(produce(64, 0, 1)).toBe(1);
   });
 });

@@ -6,7 +6,7 @@
  *                                           ├─ a duty polls ────────────▶ parks of up to 1 ms
  *                                           └─ else ────────────────────▶ one park until the next deadline
  *
- * Watches that belong to no duty are armed after the spin, and need one more duty cycle. An agent without a schedule polls.
+ * An agent without a schedule polls.
  *
  * Under a heavy load it first idles as `backoff` does, until the parks become long.
  */
@@ -31,7 +31,6 @@ export interface WakeIdleOptions {
   readonly watches: WatchSet;
   /** Applies while the thread must poll. */
   readonly backoff: IdleStrategy;
-  readonly dormantParkPeriodNs: number;
   /** Whether the thread has sockets that would not end a park. */
   readonly hasUnwatchedSockets: () => boolean;
   readonly maySpin: boolean;
@@ -42,16 +41,12 @@ export interface WakeIdleOptions {
 export class WakeIdleStrategy implements IdleStrategy {
   readonly alias = 'wake';
   readonly #options: WakeIdleOptions;
-  readonly #ports: Pick<Platform, 'clock' | 'doorbells'>;
   readonly #spin: Spin;
   readonly #load: HeavyLoad;
   #parkNs = FIRST_PARK_NS;
-  #lastFallbackNs = 0;
-  #changeCount = 0;
 
   constructor(options: WakeIdleOptions, ports: Pick<Platform, 'clock' | 'doorbells'>) {
     this.#options = options;
-    this.#ports = ports;
     this.#spin = new Spin(ports.clock, ports.doorbells);
     this.#load = new HeavyLoad(ports.clock);
     options.watches.isWoken = true;
@@ -68,11 +63,11 @@ export class WakeIdleStrategy implements IdleStrategy {
         watches.isArming = !this.#load.isHeavy;
       }
       // A spin begins without giving the core away: the work may have caused more, such as a datagram to this host.
-      if (schedule === undefined || agent.isDormant !== undefined || (maySpin && !this.#spin.isSkipping)) {
+      if (schedule === undefined || (maySpin && !this.#spin.isSkipping)) {
         return IDLE_CONTINUE;
       }
     }
-    const restNs = schedule === undefined ? LONGEST_PARK_NS : schedule.restNs();
+    const restNs = schedule === undefined ? REST_POLLING : schedule.restNs();
     if (restNs === REST_DUE) {
       return IDLE_CONTINUE;
     }
@@ -85,18 +80,10 @@ export class WakeIdleStrategy implements IdleStrategy {
       watches.isArming = true;
       return IDLE_CONTINUE;
     }
-    const isPolled = watches.isPolled || restNs === REST_UNSIGNALLED;
-    if (maySpin && !isPolled && this.#spin.goOn()) {
+    if (maySpin && restNs !== REST_UNSIGNALLED && this.#spin.goOn()) {
       return IDLE_CONTINUE;
     }
-    const isSignalled = watches.sleeper.takeSignals();
-    watches.arm();
-    const { changeCount } = watches;
-    if (isSignalled || changeCount !== this.#changeCount) {
-      this.#changeCount = changeCount;
-      return IDLE_CONTINUE;
-    }
-    return this.#park(restNs);
+    return watches.sleeper.takeSignals() ? IDLE_CONTINUE : this.#park(restNs);
   }
 
   reset(): void {
@@ -106,26 +93,12 @@ export class WakeIdleStrategy implements IdleStrategy {
   }
 
   #park(restNs: number): number {
-    const { agent, watches, backoff, dormantParkPeriodNs, hasUnwatchedSockets, maySpin } = this.#options;
-    if (watches.isPolled || restNs === REST_UNSIGNALLED || hasUnwatchedSockets()) {
+    const { backoff, hasUnwatchedSockets, maySpin } = this.#options;
+    if (restNs === REST_UNSIGNALLED || hasUnwatchedSockets()) {
       return backoff.idle(0);
     }
-    const { clock, doorbells } = this.#ports;
-    const nowNs = clock.nanoTime();
-    if (
-      doorbells !== undefined &&
-      nowNs - this.#lastFallbackNs > doorbells.fallbackIntervalMs * watches.sleeper.fallbackFactor * NS_PER_MS
-    ) {
-      this.#lastFallbackNs = nowNs;
-      watches.sleeper.fireAll();
-      return IDLE_CONTINUE;
-    }
-    const { isDormant, schedule } = agent;
-    if (restNs !== REST_POLLING && (isDormant ?? schedule !== undefined)) {
-      const dormantNs = isDormant
-        ? Math.min(dormantParkPeriodNs, agent.longestParkNs ?? dormantParkPeriodNs)
-        : LONGEST_PARK_NS;
-      const longParkNs = Math.min(restNs, watches.isUnsure ? NS_PER_MS : Math.max(dormantNs, NS_PER_MS));
+    if (restNs !== REST_POLLING) {
+      const longParkNs = Math.min(restNs, LONGEST_PARK_NS);
       // A guest has only the timers of the event loop, and one that fires early would be in vain.
       return maySpin ? longParkNs : Math.ceil(longParkNs / NS_PER_MS) * NS_PER_MS;
     }

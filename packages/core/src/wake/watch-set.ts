@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The topics that a client waits for, and what the schedules of a thread share. A watch stays armed until its topic is signalled, so
+ * idle topics cost nothing when their owner falls asleep or wakes up.
+ */
 import type { Clock } from '../platform/ports.ts';
 import type { Sleeper } from './sleeper.ts';
 import type { Topic } from './topic.ts';
@@ -45,7 +50,6 @@ export class WatchSet {
   #wanted: Entry[] = [];
   #wantedCount = 0;
   #sureAtNs = 0;
-  #changeCount = 0;
 
   constructor(sleeper: Sleeper, clock: Pick<Clock, 'nanoTime'>) {
     this.sleeper = sleeper;
@@ -57,7 +61,6 @@ export class WatchSet {
     const fire = (): void => {
       if (entry.state === 'armed') {
         this.#reset(entry);
-        this.#countChange();
         onSignal?.();
       }
     };
@@ -83,25 +86,7 @@ export class WatchSet {
         this.#reset(entry);
       }
     }
-    if (mustPoll) {
-      this.#countChange();
-    }
     return mustPoll;
-  }
-
-  /** Changes whenever a watch is armed or signalled. An agent may only skip duty cycles while it stays the same. */
-  get changeCount(): number {
-    this.sleeper.takeSignals();
-    return this.#changeCount;
-  }
-
-  /** Whether any new work would be signalled. */
-  get isArmed(): boolean {
-    return this.#wantedCount === 0;
-  }
-
-  #countChange(): void {
-    this.#changeCount = (this.#changeCount + 1) & 0xfffffff;
   }
 
   #tryArm(entry: Entry): boolean {

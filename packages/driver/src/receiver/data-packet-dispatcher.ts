@@ -169,11 +169,11 @@ export class DataPacketDispatcher {
   /** Handles a datagram whose first frame is data or padding. */
   onData(datagram: ReceivedDatagram): void {
     const { buffer, offset } = datagram;
-    const interest = this.#interests.get(buffer.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET));
+    const interest = this.#interests.get(buffer.view.getInt32(offset + DATA_HEADER_STREAM_ID_OFFSET, true));
     if (interest === undefined) {
       return;
     }
-    const sessionId = buffer.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET);
+    const sessionId = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
     const session = interest.sessions.get(sessionId);
     if (session?.image !== undefined) {
       session.image.insertPacket(datagram);

@@ -33,11 +33,14 @@ export const HEARTBEAT_PACKET = 0;
  * @source aeron-driver/PublicationImage
  */
 export function packetCover(buffer: AtomicBuffer, offset: number, length: number, termLength: number): number {
-  const termOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET);
+  const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
   if (termOffset < 0 || termOffset >= termLength || (termOffset & (FRAME_ALIGNMENT - 1)) !== 0) {
     return INVALID_PACKET;
   }
-  if (length === DATA_HEADER_BLOCK_LENGTH && buffer.getInt32(offset + DATA_HEADER_FRAME_LENGTH_OFFSET) === 0) {
+  if (
+    length === DATA_HEADER_BLOCK_LENGTH &&
+    buffer.view.getInt32(offset + DATA_HEADER_FRAME_LENGTH_OFFSET, true) === 0
+  ) {
     return HEARTBEAT_PACKET;
   }
   const room = termLength - termOffset;
@@ -45,13 +48,13 @@ export function packetCover(buffer: AtomicBuffer, offset: number, length: number
   let type: number;
   do {
     const frameOffset = offset + covered;
-    const frameLength = buffer.getInt32(frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET);
-    type = buffer.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET);
+    const frameLength = buffer.view.getInt32(frameOffset + DATA_HEADER_FRAME_LENGTH_OFFSET, true);
+    type = buffer.view.getUint16(frameOffset + DATA_HEADER_TYPE_OFFSET, true);
     if (
       frameLength < DATA_HEADER_BLOCK_LENGTH ||
       frameLength > room - covered ||
       (type !== FrameType.DATA && type !== FrameType.PAD) ||
-      buffer.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET) !== termOffset + covered
+      buffer.view.getInt32(frameOffset + DATA_HEADER_TERM_OFFSET_OFFSET, true) !== termOffset + covered
     ) {
       return INVALID_PACKET;
     }

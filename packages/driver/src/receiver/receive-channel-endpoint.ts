@@ -322,7 +322,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       this.#dependencies.outbox.onInvalidPacket(buffer.bytes, offset, length, datagram.sourceAddress, this.now.ns);
       return;
     }
-    const type = buffer.getUint16(offset + FRAME_HEADER_TYPE_OFFSET);
+    const type = buffer.view.getUint16(offset + FRAME_HEADER_TYPE_OFFSET, true);
     const isData = type === FrameType.DATA || type === FrameType.PAD;
     if (!isData && type !== FrameType.SETUP && type !== FrameType.RTTM) {
       return;

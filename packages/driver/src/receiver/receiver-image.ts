@@ -171,13 +171,13 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     const { buffer, offset, length } = datagram;
     const { counters } = this.#dependencies.receiver;
-    const termCount = (buffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET) - this.#initialTermId) | 0;
+    const termCount = (buffer.view.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET, true) - this.#initialTermId) | 0;
     const covered = termCount < 0 ? INVALID_PACKET : packetCover(buffer, offset, length, this.#termLength);
     if (covered === INVALID_PACKET) {
       counters.invalidPackets.increment();
       return;
     }
-    const termOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET);
+    const termOffset = buffer.view.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
     const position = termCount * this.#termLength + termOffset;
     if (position + covered > feedback.overRunThreshold) {
       counters.flowControlOverRuns.incrementRelease();

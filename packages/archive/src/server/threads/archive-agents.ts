@@ -15,7 +15,6 @@ import {
   RingQueues,
   Schedule,
   type Topic,
-  threadWatches,
   type WakeFile,
 } from '@aeron/core/internal';
 import { Recorder } from '../../recorder/recorder.ts';
@@ -125,7 +124,7 @@ export function createSharedAgent(
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],
-  { platform, wakeFile, counters }: Pick<AgentDependencies, 'platform' | 'wakeFile' | 'counters'>,
+  { wakeFile, counters }: Pick<AgentDependencies, 'wakeFile' | 'counters'>,
 ): AgentQueues<ArchiveQueueContents> {
   const receivers = {
     'to-recorder': cycles.recorder,
@@ -137,7 +136,7 @@ export function threadQueues(
     const counterId = receivers[name]?.maxCycleTime;
     return counterId === undefined ? NO_TOPIC : announcedCounterTopic(wakeFile, counters, counterId);
   };
-  return new RingQueues<ArchiveQueueContents>(memory, topicOf, threadWatches(platform));
+  return new RingQueues<ArchiveQueueContents>(memory, topicOf);
 }
 
 /** A command that finds the queue full waits for room. The archive has no counter for this. */

@@ -198,7 +198,7 @@ export class ClusterStamp {
       return undefined;
     }
     for (let at = 0; at < OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
-      if (buffer.getInt32(start + at) !== this.buffer.getInt32(at)) {
+      if (buffer.view.getInt32(start + at, true) !== this.buffer.view.getInt32(at, true)) {
         return this.#compare(buffer, start);
       }
     }
@@ -230,8 +230,8 @@ export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): 
   const start = offset + length - STAMP_LENGTH;
   return (
     start >= offset &&
-    buffer.getInt32(start + OFFSETS.marker) === MARKER &&
-    buffer.getInt32(start + OFFSETS.markerEnd) === MARKER
+    buffer.view.getInt32(start + OFFSETS.marker, true) === MARKER &&
+    buffer.view.getInt32(start + OFFSETS.markerEnd, true) === MARKER
   );
 }
 
