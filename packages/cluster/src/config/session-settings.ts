@@ -102,8 +102,8 @@ export const sessionSettings = settingsTable(
       default: '100ms',
       max: '100ms',
       doc:
-        'Longest time between two duty cycles of a consensus module with the idle strategy `wake`. It can delay the first ' +
-        "command of a Java or C client of the member's own media driver. At least 1 ms is used.",
+        'How late the timeouts of a consensus module with the idle strategy `wake` may be, so that they share their ' +
+        'wake-ups. At most half of the heartbeat interval is used.',
     }),
     cycleThresholdNs: duration({
       property: 'aeron.cluster.cycle.threshold',

@@ -33,7 +33,12 @@ export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
 export type NodePart = (typeof NODE_PARTS)[number];
 
-const IN_ONE_THREAD = { 'aeron.threading.mode': 'INVOKER', 'aeron.archive.threading.mode': 'INVOKER' } as const;
+const IN_ONE_THREAD = {
+  'aeron.threading.mode': 'INVOKER',
+  'aeron.archive.threading.mode': 'INVOKER',
+  // Each wake-up of a member also wakes its peers, by a heartbeat.
+  'aeron.driver.dormant.park.period': '50ms',
+} as const;
 
 export interface ClusterNodeOptions {
   /** A part that is left out runs in another process. */

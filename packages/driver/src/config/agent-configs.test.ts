@@ -31,7 +31,7 @@ describe('the settings of the agents', () => {
     });
     expect(senderConfig(config)).toEqual({
       statusMessageTimeoutNs: 101e6,
-      timerSlackNs: 101e5,
+      timerSlackNs: 20e6,
       sendToStatusMessagePollRatio: 102,
       reResolutionCheckIntervalNs: 103e6,
       publicationConnectionTimeoutNs: 104e6,
@@ -69,7 +69,7 @@ describe('the settings of the agents', () => {
     });
     expect(receiverConfig(config)).toEqual({
       statusMessageTimeoutNs: 101e6,
-      timerSlackNs: 101e5,
+      timerSlackNs: 20e6,
       imageLivenessTimeoutNs: 102e9,
       streamSessionLimit: 103,
       reResolutionCheckIntervalNs: 104e6,

@@ -33,9 +33,9 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
-/** How late the long timers of a sleeping thread may be, so that they share their wake-ups: at most a tenth of their interval. */
+/** How late the long timers of a sleeping thread may be, so that they share their wake-ups: a small part of their interval. */
 export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
-  return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 10);
+  return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);
 }
 
 export const IDLE_STRATEGY_RULES: readonly SettingsRule<ThreadConfig>[] = (Object.keys(NAMES) as DriverThread[]).map(

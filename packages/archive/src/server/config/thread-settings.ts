@@ -46,8 +46,8 @@ export const threadSettings = settingsTable(
       property: 'aeron.archive.dormant.park.period',
       default: '100ms',
       doc:
-        'Longest sleep of a thread with the idle strategy `wake`, from 1 ms on. It can delay timers, but no sync. ' +
-        'On a Java or C driver, threads sleep for at most 20 ms.',
+        'How late the timers of a conductor with the idle strategy `wake` may be. It delays no sync. ' +
+        'On a Java or C driver, it is at most 20 ms.',
     }),
     conductorCycleThresholdNs: cycleThreshold('conductor'),
     recorderCycleThresholdNs: cycleThreshold('recorder'),
