@@ -177,6 +177,29 @@ describe('a schedule', () => {
     expect([pass(), survey.mock.calls.length]).toEqual(['ab', 2]);
   });
 
+  it('rests in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
+    const { add, pass, ports, schedule, clock } = scene();
+    const duty = add('a');
+    let hasWork = false;
+    const look = (): boolean => {
+      if (hasWork) {
+        duty.wake();
+      }
+      return hasWork;
+    };
+    ports.watches.probe = { intervalNs: 20 * MS, look };
+    const after = (restNs: number): number => {
+      clock.nowNs += restNs;
+      return schedule.prolongRest();
+    };
+    pass();
+    duty.wakeAt(50 * MS);
+    expect([schedule.restNs(), after(20 * MS), after(20 * MS), after(10 * MS)]).toEqual([20 * MS, 20 * MS, 10 * MS, 0]);
+    expect([pass(), pass(20 * MS)]).toEqual(['a', '']);
+    hasWork = true;
+    expect([after(20 * MS), pass(), pass(), pass(20 * MS)]).toEqual([0, 'a', '', 'a']);
+  });
+
   it('finds and counts forgotten work once a second', () => {
     const { add, pass, schedule } = scene();
     let workCount = 0;

@@ -241,6 +241,7 @@ export class Schedule implements DutyWork {
   #visited: Duty | undefined = undefined;
   #firstStage = 0;
   #cycleNs = 0;
+  #probeNs = Number.NEGATIVE_INFINITY;
   #sweepNs = Number.NEGATIVE_INFINITY;
 
   /** @cold */
@@ -331,7 +332,19 @@ export class Schedule implements DutyWork {
     const nowNs = this.#ports.clock.nanoTime();
     const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs - nowNs;
     this.#cycleNs = nowNs - this.#now.ns;
-    return restNs > 0 ? Math.ceil(Math.min(restNs, LONGEST_REST_NS)) | 0 : REST_DUE;
+    return restNs > 0
+      ? Math.ceil(Math.min(restNs, this.watches?.probe?.intervalNs ?? LONGEST_REST_NS, LONGEST_REST_NS)) | 0
+      : REST_DUE;
+  }
+
+  /** For the runner, after a rest that nothing has cut short. @returns how long it may go on without a pass, in ns; 0 if not at all. */
+  prolongRest(): number {
+    const probe = this.watches?.probe;
+    if (probe === undefined || probe.look()) {
+      return 0;
+    }
+    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs - this.#ports.clock.nanoTime();
+    return Math.ceil(Math.max(Math.min(restNs, probe.intervalNs, LONGEST_REST_NS), 0)) | 0;
   }
 
   /** For a duty whose `timerNs` has become earlier. */
@@ -372,8 +385,13 @@ export class Schedule implements DutyWork {
     if (nowNs >= this.#sweepNs) {
       this.#onSweepTime();
     }
-    if (this.watches !== undefined) {
-      this.watches.isSurveyDue = this.watches.isWoken;
+    const { watches } = this;
+    if (watches?.isWoken === true) {
+      watches.isSurveyDue = true;
+      if (watches.probe !== undefined && nowNs >= this.#probeNs) {
+        this.#probeNs = nowNs + watches.probe.intervalNs / 2; // a timer of the event loop can be early
+        watches.probe.look();
+      }
     }
   }
 

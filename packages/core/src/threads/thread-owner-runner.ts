@@ -192,7 +192,13 @@ export class ThreadOwnerRunner {
     if (waitForAll === undefined) {
       this.#park(durationNs, wait);
     } else if (sleeper.fallAsleep()) {
-      result = waitForAll(sleeper.doorbell, durationNs);
+      // A pass with cold caches costs much more than asking the schedule.
+      for (let parkNs = durationNs, leftNs = REST_NS; parkNs > 0; ) {
+        result = waitForAll(sleeper.doorbell, parkNs);
+        leftNs -= parkNs;
+        parkNs =
+          result === 'timeout' && this.#isParkLong && leftNs > 0 ? (this.#agent.schedule?.prolongRest() ?? 0) : 0;
+      }
     }
     this.#isAtRest = this.#isParkLong && result === 'timeout' && this.#agent.schedule !== undefined;
     this.#resume();

@@ -31,7 +31,16 @@ interface Entry {
   fire(): void;
 }
 
+/** A test for work that nothing announces, and that is too rare to poll for. It costs less than a pass. */
+export interface Probe {
+  readonly intervalNs: number;
+  /** Wakes the duty if it has work. @returns whether it did. */
+  look(): boolean;
+}
+
 export class WatchSet {
+  /** A thread that is woken calls it at least once in its interval. */
+  probe: Probe | undefined = undefined;
   readonly sleeper: Sleeper;
   /** Whether the thread idles by the strategy `wake`. Only then do sockets wake its duties, and deadlines use their slack. */
   isWoken = false;

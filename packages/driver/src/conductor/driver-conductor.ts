@@ -51,6 +51,11 @@ export class DriverConductor implements Agent {
     this.schedule = dependencies.schedule;
     dependencies.duty.watch(namedTopic(resources.wakeFile, 'conductor'), 'optional');
     natives.wakes(dependencies.duty);
+    if (this.schedule.watches !== undefined) {
+      // A client of the reference does not signal its first command. From then on the conductor polls for it.
+      const intervalNs = Math.max(dependencies.timerSlackNs, NS_PER_MS);
+      this.schedule.watches.probe = { intervalNs, look: () => this.#lookForCommand() };
+    }
     // The answers come before the command that waits for them.
     this.#stages = [
       () => natives.doWork(),
@@ -96,6 +101,9 @@ export class DriverConductor implements Agent {
   onClose(): void {
     const { natives, images, networkPublications, sendEndpoints, receiveEndpoints, ipcPublications } =
       this.#dependencies;
+    if (this.schedule.watches !== undefined) {
+      this.schedule.watches.probe = undefined;
+    }
     this.#commands.close();
     natives.close();
     this.#agentEvents.close();
@@ -128,16 +136,27 @@ export class DriverConductor implements Agent {
     return workCount;
   }
 
+  #lookForCommand(): boolean {
+    const { resources, duty } = this.#dependencies;
+    const hasCommand = resources.toDriver.producerPosition !== resources.toDriver.consumerPosition;
+    if (hasCommand) {
+      duty.wake();
+    }
+    return hasCommand;
+  }
+
   #planVisit(now: CycleTime): void {
-    const { duty, resources, natives, sender, receiver, logMemories, timerSlackNs, nextTickNs, isTickEarly } =
+    const { duty, clients, resources, natives, sender, receiver, logMemories, timerSlackNs, nextTickNs, isTickEarly } =
       this.#dependencies;
     const hasUnsent = sender.hasUnsent || receiver.hasUnsent || natives.hasUnsent;
     if (this.isBusy || hasUnsent || logMemories.isWorking || resources.toDriver.size > 0) {
       duty.poll();
     }
-    // The first command of a client that does not signal waits for this timer. The long timers of the conductor use it, too.
-    if (now.ns + NS_PER_MS < duty.deadlineNs) {
-      duty.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
+    const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
+    // A time in the past belongs to a check that waits for a command.
+    const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemories.nextStepNs) + 1, now.ns + NS_PER_MS);
+    if (dueNs < duty.deadlineNs) {
+      duty.wakeAt(dueNs, timerSlackNs);
     }
     if (isTickEarly && nextTickNs + 1 < duty.timerNs) {
       duty.wakeAt(nextTickNs + 1);

@@ -32,6 +32,10 @@ export class ReceiveChannelEndpoints {
     this.#images = images;
   }
 
+  get isEmpty(): boolean {
+    return this.#endpoints.length === 0;
+  }
+
   get isAwaitingSockets(): boolean {
     return this.#endpoints.some(isOpening);
   }

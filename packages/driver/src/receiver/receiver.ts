@@ -105,7 +105,7 @@ export class Receiver implements Agent {
     }
     const sleepingNs = security === undefined ? ENDPOINT_TIMERS_INTERVAL_NS : TICK_MS * NS_PER_MS;
     const dueNs = now.ns + (this.schedule.watches?.isWoken ? sleepingNs : NS_PER_MS);
-    if (dueNs < this.#duty.deadlineNs) {
+    if (dueNs < this.#duty.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
       this.#duty.wakeAt(dueNs, config.timerSlackNs);
     }
     return workCount;

@@ -124,11 +124,11 @@ function createLossDetector(
   source: string,
   dependencies: ConductorDependencies,
 ) {
-  const { config, clock, resources } = dependencies;
+  const { config, resources } = dependencies;
   const { sessionId, streamId } = spec.setup;
   const { channel } = spec.endpoint;
   const lossStream = { sessionId, streamId, channel: channel.uri, source };
-  const record = new ImageLossRecord(state, resources.lossReport, lossStream, clock);
+  const record = new ImageLossRecord(state, resources.lossReport, lossStream, resources.platform.clock);
   const delays = feedbackDelay(spec, channel, config, () => (dependencies.randomInt32() >>> 0) / INT32_RANGE);
   return requestsAllGaps(spec, config)
     ? new WindowLossDetector(delays, record)

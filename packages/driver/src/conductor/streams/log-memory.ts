@@ -267,6 +267,11 @@ export class LogMemories {
     this.#makeDue(this.#all);
   }
 
+  /** When `doWork` has something to do before the next tick. */
+  get nextStepNs(): number {
+    return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
+  }
+
   /** @returns 1 if it has given pages back, else 0. */
   doWork(now: CycleTime): number {
     if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
