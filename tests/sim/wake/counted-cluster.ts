@@ -20,6 +20,8 @@ const COMMAND_COUNT = 200;
 const IDLE_COUNT = 30;
 /** A simulated sync takes a millisecond. A wake-up that is lost costs at least 50. */
 const COMMAND_MS = 5;
+/** The followers apply the last commands this much later. */
+const HELD_MS = 55;
 const OUR_CODE = /^packages\/(?!.*\/(sim|testing)\b)/;
 
 const takeCounts = countFunctionCalls((url) => url === import.meta.url);
@@ -83,6 +85,7 @@ async function countCommands(): Promise<Record<string, number>> {
   for (let i = 0; i < COMMAND_COUNT; i++) {
     await world.within(COMMAND_MS, client.echo(MESSAGE));
   }
+  await world.pass(HELD_MS);
   const counts = takeCounts();
   // The bundler puts the path of each file before its code.
   const bundle = readFileSync(new URL(import.meta.url), 'utf8');
