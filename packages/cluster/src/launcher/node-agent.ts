@@ -4,7 +4,7 @@
  * the disk and into a report without a context switch, and a part without work is not visited.
  */
 import type { Agent } from '@aeron/core';
-import { type AgentInvoker, type Duty, Schedule, type SchedulePorts } from '@aeron/core/internal';
+import { type AgentInvoker, type Duty, Schedule, type ScheduleDependencies } from '@aeron/core/internal';
 
 const STAGES = { driver: 0, archive: 1, module: 2 };
 /**
@@ -20,7 +20,7 @@ export class NodeAgent implements Agent {
   /** The parts await promises while they start. */
   needsEventLoop = true;
 
-  constructor(ports: SchedulePorts) {
+  constructor(ports: ScheduleDependencies) {
     this.schedule = new Schedule(ports);
   }
 

@@ -7,7 +7,7 @@
  */
 import { assert } from '../errors/assert.ts';
 import type { Agent } from './agent.ts';
-import { Schedule, type SchedulePorts } from './schedule.ts';
+import { Schedule, type ScheduleDependencies } from './schedule.ts';
 
 export class CompositeAgent implements Agent {
   readonly roleName: string;
@@ -19,7 +19,7 @@ export class CompositeAgent implements Agent {
    * @param roleName default: the names of the agents, as in `[a,b]`.
    * @param ports for agents that have schedules. Only those that are due then run.
    */
-  constructor(agents: readonly Agent[], roleName?: string, ports?: SchedulePorts) {
+  constructor(agents: readonly Agent[], roleName?: string, ports?: ScheduleDependencies) {
     assert(agents.length > 0, 'a composite agent needs at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;

@@ -51,7 +51,7 @@ export interface DutyOptions {
 }
 
 /** A `ThreadPlatform` has these ports. Without `watches`, all duties with a topic or a socket poll. */
-export interface SchedulePorts {
+export interface ScheduleDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly watches?: WatchSet | undefined;
   readonly doorbells?: Pick<Doorbells, 'fallbackIntervalMs'> | undefined;
@@ -230,7 +230,7 @@ export class Schedule implements DutyWork {
   isRunning = false;
   readonly counts = new Int32Array(CLOSED);
   readonly #now: { ns: number };
-  readonly #ports: SchedulePorts;
+  readonly #ports: ScheduleDependencies;
   readonly #tracker: DutyCycleTracker | undefined;
   readonly #onError: ScheduleOptions['onError'];
   readonly #stages: Stage[] = [];
@@ -245,7 +245,7 @@ export class Schedule implements DutyWork {
   #sweepNs = Number.NEGATIVE_INFINITY;
 
   /** @cold */
-  constructor(ports: SchedulePorts, { time = new CachedClock(), tracker, onError }: ScheduleOptions = {}) {
+  constructor(ports: ScheduleDependencies, { time = new CachedClock(), tracker, onError }: ScheduleOptions = {}) {
     this.now = this.#now = time.now;
     this.watches = ports.watches;
     this.#ports = ports;

@@ -1,3 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The folder `wake` in the directory of a driver, which the reference ignores. It has one doorbell for each sleeper, and
+ * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
+ *
+ *     version │ named topics │ topics of counters │ ids of clients that signal │ per sleeper: state, signalled keys
+ */
 import type { CountersReader } from '../counters/counters-reader.ts';
 import { isAeronError } from '../errors/aeron-error.ts';
 import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';

@@ -10,7 +10,7 @@ import type {
   Clock,
   Datagrams,
   FileMapper,
-  SchedulePorts,
+  ScheduleDependencies,
   WakeFile,
 } from '@aeron/core/internal';
 import type { ReceiverConfig, SenderConfig } from '../config/agent-configs.ts';
@@ -21,7 +21,7 @@ import type { UdpChannel } from '../media/udp-channel.ts';
 import type { TransportSecurity } from '../security/transport-security.ts';
 import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
 
-interface NetworkResources<Command, Config> extends SchedulePorts {
+interface NetworkResources<Command, Config> extends ScheduleDependencies {
   readonly clock: Clock;
   readonly datagrams: Datagrams;
   /** Undefined for a driver without keys. */

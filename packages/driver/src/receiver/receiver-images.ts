@@ -1,3 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
+ * requests it. The conductor is always told about the removal. Runs in the receiver.
+ */
 import type { ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
 import type { ReceiverResources } from '../agents/network-resources.ts';
 import { SharedImageState } from '../shared-state/shared-image-state.ts';
