@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/growing and system/docs-cluster.
+// In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/members and system/docs-cluster.
 /** The ledger sample, as its guide runs it. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClusterTool } from '@aeron/cluster';
 import { connect } from '@aeron/cluster/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
@@ -126,10 +125,9 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);
 
-  await new ClusterTool(`${folder}/0/cluster`, { print: () => undefined, timeoutNs: '120s' }).run('shutdown');
-  expect(await alone.ended).toMatchObject({ code: 0 });
-  const all = `--peers=${peers.join()}`;
-  const members = [2, 1, 0].map((id) => member(id, all, '--v1')).reverse();
+  const all = `--join=${peers[0]}`;
+  const members = [alone, member(1, all, '--v1'), member(2, all, '--v1')];
+  await wait(() => members.flatMap(({ stderr }) => stderr.match(/promotes member/g) ?? []).length >= 2, 'three voters');
   await Promise.all(members.map(urlOf));
   start('samples/dist/ledger-journal.js', join(folder, 'journal'), peers.join());
 

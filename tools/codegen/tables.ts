@@ -14,6 +14,7 @@ import * as clusterConsensus from './tables/cluster/consensus.layout.ts';
 import * as clusterDigest from './tables/cluster/digest.layout.ts';
 import * as clusterFiles from './tables/cluster/files.layout.ts';
 import * as clusterLog from './tables/cluster/log.layout.ts';
+import * as clusterMembers from './tables/cluster/members.layout.ts';
 import * as clusterOwn from './tables/cluster/own.layout.ts';
 import * as clusterQuery from './tables/cluster/query.layout.ts';
 import * as clusterRetired from './tables/cluster/retired.layout.ts';
@@ -42,6 +43,7 @@ export const TABLES: readonly TableSource[] = [
   { folder: 'cluster', table: 'log.layout.ts', exports: clusterLog },
   { folder: 'cluster', table: 'own.layout.ts', exports: clusterOwn },
   { folder: 'cluster', table: 'digest.layout.ts', exports: clusterDigest },
+  { folder: 'cluster', table: 'members.layout.ts', exports: clusterMembers },
   { folder: 'cluster', table: 'query.layout.ts', exports: clusterQuery },
   { folder: 'cluster', table: 'retired.layout.ts', exports: clusterRetired },
   { folder: 'cluster', table: 'service.layout.ts', exports: clusterService },

@@ -43,7 +43,9 @@ export {
   type DerivedModuleSettings,
 } from './config/consensus-module-config.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/protocol-version.ts';
+export type { MemberRole } from './consensus/configuration.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
+export type { ClusterMemberInfo } from './member-request.ts';
 export { ConsensusModule, type TransferLeadershipOptions } from './module/consensus-module.ts';
 export type { ConsensusModuleDependencies, ConsensusModuleOptions } from './module/consensus-module-options.ts';
 export type {

@@ -19,6 +19,8 @@ const member = await serve(
 );
 console.log('serving');
 const lines = createInterface({ input: process.stdin });
+// A removed member ends by itself.
+void member.closed.then(() => lines.close());
 for await (const line of lines) {
   if (line === 'close') {
     break;

@@ -241,6 +241,22 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         cluster.requestSnapshot(),
   ),
+  ...Object.fromEntries(
+    Object.entries({
+      members: [],
+      addMember: ['nowhere'],
+      promoteMember: [UNKNOWN_ID],
+      moveMember: [UNKNOWN_ID, 'nowhere'],
+      removeMember: [UNKNOWN_ID],
+    }).map(([name, args]) => [
+      `ClusterClient.${name}`,
+      call(
+        ({ cluster }) =>
+          () =>
+            Reflect.apply(Reflect.get(cluster, name), cluster, args),
+      ),
+    ]),
+  ),
   'ClusterClient.messages': call(
     ({ cluster }) =>
       () =>

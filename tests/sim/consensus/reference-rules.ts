@@ -5,6 +5,7 @@
  *
  * @source aeron-cluster/Election, aeron-cluster/ConsensusModuleAgent
  */
+import { type Voters, votersOf } from '@aeron/cluster/consensus/configuration';
 import type { ConsensusView } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect } from '@aeron/cluster/consensus/effects';
 import type { Input } from '@aeron/cluster/consensus/inputs';
@@ -37,6 +38,10 @@ interface OtherMember {
 const ELECTING: readonly ElectionState[] = ['CANVASS', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT'];
 
 export class ReferenceRules implements ConsensusView {
+  readonly voters: Voters;
+  readonly isConfigurationCommitted = true;
+  readonly followerIdsInStep = [];
+  readonly settledMs = 0;
   readonly problem = undefined;
   /** These two only feed counters, which the model does not have. */
   readonly recordedPosition = 0;
@@ -72,6 +77,7 @@ export class ReferenceRules implements ConsensusView {
 
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
     this.#settings = settings;
+    this.voters = votersOf({ members: settings.memberIds.map((id) => ({ id, role: 'voter' })) }, settings.memberId);
     this.#others = settings.memberIds
       .filter((memberId) => memberId !== settings.memberId)
       .map((memberId) => ({

@@ -51,7 +51,7 @@ export function typedPayloads(random: SeededRandom, names: { command: string; qu
       () => [2, nextId++, names.query, input()],
       () => [3, nextId++, random.pick([null, number()]), number()],
       () => [4, nextId++, name(), random.pick([0, number()])],
-      () => [6, 0, number(), 1, number(), 'code', number()],
+      () => [6, 0, [number()], 1, number(), 'code', number()],
     ];
     return encode(callerId === undefined ? [0, HELLO_ID, 1, SECRET] : random.pick(requests)());
   };

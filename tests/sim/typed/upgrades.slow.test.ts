@@ -177,10 +177,10 @@ describe('an upgrade', () => {
   it("can't be begun by a client, which would stop all members at each start", async () => {
     await simulateService(upgrade, async ({ cluster, connect }) => {
       const client = await connect();
-      for (const memberCount of [1, 3]) {
+      for (const voterIds of [[0], [0, 1, 2]]) {
         for (const { id } of cluster.nodes) {
           await client.cluster.offerAsync(
-            Buffer.from(encode([ANNOUNCE, id, memberCount, 1, 2, 'code', false, 'a guess'])),
+            Buffer.from(encode([ANNOUNCE, id, voterIds, 1, 2, 'code', false, 'a guess'])),
           );
         }
       }

@@ -95,8 +95,11 @@ async function runNode({
     );
   }
   const properties = { ...sources.properties };
-  properties['aeron.cluster.members'] ??=
-    sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
+  // A member that joins must name its endpoints. Those of localhost would make it a member that nobody can reach.
+  if (!(sources.environment.AERON_CLUSTER_JOIN ?? properties['aeron.cluster.join'])) {
+    properties['aeron.cluster.members'] ??=
+      sources.environment.AERON_CLUSTER_MEMBERS ?? formatClusterMembers(planMembers(['localhost']));
+  }
   limitHeapGrowth();
   const node = await launchNode({
     parts: parts as NodePart[],
@@ -104,6 +107,7 @@ async function runNode({
     serviceModules: services.map((service) => resolve(service)),
     serviceThreadModule: new URL('./service-thread.js', import.meta.url).href,
     onError: (error) => console.error(consoleText(error)),
+    signal,
   });
   console.log(`node is running: parts=${parts.join()}`);
   const stopped = signal.aborted ? undefined : once(signal, 'abort').then(() => undefined);

@@ -32,6 +32,8 @@ import {
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
+import { checkLength, type MemberRequest, memberRequestFields } from '../member-request.ts';
+import { MessageWriter } from '../message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../session-header.ts';
 import {
   type ClusterClientConfig,
@@ -40,7 +42,7 @@ import {
 } from './config/cluster-client-options.ts';
 import { parseEndpoints } from './config/ingress-endpoints.ts';
 import { AsyncConnect, type OpenedSession } from './connect/async-connect.ts';
-import { IngressMembers } from './connect/ingress-members.ts';
+import { IngressMembers, withEndpoints } from './connect/ingress-members.ts';
 import { MemberIngress } from './connect/member-ingress.ts';
 import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress/egress-listener.ts';
 import { EgressStream } from './egress/egress-stream.ts';
@@ -82,6 +84,8 @@ export class AeronCluster {
   /** The publications to all members, while the client has no leader. */
   #members: IngressMembers | undefined;
   #callAtNs = 0;
+  /** The members that the last new leader has named. */
+  #ingressEndpoints = '';
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
@@ -243,6 +247,16 @@ export class AeronCluster {
     );
   }
 
+  /** @internal The answer comes to `onAdminResponse`. @returns whether the request was sent. */
+  sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
+    const { leadershipTermId, clusterSessionId } = this;
+    checkLength(request.target + request.address);
+    const writer = new MessageWriter();
+    const fields = { ...memberRequestFields(request, correlationId), leadershipTermId, clusterSessionId };
+    const length = writer.encode('MemberRequest', fields);
+    return this.#offer((publication) => publication.offer(writer.buffer, 0, length)) > 0;
+  }
+
   /** Passes messages from the cluster to the listener, and follows the leader. @returns the work count. */
   pollEgress(): number {
     if (this.isClosed) {
@@ -351,6 +365,7 @@ export class AeronCluster {
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
+    this.#ingressEndpoints = leader.ingressEndpoints;
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
     this.#ingress = new MemberIngress(
@@ -378,7 +393,7 @@ export class AeronCluster {
     const nowNs = this.config.platform.clock.nanoTime();
     if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined) {
       this.#callAtNs = nowNs + CALL_INTERVAL_NS;
-      this.#members ??= new IngressMembers(this.aeron, this.config);
+      this.#members ??= new IngressMembers(this.aeron, withEndpoints(this.config, this.#ingressEndpoints));
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
       this.#members.offerToAll(buffer, message.encodedLength);

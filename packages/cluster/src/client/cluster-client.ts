@@ -4,6 +4,7 @@
  * by itself. If the session is lost, for example because the whole cluster was restarted or the network was cut, it
  * opens another one. Events say which of these has happened.
  */
+
 import { EventEmitter } from 'node:events';
 import {
   Aeron,
@@ -17,6 +18,8 @@ import {
 } from '@aeron/client';
 import { OfferQueue, Pump, RETRY_SOON } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import type { ClusterMemberInfo, MemberRequest } from '../member-request.ts';
+import { AdminRequests } from './admin-requests.ts';
 import { aeronOptions } from './aeron-cluster.ts';
 import { ClusterLink } from './cluster-link.ts';
 import {
@@ -24,7 +27,6 @@ import {
   type ClusterClientOptions,
   resolveClusterClientOptions,
 } from './config/cluster-client-options.ts';
-import type { ClusterAdminResponse } from './egress/egress-listener.ts';
 import { ClusterMessage } from './egress/egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import { type Envelope, PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
@@ -97,8 +99,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
   readonly #requests: PendingRequests;
-  /** The pending admin requests, by correlation id. */
-  readonly #adminRequests = new Map<number | bigint, (response: ClusterAdminResponse) => void>();
+  readonly #adminRequests: AdminRequests;
   #aeron: Aeron;
   #connectError: Error | undefined;
   #lossReason: Error | undefined;
@@ -119,7 +120,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#link = new ClusterLink(() => this.#openAeron(), config, {
       onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
       onNewLeader: () => this.#onNewLeader(),
-      onAdminResponse: (response) => this.#adminRequests.get(response.correlationId)?.(response),
+      onAdminResponse: (response) => this.#adminRequests.onResponse(response),
       onConnected: (cause) => this.#onConnected(cause),
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
@@ -135,6 +136,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       offer: (message, isQuery) => this.#link.offer(message, isQuery),
       leaderSeenNs: () => this.#link.leaderSeenNs,
       obstacle: () => this.#obstacle(),
+    });
+    this.#adminRequests = new AdminRequests({
+      clock: config.platform.clock,
+      session: () => this.#link.session,
+      nextCorrelationId: () => this.#aeron.nextCorrelationId(),
+      until: (what, probe, options) => this.#until(what, probe, options),
     });
     const client = this;
     this.#offers = new OfferQueue(
@@ -172,7 +179,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const endNs = clock.nanoTime() + connectTimeoutMs * NS_PER_MS;
     try {
       await client.#until(
-        'a session with the cluster',
+        () => 'a session with the cluster',
         () => {
           const error = client.#connectError;
           client.#connectError = undefined;
@@ -387,29 +394,51 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @throws AeronError CLUSTER if the cluster refuses: by default clients may not ask for it; TIMEOUT, CLOSED; the
    * signal's reason.
    */
-  async requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
-    await this.#until('an open client', () => true, options);
-    const correlationId = this.#aeron.nextCorrelationId();
-    let response: ClusterAdminResponse | undefined;
-    this.#adminRequests.set(correlationId, (received) => {
-      response = received;
-    });
-    try {
-      const send = once(() => this.#link.session?.sendAdminRequestToTakeASnapshot(correlationId) ?? false);
-      const { code, message } = await this.#until(
-        'the response to the snapshot request',
-        () => {
-          send();
-          return response;
-        },
-        options,
-      );
-      if (code !== 'OK') {
-        throw new AeronError('CLUSTER', `the cluster refused the snapshot request: ${code} ${message}`);
-      }
-    } finally {
-      this.#adminRequests.delete(correlationId);
-    }
+  requestSnapshot(options: ClusterWaitOptions = {}): Promise<void> {
+    return this.#adminRequests.snapshot(options);
+  }
+
+  /** The members, as the leader sees them. @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason. */
+  async members(options: ClusterWaitOptions = {}): Promise<readonly ClusterMemberInfo[]> {
+    return (await this.#adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
+  }
+
+  /**
+   * Adds a member, which is then started with `join`. It votes as soon as it has caught up, unless it is a `standby`.
+   * Like the other changes, it needs authorisation, may be repeated, and resolves when a quorum has stored it.
+   *
+   * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
+   * @throws AeronError CLUSTER with the reason if the cluster refuses; otherwise as `members`.
+   */
+  addMember(
+    address: string,
+    options: ClusterWaitOptions & { readonly standby?: boolean | undefined } = {},
+  ): Promise<ClusterMemberInfo> {
+    return this.#change({ action: options.standby ? 'addStandby' : 'add', target: address, address: '' }, options);
+  }
+
+  /** Lets a standby vote. It must have caught up. @throws as `addMember`. */
+  promoteMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<ClusterMemberInfo> {
+    return this.#change({ action: 'promote', target: String(idOrAddress), address: '' }, options);
+  }
+
+  /** Gives a member another address. If it still runs at the old one, it ends. @throws as `addMember`. */
+  moveMember(
+    idOrAddress: number | string,
+    address: string,
+    options: ClusterWaitOptions = {},
+  ): Promise<ClusterMemberInfo> {
+    return this.#change({ action: 'move', target: String(idOrAddress), address }, options);
+  }
+
+  /** Removes a member, which then ends. No error if there is none. @throws as `addMember`. */
+  async removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
+    await this.#change({ action: 'remove', target: String(idOrAddress), address: '' }, options);
+  }
+
+  async #change(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
+    const { memberId, members } = await this.#adminRequests.members(request, options);
+    return members.find(({ id }) => id === memberId) as ClusterMemberInfo;
   }
 
   /**
@@ -421,7 +450,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const { signal, timeoutMs } = options;
     const areSent = this.#offers.mark();
     const ingress = await this.#until(
-      'the leader to take the messages',
+      () => 'the leader to take the messages',
       () => (areSent() ? this.#link.session?.ingressPublication : undefined),
       options,
     );
@@ -599,7 +628,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return ControlledAction.CONTINUE;
   }
 
-  #until<T>(what: string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
+  #until<T>(what: () => string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
     const limitMs = timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
     return this.#pump.until(
       () => {
@@ -613,21 +642,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         return probe();
       },
       { signal, timeoutMs: limitMs },
-      () => new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${limitMs}`),
+      () => new AeronError('TIMEOUT', `timed out waiting for ${what()}: timeoutMs=${limitMs}`),
     );
   }
 }
 
 function closedError(): AeronError {
   return new AeronError('CLOSED', 'the cluster client is closed');
-}
-
-/** @returns a function that calls `action` until that has succeeded. */
-function once(action: () => boolean): () => void {
-  let isDone = false;
-  return () => {
-    isDone = isDone || action();
-  };
 }
 
 function sessionFacts({

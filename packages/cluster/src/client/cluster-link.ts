@@ -11,6 +11,7 @@ import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
 import { AsyncConnect } from './connect/async-connect.ts';
+import { withEndpoints } from './connect/ingress-members.ts';
 import type { EgressListener } from './egress/egress-listener.ts';
 import { inferLossCause, type SessionLossCause } from './session-loss.ts';
 
@@ -39,6 +40,8 @@ export class ClusterLink {
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
+  /** The members that the last new leader has named. */
+  #ingressEndpoints = '';
   /** Set if the cause was known when the last session ended. */
   #knownCause: SessionLossCause | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
@@ -53,6 +56,10 @@ export class ClusterLink {
     this.#config = config;
     this.#listener = {
       ...listener,
+      onNewLeader: (leader) => {
+        this.#ingressEndpoints = leader.ingressEndpoints;
+        listener.onNewLeader?.(leader);
+      },
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
           this.#knownCause = 'CLOSED_BY_SERVICE';
@@ -153,7 +160,11 @@ export class ClusterLink {
     try {
       const aeron = this.#aeron();
       if (this.#connecting === undefined) {
-        this.#connecting = new AsyncConnect(aeron, this.#config, this.#lastSession);
+        this.#connecting = new AsyncConnect(
+          aeron,
+          withEndpoints(this.#config, this.#ingressEndpoints),
+          this.#lastSession,
+        );
         this.#connecting.onTimeout = (error) => this.#listener.onConnectError(error);
       }
       const opened = this.#connecting.poll();

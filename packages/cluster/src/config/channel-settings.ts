@@ -1,25 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows of a member: where clients, other members and services reach it. */
-import { boolean, choice, integer, settingsTable, text } from '@aeron/core/internal';
+import { boolean, choice, integer, list, settingsTable, text } from '@aeron/core/internal';
 
 export const channelSettings = settingsTable(
   {
     clusterMembers: text({
       property: 'aeron.cluster.members',
       doc:
-        'All members, the same on each of them, separated by `|`. A member is ' +
+        'The members that found the cluster, the same on each of them, separated by `|`. Later only the entry of this member counts. A member is ' +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
         'endpoint may follow.',
     }),
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a member moves to another address.',
+      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a Java member moves to another address.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',
       default: '',
-      doc: 'The endpoints of this member without its id. If set, they must be those in clusterMembers.',
+      doc: 'The endpoints of this member without its id. If clusterMembers is set too, both must agree.',
+    }),
+    join: list({
+      property: 'aeron.cluster.join',
+      default: '',
+      doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory asks them to add it, and gets its id from them.',
+    }),
+    isStandby: boolean({
+      property: 'aeron.cluster.standby',
+      default: false,
+      doc: 'Whether a member that joins stays a standby, which follows the log and does not vote. Otherwise it votes as soon as it has caught up.',
     }),
     ingressChannel: text({
       property: 'aeron.cluster.ingress.channel',

@@ -30,7 +30,10 @@ export interface ClusterMember {
 const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egressResponse]]';
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
-const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):\d{1,5}$/;
+export const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
+/** A member with an address uses this many ports above that of the address. */
+export const PORT_COUNT = 5;
+const MAX_PORT = 65_535;
 
 /** @throws ConfigurationError that names the member and what is wrong with it. */
 export function parseClusterMembers(text: string): readonly ClusterMember[] {
@@ -66,6 +69,48 @@ export function formatClusterMembers(members: readonly ClusterMember[]): string 
       ].join();
     })
     .join('|');
+}
+
+/** The endpoints of a member without its id, as in `aeron.cluster.member.endpoints`. */
+export function formatEndpoints(member: ClusterMember): string {
+  return formatClusterMembers([member]).replace(/^\d+,/, '');
+}
+
+/** The inverse of `formatEndpoints`. @throws ConfigurationError. */
+export function memberWith({ id, endpoints }: { readonly id: number; readonly endpoints: string }): ClusterMember {
+  return parseMember(`${id},${endpoints}`);
+}
+
+/**
+ * @param address `host:port`, for a member that uses the five ports above that one, or all of its endpoints.
+ * @throws ConfigurationError.
+ */
+export function memberAt(id: number, address: string): ClusterMember {
+  if (address.includes(',')) {
+    return memberWith({ id, endpoints: address });
+  }
+  const [, host, port] = ENDPOINT.exec(address) ?? [];
+  if (host === undefined || Number(port) + PORT_COUNT > MAX_PORT) {
+    throw new ConfigurationError(`expected host:port with a port up to ${MAX_PORT - PORT_COUNT}: address=${address}`);
+  }
+  // The order is ingress, consensus, log, catch-up, archive.
+  return memberWith({ id, endpoints: [2, 3, 4, 5, 1].map((offset) => `${host}:${Number(port) + offset}`).join() });
+}
+
+/** The inverse of `memberAt`. */
+export function addressOf(member: ClusterMember): string {
+  const endpoints = formatEndpoints(member);
+  const [, host, port] = ENDPOINT.exec(member.archiveEndpoint) ?? [];
+  const address = `${host}:${Number(port) - 1}`;
+  const isInRange = Number(port) >= 1 && Number(port) - 1 + PORT_COUNT <= MAX_PORT;
+  return isInRange && formatEndpoints(memberAt(member.id, address)) === endpoints ? address : endpoints;
+}
+
+/** The endpoints that no other member can have. */
+export function boundEndpoints(member: ClusterMember): string[] {
+  return formatEndpoints(member)
+    .split(',')
+    .filter((endpoint) => endpoint !== '' && !endpoint.endsWith(':0'));
 }
 
 /** Formats the list by which clients find the leader: `0=host0:9002,1=host1:9102`. */

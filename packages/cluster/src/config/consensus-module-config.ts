@@ -20,7 +20,7 @@ import {
 } from '@aeron/core/internal';
 import type { AppVersionValidator } from './app-version.ts';
 import { channelSettings } from './channel-settings.ts';
-import { type ClusterMember, formatClusterMembers, parseClusterMembers } from './cluster-members.ts';
+import { type ClusterMember, ENDPOINT, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
 import { electionSettings } from './election-settings.ts';
 import { operatingSettings } from './operating-settings.ts';
@@ -69,7 +69,7 @@ export interface DerivedModuleSettings {
    * timeout is set.
    */
   readonly restartCanvassTimeoutNs: number;
-  /** The members, indexed by id. */
+  /** The members that the settings name. A cluster with data has its own list. */
   readonly members: readonly ClusterMember[];
   /** This member. */
   readonly member: ClusterMember;
@@ -92,6 +92,7 @@ const SHORTEST_TIMEOUT_INTERVALS = 7.5;
 
 const RULES: readonly SettingsRule<Settings>[] = [
   ['log channel', logChannelProblem],
+  ['join', joinProblem],
   ['canvass timeout', canvassProblem],
   ['idle strategy', idleStrategyProblem],
   ...(['controlChannel', 'archiveControlChannel', 'snapshotChannel'] as const).map(
@@ -120,10 +121,13 @@ export function resolveConsensusModuleConfig(
     { ...sources, properties, host },
     RULES,
   );
-  if (clusterMembers === undefined) {
-    throw new ConfigurationError('clusterMembers is not set: list all members in aeron.cluster.members');
+  const { clusterMemberId, join, memberEndpoints } = settings;
+  if (clusterMembers === undefined && (join.length === 0 || memberEndpoints === '')) {
+    throw new ConfigurationError(
+      'clusterMembers is not set: list all members in aeron.cluster.members, or set aeron.cluster.join and aeron.cluster.member.endpoints',
+    );
   }
-  const members = parseClusterMembers(clusterMembers);
+  const members = parseClusterMembers(clusterMembers ?? `${clusterMemberId},${memberEndpoints}`);
   const member = findMember(members, settings);
   const clusterDirectoryName = files.canonical(settings.clusterDirectoryName);
   return Object.freeze({
@@ -170,13 +174,26 @@ function findMember(
       `the appointed leader is not in clusterMembers: appointedLeaderId=${appointedLeaderId}`,
     );
   }
-  const listed = formatClusterMembers([member]).replace(/^\d+,/, '');
+  const listed = formatEndpoints(member);
   if (memberEndpoints !== '' && memberEndpoints !== listed) {
     throw new ConfigurationError(
       `memberEndpoints differs from the entry in clusterMembers: memberEndpoints=${memberEndpoints} clusterMembers=${listed}`,
     );
   }
   return member;
+}
+
+function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | undefined {
+  const wrong = join.find((endpoint) => !ENDPOINT.test(endpoint));
+  if (wrong !== undefined) {
+    return `expected ingress endpoints of the form host:port: aeron.cluster.join=${wrong}`;
+  }
+  if (join.length === 0) {
+    return isStandby
+      ? 'a standby joins a running cluster, so aeron.cluster.standby needs aeron.cluster.join'
+      : undefined;
+  }
+  return rejoinEnabled ? undefined : 'aeron.cluster.join needs aeron.cluster.rejoin.enabled=true';
 }
 
 function logChannelProblem({ logChannel }: Settings): string | undefined {

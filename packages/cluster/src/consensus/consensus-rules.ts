@@ -4,6 +4,7 @@
  *
  *     messages, time, progress ──▶ step ──▶ effects, in order
  */
+import type { Voters } from './configuration.ts';
 import type { Effect } from './effects.ts';
 import { CANDIDATE_BALLOT, CANVASS, FOLLOWER_BALLOT, INIT, NOMINATE } from './election/electing.ts';
 import {
@@ -19,7 +20,7 @@ import {
 import { FOLLOWING } from './election/following.ts';
 import { problemOf } from './election/leader-progress.ts';
 import { LEADER_INIT, LEADER_LOG_REPLICATION, LEADER_READY, LEADER_REPLAY } from './election/leader-states.ts';
-import { leadershipTransferRules } from './election/leadership-transfer.ts';
+import { followersInStep, leadershipTransferRules } from './election/leadership-transfer.ts';
 import { LEADING } from './election/leading.ts';
 import { identifyPeer } from './election/reference-peers.ts';
 import type { Input, LogProgress } from './inputs.ts';
@@ -49,6 +50,13 @@ export interface ConsensusView {
   readonly isAppending: boolean;
   /** The reason why the member is not ready, apart from its election state. */
   readonly problem: string | undefined;
+  readonly voters: Voters;
+  /** Whether this member knows that a quorum has stored its configuration. Then no election can undo that. */
+  readonly isConfigurationCommitted: boolean;
+  /** On a leader: the followers that it has heard lately, and that have caught up. */
+  readonly followerIdsInStep: readonly number[];
+  /** For how long this member has led or followed; 0 during an election. */
+  readonly settledMs: number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
 }
@@ -148,6 +156,26 @@ export class ConsensusRules implements ConsensusView {
 
   get problem(): string | undefined {
     return problemOf(this.#member);
+  }
+
+  get voters(): Voters {
+    return this.#member.voters;
+  }
+
+  get isConfigurationCommitted(): boolean {
+    const { configuration, electionState, log } = this.#member;
+    const { lastBasePosition, lastTermId } = log.terms;
+    // A change has the term that it ends, but is committed only by the next one.
+    const hasTerm = configuration.termId === lastTermId && configuration.changeTermId < lastTermId;
+    return electionState === 'CLOSED' && hasTerm && log.quorumPosition > lastBasePosition;
+  }
+
+  get followerIdsInStep(): readonly number[] {
+    return this.role === 'LEADER' ? followersInStep(this.#member).map(({ memberId }) => memberId) : [];
+  }
+
+  get settledMs(): number {
+    return this.electionState === 'CLOSED' ? this.#member.timeInStateMs : 0;
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {

@@ -7,6 +7,7 @@
  * operations (see inputs.ts) are only begun; their end is an input. They have no time limit of their own: the rules
  * watch the time and answer with `closeLog`.
  */
+import type { Configuration } from './configuration.ts';
 import type { ClusterActionName } from './inputs.ts';
 import type { MemberMessage } from './messages.ts';
 import type { ElectionState, ModuleState, Role } from './states.ts';
@@ -36,6 +37,14 @@ export interface StoreTerm {
   readonly type: 'storeTerm';
   readonly leadershipTermId: number;
   readonly termBaseLogPosition: number;
+  /** It is stored in the same step, if the term is that of the member's leader, or its own. */
+  readonly configuration?: Configuration;
+}
+
+/** Synced. Replaces the configuration. Later messages pass only to and from members that have the same one. */
+export interface StoreConfiguration {
+  readonly type: 'storeConfiguration';
+  readonly configuration: Configuration;
 }
 
 /**
@@ -221,7 +230,7 @@ export interface Terminate {
   readonly logPosition: number;
 }
 
-/** The member does not transfer leadership. If it leads, it appends again. */
+/** The member does not transfer leadership, or does not change the members. If it leads, it appends again. */
 export interface LeadershipTransferFailed {
   readonly type: 'leadershipTransferFailed';
   readonly reason: string;
@@ -249,6 +258,7 @@ export type Effect =
   | Send
   | StoreCandidateTerm
   | StoreTerm
+  | StoreConfiguration
   | CloseLog
   | OpenLogPublication
   | ReplicateLog

@@ -9,6 +9,7 @@
  * most one of them runs at a time. `closeLog` ends any other; of an operation that was ended that way the adapter
  * reports nothing more.
  */
+import type { Configuration } from './configuration.ts';
 import type { MemberMessage } from './messages.ts';
 
 /** Only time has passed. The adapter sends a tick in each duty cycle, or at least every 10 ms. */
@@ -174,7 +175,26 @@ export interface TransferLeadership {
   readonly logPosition: number;
 }
 
+/** The leader is asked to change the members. Either an election or `leadershipTransferFailed` follows. */
+export interface ChangeMembers {
+  readonly type: 'changeMembers';
+  /** The term in which the change was planned. */
+  readonly leadershipTermId: number;
+  /** It has at most one voter more or less, and the leader stays a voter. The rules set its terms. */
+  readonly configuration: Configuration;
+  /** See `TransferLeadership`. */
+  readonly logPosition: number;
+}
+
+/** Another member has this configuration, which includes this member. */
+export interface ConfigurationHeard {
+  readonly type: 'configurationHeard';
+  readonly configuration: Configuration;
+}
+
 export type LocalInput =
+  | ChangeMembers
+  | ConfigurationHeard
   | TransferLeadership
   | Tick
   | LocalStatus
@@ -196,5 +216,5 @@ export type LocalInput =
   | SnapshotEnded
   | Control;
 
-/** A message is passed in as it was received, after the adapter has checked that its sender is a member. */
+/** A message is passed in as it was received, if its sender is a member, and has the same configuration. */
 export type Input = LocalInput | MemberMessage;

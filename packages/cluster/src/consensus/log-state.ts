@@ -4,8 +4,10 @@
  *
  *     commitPosition ≤ quorumPosition ≤ appendPosition
  */
+
 import { assert } from '@aeron/core/internal';
 import type { ConflictingSuffix } from './compare-with-leader.ts';
+import type { Configuration } from './configuration.ts';
 import type { Effect } from './effects.ts';
 import { type LogTerm, LogTerms, type ReadonlyLogTerms } from './log-terms.ts';
 import type { RecoveredState } from './member-setup.ts';
@@ -73,10 +75,10 @@ export class LogState {
   }
 
   /** Stores the term before any later effect. */
-  storeTerm(term: LogTerm): void {
+  storeTerm(term: LogTerm, configuration?: Configuration): void {
     assert(term.termBaseLogPosition === this.#appendPosition, 'a term must begin at the end of the log');
     this.#terms.add(term);
-    this.#effects.push({ type: 'storeTerm', ...term });
+    this.#effects.push({ type: 'storeTerm', ...term, ...(configuration && { configuration }) });
   }
 
   close(suffix?: ConflictingSuffix): void {

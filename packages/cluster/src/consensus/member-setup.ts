@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The initial input of a member's rules: its settings, and the state from its disk. */
+import type { Configuration } from './configuration.ts';
 import type { LogTerm } from './log-terms.ts';
 
 /** Times are in milliseconds of a monotonic clock. */
 export interface ConsensusSettings {
   readonly memberId: number;
-  /** The ids of all members, this one included. */
+  /** This member and the other voters. The rules use them only if the disk has no configuration. */
   readonly memberIds: readonly number[];
   /** The only member that may lead, or -1. */
   readonly appointedLeaderId: number;
@@ -33,6 +34,7 @@ export interface ConsensusSettings {
 export interface RecoveredState {
   /** Highest term in which the member has voted or campaigned. */
   readonly candidateTermId: number;
+  readonly configuration?: Configuration | undefined;
   readonly terms: readonly LogTerm[];
   /** End of the recording of the log. */
   readonly appendPosition: number;

@@ -3,30 +3,31 @@
  * The state of one member, and its pending effects. The rules of each state change it through its methods. `votes` and
  * `log` guard what safety depends on; invariants.ts checks the whole after each step.
  */
+
 import { assert } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { Backoff } from './backoff.ts';
+import { type Configuration, foundingConfiguration, type Voters, votersOf } from './configuration.ts';
 import type { Effect } from './effects.ts';
 import { electionStates } from './election/transitions.ts';
 import { FailureDetector } from './failure-detector.ts';
 import type { LocalStatus } from './inputs.ts';
 import { LogState } from './log-state.ts';
+import type { LogTerm } from './log-terms.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import { type CanvassPosition, type LeadershipTransfer, type MemberMessage, NULL_VALUE } from './messages.ts';
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';
-import { quorumSize } from './quorum.ts';
-import { Elector, type Follower, Leader } from './roles.ts';
+import { Elector, type Follower, Leader, Progress } from './roles.ts';
 import type { ElectionState } from './states.ts';
 import { Votes } from './votes.ts';
 
 export class Member {
   readonly settings: ConsensusSettings;
-  readonly quorum: number;
   readonly effects: Effect[] = [];
   readonly votes: Votes;
   readonly log: LogState;
-  readonly peers: Peers;
+  readonly peers = new Peers();
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
   readonly backoff: Backoff;
@@ -37,6 +38,8 @@ export class Member {
 
   readonly #electionState = electionStates();
   #role: Elector | Follower | Leader = new Elector(0);
+  #configuration!: Configuration;
+  #voters!: Voters;
   #leadershipTermId: number;
   #isRejoining: boolean;
   #isFirstCanvass: boolean;
@@ -50,13 +53,13 @@ export class Member {
   #stateCount = 0;
 
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
-    assert(settings.memberIds.includes(settings.memberId), `memberId=${settings.memberId} is not in the member list`);
     this.settings = settings;
-    this.quorum = quorumSize(settings.memberIds.length);
-    this.peers = new Peers(settings.memberIds.filter((memberId) => memberId !== settings.memberId));
     this.log = new LogState(recovered, this.effects);
     this.#leadershipTermId = this.log.terms.lastTermId;
     this.votes = new Votes(Math.max(recovered.candidateTermId, this.#leadershipTermId), this.effects);
+    this.#configure(
+      recovered.configuration ?? foundingConfiguration(settings.memberIds.map((id) => ({ id, role: 'voter' }))),
+    );
     this.detector = new FailureDetector(settings, this.peers);
     this.backoff = new Backoff(settings);
     this.#isRejoining = recovered.isRejoining ?? false;
@@ -65,6 +68,22 @@ export class Member {
 
   get memberId(): number {
     return this.settings.memberId;
+  }
+
+  get configuration(): Configuration {
+    return this.#configuration;
+  }
+
+  get voters(): Voters {
+    return this.#voters;
+  }
+
+  /**
+   * Whether it leads, and a quorum has stored its term. No earlier change of the members can come back then. Without
+   * this condition, two changes of the same members could each find a quorum of their own.
+   */
+  get mayChangeMembers(): boolean {
+    return this.#role.name === 'LEADER' && this.electionState === 'CLOSED';
   }
 
   get nowMs(): number {
@@ -132,6 +151,10 @@ export class Member {
     return this.#nowMs - this.#lastProgressMs;
   }
 
+  get timeInStateMs(): number {
+    return this.#nowMs - this.#stateEnteredMs;
+  }
+
   beginStep(nowMs: number): void {
     this.effects.length = 0;
     this.#nowMs = nowMs;
@@ -164,12 +187,25 @@ export class Member {
 
   lead(reason: string): void {
     const termBaseLogPosition = this.log.appendPosition;
-    const followerIds = this.peers.all.map(({ memberId }) => memberId);
-    this.#role = new Leader(termBaseLogPosition, this.#isStartup, followerIds);
+    const followers = this.peers.all.map(({ memberId }) => new Progress(memberId, this.#voters.ids.includes(memberId)));
+    this.#role = new Leader(termBaseLogPosition, this.#isStartup, followers);
     this.#leadershipTermId = this.votes.termId;
     this.votes.promise();
     this.enter('LEADER_LOG_REPLICATION', reason);
-    this.log.storeTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
+    this.storeCurrentTerm({ leadershipTermId: this.#leadershipTermId, termBaseLogPosition });
+  }
+
+  /** Stores the term that the member leads or follows, and with it that this term has the present members. */
+  storeCurrentTerm(term: LogTerm): void {
+    const termId = Math.max(this.#configuration.termId, term.leadershipTermId);
+    this.#configuration = { ...this.#configuration, termId };
+    this.log.storeTerm(term, this.#configuration);
+  }
+
+  /** Stores the configuration before any later effect. */
+  storeConfiguration(configuration: Configuration): void {
+    this.#configure(configuration);
+    this.effects.push({ type: 'storeConfiguration', configuration });
   }
 
   follow(role: Follower): void {
@@ -253,5 +289,18 @@ export class Member {
       followerMemberId: this.memberId,
       protocolVersion: MEMBER_PROTOCOL_VERSION,
     };
+  }
+
+  #configure(configuration: Configuration): void {
+    const { memberId } = this;
+    const ids = configuration.members.map(({ id }) => id);
+    assert(ids.includes(memberId), `memberId=${memberId} is not in the member list`);
+    this.#configuration = configuration;
+    this.#voters = votersOf(configuration, memberId);
+    this.votes.observe(configuration.termId);
+    this.peers.update(
+      ids.filter((id) => id !== memberId),
+      this.#voters.ids,
+    );
   }
 }

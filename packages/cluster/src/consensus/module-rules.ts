@@ -7,9 +7,11 @@
  *     SHUTDOWN: the same, and then ABORT
  *     ABORT:    services end at a position ─▶ followers confirm ─▶ the leader ends last
  */
+
 import type { ClusterActionLogged, ClusterActionName, Control, ControlAction, ServicesAcknowledged } from './inputs.ts';
 import type { Member } from './member.ts';
 import { NULL_VALUE, type TerminationAck, type TerminationPosition } from './messages.ts';
+import type { Progress } from './roles.ts';
 import type { Handlers } from './state-rules.ts';
 import type { ModuleState } from './states.ts';
 
@@ -182,7 +184,9 @@ function checkTermination(member: Member): void {
     return;
   }
   const isLate = member.nowMs >= module.terminationDeadlineMs;
-  const havePeersEnded = !isLeader || member.asLeader.followers.every((peer) => peer.hasTerminated);
+  const isAwaited = ({ hasTerminated, isVoter, memberId }: Progress): boolean =>
+    !hasTerminated && (isVoter || member.nowMs - member.peers.get(memberId).lastHeardMs < member.detector.timeoutMs);
+  const havePeersEnded = !isLeader || !member.asLeader.followers.some(isAwaited);
   if (isLate || (module.haveServicesTerminated && havePeersEnded)) {
     end(member);
   }

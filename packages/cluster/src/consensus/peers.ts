@@ -21,11 +21,14 @@ export class Peer {
 }
 
 export class Peers {
-  readonly all: readonly Peer[];
-  readonly #byId: ReadonlyMap<number, Peer>;
+  all: readonly Peer[] = [];
+  voters: readonly Peer[] = [];
+  #byId: ReadonlyMap<number, Peer> = new Map();
 
-  constructor(memberIds: readonly number[]) {
-    this.all = memberIds.map((memberId) => new Peer(memberId));
+  /** Keeps what is known of the members that stay. */
+  update(memberIds: readonly number[], voterIds: readonly number[]): void {
+    this.all = memberIds.map((memberId) => this.#byId.get(memberId) ?? new Peer(memberId));
+    this.voters = this.all.filter(({ memberId }) => voterIds.includes(memberId));
     this.#byId = new Map(this.all.map((peer) => [peer.memberId, peer]));
   }
 
@@ -39,8 +42,8 @@ export class Peers {
     return peer;
   }
 
-  countHeardAfter(timeMs: number): number {
-    return this.all.reduce((count, { lastHeardMs }) => count + (lastHeardMs > timeMs ? 1 : 0), 0);
+  countVotersHeardAfter(timeMs: number): number {
+    return this.voters.reduce((count, { lastHeardMs }) => count + (lastHeardMs > timeMs ? 1 : 0), 0);
   }
 
   /** Prepares a new canvass: logs may have changed, and the last ballot is over. */

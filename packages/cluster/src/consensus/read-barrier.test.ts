@@ -37,8 +37,10 @@ describe('the rules for reads', () => {
   function member(role: Role) {
     const view = { role, leaderMemberId: role === 'LEADER' ? 0 : 1, leadershipTermId: 5, commitPosition: 100 };
     const sent: ReadMessage[] = [];
-    const settings = { memberId: 0, memberIds: [0, 1, 2], electionStatusIntervalMs: 100 };
-    const rules = new ReadRules(settings, view, (_, message) => sent.push(message));
+    const settings = { memberId: 0, electionStatusIntervalMs: 100 };
+    const rules = new ReadRules(settings, Object.assign(view, { voters: { otherIds: [1, 2] } }), (_, message) =>
+      sent.push(message),
+    );
     return {
       view,
       sent,

@@ -6,6 +6,7 @@
  *
  * Then no later leader existed at its arrival, so no write is missing. Clocks play no part.
  */
+import type { Voters } from './configuration.ts';
 import type { ConsensusView } from './consensus-rules.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 import { NULL_VALUE, type ReadMessage } from './messages.ts';
@@ -14,8 +15,10 @@ import { quorumPosition } from './quorum.ts';
 const MAX_WAITING_COUNT = 4096;
 const MAX_WAITING_LENGTH = 1024 * 1024;
 
-type ReadSettings = Pick<ConsensusSettings, 'electionStatusIntervalMs' | 'memberId' | 'memberIds'>;
-type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
+type ReadSettings = Pick<ConsensusSettings, 'electionStatusIntervalMs' | 'memberId'>;
+type ReadView = Pick<ConsensusView, 'commitPosition' | 'leaderMemberId' | 'leadershipTermId' | 'role'> & {
+  readonly voters: Pick<Voters, 'otherIds'>;
+};
 
 export interface Read {
   /** End of the leader's log at arrival. It is never before the first entry of the term. */
@@ -27,7 +30,6 @@ export class ReadRules<Query extends Read> {
   readonly #settings: ReadSettings;
   readonly #view: ReadView;
   readonly #send: (memberId: number, message: ReadMessage) => void;
-  readonly #otherIds: readonly number[];
   #barrier = new ReadBarrier([]);
   /** The leadership term of the barrier and of all waiting reads. */
   #termId = NULL_VALUE;
@@ -39,7 +41,6 @@ export class ReadRules<Query extends Read> {
     this.#settings = settings;
     this.#view = view;
     this.#send = send;
-    this.#otherIds = settings.memberIds.filter((id) => id !== settings.memberId);
   }
 
   get isIdle(): boolean {
@@ -56,7 +57,7 @@ export class ReadRules<Query extends Read> {
     if (this.#termId !== this.#view.leadershipTermId) {
       this.#clear();
       this.#termId = this.#view.leadershipTermId;
-      this.#barrier = new ReadBarrier(this.#otherIds);
+      this.#barrier = new ReadBarrier(this.#view.voters.otherIds);
     }
     this.#waiting.push({ query, round: this.#barrier.nextRound });
     this.#waitingLength += query.payload.length;
@@ -120,7 +121,7 @@ export class ReadRules<Query extends Read> {
     }
     this.#repeatAtMs = nowMs + electionStatusIntervalMs;
     const round = barrier.beginRound();
-    for (const otherId of this.#otherIds) {
+    for (const otherId of this.#view.voters.otherIds) {
       this.#send(otherId, { type: 'ReadHeartbeat', leadershipTermId: this.#termId, round, memberId });
     }
     return 1;

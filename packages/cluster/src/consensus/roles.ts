@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The state that a member has only in one role. It is created on entry, so nothing of an earlier role remains. */
+import type { Configuration } from './configuration.ts';
 import type { TransferLeadership } from './inputs.ts';
 import { DiskRace, MissedClients } from './leader-fitness.ts';
 import { type NewLeadershipTerm, NULL_VALUE } from './messages.ts';
@@ -55,12 +56,15 @@ export class Follower {
 /** A leader's record of one follower in the current term. */
 export class Progress {
   readonly memberId: number;
+  readonly isVoter: boolean;
   /** Position that it confirmed in this term, or -1. Only this one counts towards the quorum. */
   confirmedPosition = NULL_VALUE;
   /** Position that it reported last, in whatever term. */
   reportedPosition = NULL_VALUE;
   /** Whether it reads the log of this term. */
   hasJoined = false;
+  /** Whether it reads that log from a replay. */
+  isCatchingUp = false;
   isUnfit = false;
   /** Whether it replays the log or takes a snapshot. */
   isBusy = false;
@@ -68,8 +72,9 @@ export class Progress {
   catchup: { readonly endpoint: string; readonly position: number } | undefined;
   hasTerminated = false;
 
-  constructor(memberId: number) {
+  constructor(memberId: number, isVoter: boolean) {
     this.memberId = memberId;
+    this.isVoter = isVoter;
   }
 }
 
@@ -77,6 +82,8 @@ interface PendingTransfer extends TransferLeadership {
   /** Why the leader has decided it by itself. Undefined if it was asked to. */
   readonly weakness: string | undefined;
   readonly deadlineMs: number;
+  /** The term ends with the change to these members, and the leader is its own transferee. */
+  readonly configuration?: Configuration;
 }
 
 /** The member has won an election. */
@@ -86,6 +93,8 @@ export class Leader {
   /** Whether this is its first term after a start. */
   readonly isStartup: boolean;
   readonly followers: readonly Progress[];
+  /** The followers that count for the quorum. */
+  readonly voters: readonly Progress[];
   readonly diskRace = new DiskRace();
   readonly missedClients = new MissedClients();
   /** The commit position at the last `quorumFellBehind`. */
@@ -101,10 +110,11 @@ export class Leader {
   /** The time of the next attempt to transfer leadership because another member would lead better. */
   transferAtMs: number | undefined;
 
-  constructor(termBaseLogPosition: number, isStartup: boolean, followerIds: readonly number[]) {
+  constructor(termBaseLogPosition: number, isStartup: boolean, followers: readonly Progress[]) {
     this.termBaseLogPosition = termBaseLogPosition;
     this.isStartup = isStartup;
-    this.followers = followerIds.map((memberId) => new Progress(memberId));
+    this.followers = followers;
+    this.voters = followers.filter(({ isVoter }) => isVoter);
   }
 
   follower(memberId: number): Progress | undefined {

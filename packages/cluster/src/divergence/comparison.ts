@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The digests that the members have of one service at one position. */
+/** The digests that the voters have of one service at one position. */
+import type { Voters } from '../consensus/configuration.ts';
 import { confirms, disputeOf, type ServiceDigest } from './service-digest.ts';
 
 export interface MemberDigest extends ServiceDigest {
@@ -11,23 +12,31 @@ export class Comparison {
   readonly own: MemberDigest;
   others: readonly MemberDigest[] = [];
   /** Members that have not answered. */
-  readonly awaited: Set<number>;
+  readonly awaited = new Set<number>();
   /** Whether a member has answered without a digest that confirms or contradicts this one. */
   hasAbstention = false;
   isDisputed = false;
-  /** Whether this member is part of a majority. */
-  isConfirmed: boolean;
+  /** Whether a majority of the voters has the same digest. */
+  isConfirmed = false;
   /** The time at which to ask the awaited members. */
   dueNs = Number.NEGATIVE_INFINITY;
-  readonly #peerIds: readonly number[];
-  readonly #quorum: number;
+  readonly #answeredIds = new Set<number>();
+  #voters!: Voters;
 
-  constructor(own: MemberDigest, peerIds: readonly number[], quorum: number) {
+  constructor(own: MemberDigest, voters: Voters) {
     this.own = own;
-    this.awaited = new Set(peerIds);
-    this.isConfirmed = quorum === 1;
-    this.#peerIds = peerIds;
-    this.#quorum = quorum;
+    this.setVoters(voters);
+  }
+
+  /** A comparison must not wait for a member that was removed. */
+  setVoters(voters: Voters): void {
+    this.#voters = voters;
+    this.others = this.others.filter(({ memberId }) => voters.otherIds.includes(memberId));
+    this.awaited.clear();
+    for (const memberId of voters.otherIds.filter((id) => !this.#answeredIds.has(id))) {
+      this.awaited.add(memberId);
+    }
+    this.#count();
   }
 
   get isDecided(): boolean {
@@ -36,28 +45,33 @@ export class Comparison {
 
   /** Whether all members have a digest here. */
   get isComplete(): boolean {
-    return this.others.length === this.#peerIds.length;
+    return this.others.length === this.#voters.otherIds.length;
   }
 
   /**
    * A later digest of a member replaces its earlier one: it has applied the log again.
    *
    * @param other undefined if the member has no digest.
-   * @returns false for a stranger.
+   * @returns false unless the member is a voter.
    */
   add(memberId: number, other: MemberDigest | undefined): boolean {
-    if (!this.#peerIds.includes(memberId)) {
+    if (!this.#voters.otherIds.includes(memberId)) {
       return false;
     }
     this.awaited.delete(memberId);
+    this.#answeredIds.add(memberId);
     if (other?.startPosition === this.own.startPosition) {
       this.others = [...this.others.filter((each) => each.memberId !== memberId), other];
     }
+    this.#count();
+    return true;
+  }
+
+  #count(): void {
     const confirmationCount = this.others.filter((each) => confirms(each, this.own)).length;
     const disputeCount = this.others.filter((each) => disputeOf(each, this.own) !== undefined).length;
-    this.isConfirmed = confirmationCount + 1 >= this.#quorum;
+    this.isConfirmed = confirmationCount + (this.#voters.includesSelf ? 1 : 0) >= this.#voters.quorum;
     this.isDisputed = disputeCount > 0;
-    this.hasAbstention = confirmationCount + disputeCount + this.awaited.size < this.#peerIds.length;
-    return true;
+    this.hasAbstention = confirmationCount + disputeCount + this.awaited.size < this.#voters.otherIds.length;
   }
 }

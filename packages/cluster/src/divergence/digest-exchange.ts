@@ -3,7 +3,7 @@
  * Collects the digests of the other members for those of this one. A member sends its newest digest. A receiver that
  * has reached this position answers with its own. So the later of two members starts their comparison.
  */
-import { quorumSize } from '../consensus/quorum.ts';
+import type { Voters } from '../consensus/configuration.ts';
 import { Comparison, type MemberDigest } from './comparison.ts';
 import type { ServiceDigest } from './service-digest.ts';
 
@@ -22,11 +22,6 @@ interface Links {
   send(memberId: number, message: DigestMessage): void;
 }
 
-interface Members {
-  readonly clusterMemberId: number;
-  readonly members: readonly { readonly id: number }[];
-}
-
 /** The comparisons of one service, oldest first. */
 interface History {
   readonly recent: Comparison[];
@@ -36,20 +31,31 @@ interface History {
 }
 
 export class DigestExchange {
-  readonly quorum: number;
   /** The other members are told about this. */
   isRebuilding = false;
   /** Set by each digest of this member. */
   hasUnsentDigest = false;
   readonly #memberId: number;
-  readonly #peerIds: readonly number[];
+  #voters: Voters;
   /** Indexed by service id. A reference service, or one without the check, has no history. */
   readonly #histories = new Map<number, History>();
 
-  constructor({ clusterMemberId, members }: Members) {
-    this.quorum = quorumSize(members.length);
-    this.#memberId = clusterMemberId;
-    this.#peerIds = members.map(({ id }) => id).filter((id) => id !== clusterMemberId);
+  constructor(memberId: number, voters: Voters) {
+    this.#memberId = memberId;
+    this.#voters = voters;
+  }
+
+  get quorum(): number {
+    return this.#voters.quorum;
+  }
+
+  setVoters(voters: Voters): void {
+    this.#voters = voters;
+    for (const { lastDisputed, recent, snapshots } of this.#histories.values()) {
+      for (const comparison of [lastDisputed, ...snapshots, ...recent]) {
+        comparison?.setVoters(voters);
+      }
+    }
   }
 
   /** All services that take part have reached this position. */
@@ -102,7 +108,7 @@ export class DigestExchange {
     this.hasUnsentDigest = true;
     if (logPosition > startPosition) {
       const own = { ...digest, memberId: this.#memberId, isRebuilding: this.isRebuilding };
-      const comparison = new Comparison(own, this.#peerIds, this.quorum);
+      const comparison = new Comparison(own, this.#voters);
       const last = history.recent.at(-1);
       // The new hashes do not cover the old ones, even after a failed snapshot.
       if (last?.own.logPosition === startPosition) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { SimulatedWorld } from '@aeron/core/testing';
+import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
+import { planMembership } from './member-configuration.ts';
 import { MemberFiles } from './member-files.ts';
 import { COPY_NAMES } from './member-record.ts';
 import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME } from './node-state-file.ts';
@@ -13,6 +16,8 @@ const term = (id: number) => ({ recordingId: 0, leadershipTermId: id, termBaseLo
 const promisesOf = ({ candidateTermId, recordingLog, record }: MemberFiles): string =>
   JSON.stringify([candidateTermId, recordingLog.entries.map((entry) => Object.entries(entry).sort()), record.lack]);
 
+const MEMBERS = [0, 1, 2].map((id) => memberAt(id, `host${id}:9000`));
+
 function start(seed = 1) {
   const world = new SimulatedWorld(seed);
   const { files } = world.platform('member');
@@ -20,7 +25,11 @@ function start(seed = 1) {
   const open = (canRepair = true, memberId = 0): MemberFiles =>
     new MemberFiles(world.platform('member'), DIRECTORY, {
       canRepair,
-      membership: { memberId, memberIds: [0, 1, 2] },
+      identify: (record) =>
+        planMembership(
+          { clusterDirectoryName: DIRECTORY, join: [], members: MEMBERS, member: MEMBERS[memberId] as ClusterMember },
+          record,
+        ),
       onError: (error) => errors.push(error),
     });
   const read = (name: string): Uint8Array => files.read(`${DIRECTORY}/${name}`).slice();

@@ -6,9 +6,9 @@
  *
  *     first copy ─▶ recording.log and node-state.dat ─▶ second copy
  */
+
 import {
   AeronError,
-  ConfigurationError,
   type Files,
   type OpenFile,
   type Platform,
@@ -19,6 +19,8 @@ import {
   toError,
   withOpenFile,
 } from '@aeron/core/internal';
+import { votersOf } from '../consensus/configuration.ts';
+import type { StoredMembership } from './member-configuration.ts';
 import {
   COPY_NAMES,
   changeOf,
@@ -48,10 +50,10 @@ type Name = (typeof NAMES)[number];
 type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'latestTermId' | 'recordingLog'>>;
 
 export interface MemberFilesOptions {
-  /** Whether other members can replace what is lost. */
+  /** Whether other voters, if there are any, can replace what is lost. */
   readonly canRepair: boolean;
-  /** The member that starts. Backups and tools leave it out. */
-  readonly membership?: { readonly memberId: number; readonly memberIds: readonly number[] };
+  /** Says which member starts, or undefined if that is not known yet. Backups and tools leave it out. */
+  readonly identify?: (found: MemberRecord) => StoredMembership | undefined;
   /** The term that old releases kept in the mark file. It is used if the directory has no node state. */
   readonly initialTermId?: number;
   /** Gets a warning for each file that was restored. */
@@ -76,7 +78,7 @@ export class MemberFiles {
   /**
    * Verifies the files, and restores or creates them.
    *
-   * @throws AeronError FILE_ACCESS if nothing can repair them; ConfigurationError if they belong to another member.
+   * @throws AeronError FILE_ACCESS if nothing can repair them; what `identify` throws.
    */
   constructor({ files, host }: Pick<Platform, 'files' | 'host'>, directory: string, options: MemberFilesOptions) {
     this.#files = files;
@@ -191,18 +193,20 @@ export class MemberFiles {
     }
   }
 
-  #recover({ canRepair, initialTermId = -1, membership }: MemberFilesOptions, diskId: number): MemberRecord {
+  #recover({ canRepair, initialTermId = -1, identify }: MemberFilesOptions, diskId: number): MemberRecord {
     const copies = readCopies(this.#files, this.#directory);
     const [recordingLog, nodeState] = [this.#read(RECORDING_LOG_NAME), this.#read(NODE_STATE_FILE_NAME)];
     const isNew = copies.length + nodeState.length === 0;
     const vote = isNew ? { ...NO_VOTE, candidateTermId: initialTermId } : decodeNodeState(nodeState);
     const found = recoverRecord({ copies, recordingLog, vote }, diskId);
     const isLost = found.lack !== undefined && !copies.some((copy) => copy?.lack === found.lack);
-    if (isLost && !canRepair) {
+    const membership = identify?.(found);
+    const isAlone =
+      membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
+    if (isLost && (!canRepair || isAlone)) {
       const advice = `restore the member from a backup, or delete ${COPY_NAMES.join(' and ')} to trust the other files`;
       throw new AeronError('FILE_ACCESS', `${found.lack?.reason}: path=${this.#directory}; ${advice}`);
     }
-    checkMembership(this.#directory, found, membership);
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Otherwise a crash has interrupted a change, which is not damage.
     const wasAtRest = !isLost && copies.length === 2 && copies[0]?.generation === copies[1]?.generation;
@@ -305,23 +309,5 @@ export class MemberFiles {
       const text = `a damaged file was restored: path=${this.#pathOf(name)}`;
       this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
     }
-  }
-}
-
-function checkMembership(directory: string, last: MemberRecord, now: MemberFilesOptions['membership']): void {
-  if (now === undefined) {
-    return;
-  }
-  // Two members with the same disk would count its votes and entries twice, and those of the other disk not at all.
-  if (last.memberId !== undefined && last.memberId !== now.memberId) {
-    const facts = `foundMemberId=${last.memberId} memberId=${now.memberId} path=${directory}`;
-    const advice = 'Give this member its own directories, or empty ones, which it fills from the other members';
-    throw new ConfigurationError(`the directory belongs to another member: ${facts}. ${advice}`);
-  }
-  // Fewer members would have a quorum of their own, and begin a second history.
-  if (last.memberIds !== undefined && now.memberIds.length < last.memberIds.length) {
-    const facts = `memberCount=${now.memberIds.length} lastMemberCount=${last.memberIds.length} path=${directory}`;
-    const advice = `If the other members are gone for good, delete ${COPY_NAMES.join(' and ')}; this member may lack confirmed entries`;
-    throw new ConfigurationError(`aeron.cluster.members has fewer members than at the last start: ${facts}. ${advice}`);
   }
 }

@@ -7,10 +7,12 @@
  *
  * The commit position changes with each commit, so it has a checksum of its own, and is written alone.
  */
+
 import { createChecksum } from '@aeron/archive/internal';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { isSeed, type Lack } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
+import type { MemberConfiguration } from './member-configuration.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
@@ -27,9 +29,9 @@ export interface MemberRecord {
   readonly historyId?: number | undefined;
   /** The directory was restored from a backup, so it must begin a new history. */
   readonly isRestored?: boolean | undefined;
-  /** This member, and all members, at the latest start. */
+  /** This member, and all members. */
   readonly memberId?: number | undefined;
-  readonly memberIds?: readonly number[] | undefined;
+  readonly configuration?: MemberConfiguration | undefined;
   readonly vote: Vote;
   /** The terms and snapshots, as recording.log holds them. */
   readonly recordingLog: Uint8Array;

@@ -51,6 +51,8 @@ export interface ClusterNodeOptions {
   readonly onError: ErrorHandler;
   /** Prints the notices of the consensus module. Default: `console.error`. */
   readonly notice?: (text: string) => void;
+  /** Ends the wait of a new member for its cluster. */
+  readonly signal?: AbortSignal;
   /** Each start of the consensus module waits for this. Services in another thread must start again with it. */
   readonly beforeModuleStart?: () => Promise<void>;
 }
@@ -130,7 +132,7 @@ class NodeLauncher {
   /** Transfers leadership. If that fails, the others elect a leader as after a crash. */
   async transferLeadership(): Promise<void> {
     const module = this.#module;
-    if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.config.members.length > 1) {
+    if (module?.isLeader === true && module.config.leadershipTransferOnSignal && module.hasTransferee) {
       await module.transferLeadership().catch(this.#options.onError);
     }
   }
@@ -172,12 +174,13 @@ class NodeLauncher {
   async #startModule(): Promise<Part> {
     await this.#options.beforeModuleStart?.();
     // A service in another process may be one of the reference, whose snapshots can be empty without any sign.
-    const { serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
+    const { join, serviceCount } = resolveConsensusModuleConfig(this.#sources, this.#platform);
     const takesSnapshots = serviceCount > 0 && this.#snapshotServices.size === serviceCount;
     const module = await ConsensusModule.launch({
       ...this.#common,
       ...withDefaults(this.#sources, takesSnapshots ? SNAPSHOT_DEFAULTS : {}),
       ...(this.#options.notice && { notice: this.#options.notice }),
+      ...(join.length > 0 && this.#options.signal && { signal: this.#options.signal }),
       platform: this.#platform,
       callingThread: 'invoked',
     });

@@ -29,7 +29,7 @@ export interface KeyFileOptions {
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
 export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
   KeyFileOptions & {
-    /** The addresses of all members, as given to `serve`; default `['localhost:9000']`. */
+    /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `['localhost:9000']`. */
     readonly peers?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
     readonly connectTimeoutMs?: number | undefined;

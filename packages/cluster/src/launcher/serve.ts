@@ -7,10 +7,11 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
-import { formatClusterMembers } from '../config/cluster-members.ts';
+import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
 import { consoleText } from '../console-text.ts';
+import { readCopies } from '../files/member-record.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import type { ServiceClient } from '../typed/client/service-client.ts';
 import type { Shape } from '../typed/definition/shape.ts';
@@ -43,8 +44,15 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   readonly directory: string;
   /** `host:port` of this member; default `localhost:9000`. It uses the five UDP ports above that port. */
   readonly self?: string | undefined;
-  /** The addresses of all members, with `self`, in the same order everywhere. Default: this member alone. */
+  /**
+   * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this member
+   * alone. A member with data takes the members from its directory.
+   */
   readonly peers?: readonly string[] | undefined;
+  /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
+  readonly join?: string | readonly string[] | undefined;
+  /** Whether a member that joins stays a standby, which does not vote. Otherwise it votes as soon as it has caught up. */
+  readonly standby?: boolean | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
   /** `host:port` at which the member answers `GET /health`, `/ready` and `/metrics` over HTTP. Default: nowhere. */
@@ -57,6 +65,8 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
   directory: true,
   self: true,
   peers: true,
+  join: true,
+  standby: true,
   properties: true,
   health: true,
   errorHandler: true,
@@ -67,10 +77,10 @@ const OPTION_NAMES: Readonly<Record<keyof ServeOptions, true>> = {
 
 /** A member that this process runs. */
 export interface ServedMember<S extends Shape> extends AsyncDisposable {
-  /** The index of `self` in `peers`. */
+  /** For a founder, the index of `self` in `peers`. */
   readonly memberId: number;
   /**
-   * Resolves when the member has ended cleanly. Rejects if it has failed, which ends the process unless you handle it.
+   * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the process unless you handle it.
    */
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. */
@@ -81,11 +91,13 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
 
 /**
  * Runs one member of a typed service. It resolves when the member has started, which may be before there is a leader.
+ * A member that joins first waits for its id.
  * It sets V8's `--heap-growing-percent` for the process, unless Node was started with that option.
  *
  *     await serve(ledger, { self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'], directory: 'data' });
  *
- * @throws ConfigurationError; AeronError ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory.
+ * @throws ConfigurationError; AeronError ACTIVE_DRIVER or ACTIVE_MARK_FILE if another process uses the directory;
+ * CLUSTER if the cluster refuses to add the member.
  */
 export async function serve<S extends Shape>(service: Definition<S>, options: ServeOptions): Promise<ServedMember<S>> {
   refuseUnknownOptions(options);
@@ -109,12 +121,13 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     await closeInReverse([member]); // `closed` reports its error
   };
   const aeronDirectoryName = sources.properties['aeron.dir'];
+  const stored = () => storedMembers(sources.properties['aeron.cluster.dir'] as string);
   return {
-    memberId: peers.indexOf(self),
+    memberId: stored().memberId,
     // A new promise, so that a rejection counts as unhandled until the caller handles it.
     closed: member.closed.then(),
     async connect(more) {
-      const client = await connect(service, { peers, aeronDirectoryName, errorHandler, ...more });
+      const client = await connect(service, { peers: stored().peers, aeronDirectoryName, errorHandler, ...more });
       clients.forEach((each) => void (each.cluster.isClosed && clients.delete(each)));
       clients.add(client);
       return client;
@@ -122,6 +135,16 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** What the running member has in its record. Of the two copies, at most one is being written. */
+function storedMembers(directory: string): { readonly memberId: number; readonly peers: readonly string[] } {
+  const { memberId, configuration } =
+    readCopies(nodePlatform().files, directory).find((copy) => copy !== undefined) ?? {};
+  if (memberId === undefined || configuration === undefined) {
+    throw new AeronError('FILE_ACCESS', `the directory of the member has no intact record: path=${directory}`);
+  }
+  return { memberId, peers: configuration.members.map(({ endpoints }) => endpoints) };
 }
 
 /** A misspelled option must not pass: the member could run without its keys, or alone without its peers. */
@@ -134,7 +157,7 @@ function refuseUnknownOptions(options: ServeOptions): void {
 }
 
 function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]): NodeSources {
-  const { directory, properties, securityKeyFile, securityPeersFile } = options;
+  const { directory, join, properties, securityKeyFile, securityPeersFile, standby } = options;
   const members = membersOf(peers);
   if (!peers.includes(self)) {
     throw new ConfigurationError(`peers must list all members, also this one: self=${self} peers=${peers.join()}`);
@@ -149,6 +172,8 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   return {
     environment: {
       ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
+      ...(join !== undefined && { AERON_CLUSTER_JOIN: ingressEndpointsOf([join].flat()) }),
+      ...(standby !== undefined && { AERON_CLUSTER_STANDBY: String(standby) }),
       ...(securityKeyFile !== undefined && { AERON_SECURITY_KEY_FILE: securityKeyFile }),
       ...(securityPeersFile !== undefined && { AERON_SECURITY_PEERS_FILE: securityPeersFile }),
     },
@@ -162,6 +187,14 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
       'aeron.cluster.member.id': String(peers.indexOf(self)),
     },
   };
+}
+
+/** With an empty list, the member would found a cluster of its own. */
+function ingressEndpointsOf(addresses: readonly string[]): string {
+  if (addresses.length === 0) {
+    throw new ConfigurationError('join needs the address of at least one member: join=[]');
+  }
+  return addresses.map((address) => memberAt(0, String(address)).ingressEndpoint).join();
 }
 
 /**

@@ -30,12 +30,14 @@ import { ControlToggle } from './control-toggle.ts';
 import { EffectActions } from './effect-actions.ts';
 import { extensionControl } from './extension/extension-control.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
+import { updateLogDestinations } from './log/leader-log.ts';
 import { LogDestinations } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { RuleEvents } from './member-events.ts';
+import { MemberChanges } from './members/member-changes.ts';
 import type { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
 import { AwakeClock, TimeKeeper } from './members/time-keeper.ts';
@@ -80,6 +82,7 @@ export interface MemberDependencies {
 export class ActiveMember {
   readonly view: ConsensusView;
   readonly maintenance: Maintenance;
+  readonly changes: MemberChanges;
   readonly #dependencies: MemberDependencies;
   readonly #started: StartedMember;
   readonly #logDependencies: LogDependencies;
@@ -131,7 +134,7 @@ export class ActiveMember {
     this.#advanceDuty = schedule.add({ doWork: () => this.#advance() }, { stage: ADVANCE_STAGE, repeats: false });
     this.#awakeClock = new AwakeClock(this.#now.ns, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
-    const settings = consensusSettings(config, recording.format, random);
+    const settings = consensusSettings(shared, recording.format, random);
     this.view = createConsensusRules(settings, recovered);
     const submit = (input: Input): void => void this.submit(input);
     const nowMs = (): number => this.#now.ns / NS_PER_MS;
@@ -151,6 +154,7 @@ export class ActiveMember {
       streams: {
         channelTag: 0,
         publication: undefined,
+        logEndpoints: [],
         subscription: undefined,
         destinations: new LogDestinations(platform.clock),
       },
@@ -170,7 +174,8 @@ export class ActiveMember {
     const sessionDependencies = { ...shared, view: this.view, state, publisher, authenticator, authorisationService };
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
     this.#queries = new Queries(sessionDependencies, settings, { links: this.#links, serviceLink, hasReferencePeer });
-    this.#clients = new ClientSide(sessionDependencies, this.#queries, trySnapshot);
+    this.changes = new MemberChanges(sessionDependencies, started, this.maintenance);
+    this.#clients = new ClientSide(sessionDependencies, this.#queries, this.changes, trySnapshot);
     this.#snapshotProgress = new SnapshotProgress(shared);
     this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
     this.#divergence = new DivergenceGuard(shared, {
@@ -202,7 +207,15 @@ export class ActiveMember {
           : survey.onMessage(message),
       digests: (message) => this.#divergence.onMessage(message),
       backups: (message, origin) => this.#backups.onMessage(message, origin),
+      configurations: (message) => started.configurations.onMessage(message),
+      changes: (message) => this.changes.onMessage(message),
     };
+    started.configurations.owner = {
+      adopt: (configuration) => submit({ type: 'configurationHeard', configuration }),
+      isCommitted: () => this.view.isConfigurationCommitted,
+      lostIds: () => lostIds(shared, this.view),
+    };
+    shared.roster.onChange(() => updateLogDestinations(this.#logDependencies));
     this.#leaderWork = new LeaderWork(sessionDependencies);
     this.#reserve = new StorageReserve(shared, () => this.#toggle.tryRequest('SNAPSHOT'));
     this.#status = new StatusDisplay(shared, this.view);
@@ -348,6 +361,8 @@ export class ActiveMember {
     this.#timeKeeper.poll();
     this.#divergence.poll(nowNs);
     this.#snapshotSchedule.poll(nowNs);
+    this.changes.poll(nowNs);
+    this.#started.configurations.poll(nowNs);
     this.maintenance.poll(nowNs);
     this.#backups.poll(nowNs);
     this.#dependencies.state.onCommit(this.view.commitPosition);
@@ -356,7 +371,8 @@ export class ActiveMember {
       this.#started.hangWatch?.check(nowNs);
     }
     const { publication } = this.#logDependencies.streams;
-    if (this.view.isAppending && publication !== undefined) {
+    // A single voter has nobody to transfer leadership to.
+    if (this.view.isAppending && publication !== undefined && this.view.voters.quorum > 1) {
       this.#started.serviceProgress?.check(nowNs, publication, this.view.commitPosition);
     }
     const failure = this.#watch.failure(nowNs);
@@ -463,6 +479,12 @@ export class ActiveMember {
     this.#clients.close();
     this.#dependencies.state.rollBack(commitPosition);
   }
+}
+
+/** A follower needs only its leader. */
+function lostIds({ roster }: ModuleDependencies, { followerIdsInStep, role, leaderMemberId }: ConsensusView): number[] {
+  const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : roster.others.map(({ id }) => id);
+  return ids.filter((id) => !followerIdsInStep.includes(id));
 }
 
 function terminationBy(error: unknown): Error {

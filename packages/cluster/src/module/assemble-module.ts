@@ -3,7 +3,7 @@
  * Assembles a consensus module for the calling thread. Each step needs the ones before it, and a step that fails undoes
  * them:
  *
- *     mark file ─▶ record ─▶ Aeron client ─▶ counters ─▶ streams to services and members ─▶ agent
+ *     mark file ─▶ record ─▶ Aeron client ─▶ streams to services and members ─▶ a new member's id ─▶ counters ─▶ agent
  */
 
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
@@ -11,6 +11,7 @@ import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
@@ -20,6 +21,7 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
+import { checkOwner, planMembership, type StoredMembership } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
@@ -29,8 +31,9 @@ import { Readiness } from '../status/readiness.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
 import type { ConsensusModulePlan } from './consensus-module-options.ts';
 import { ExtensionHost } from './extension/extension-host.ts';
+import { joinCluster } from './members/join-cluster.ts';
 import { MemberInbox } from './members/member-inbox.ts';
-import { canRepair } from './recovery/install-snapshot.ts';
+import { Roster } from './members/roster.ts';
 import { ServiceAcks } from './services/service-acks.ts';
 import { ServiceLink } from './services/service-link.ts';
 import { MemberProgresses } from './services/service-requests.ts';
@@ -39,13 +42,15 @@ import { MemberProgresses } from './services/service-requests.ts';
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 
-export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent };
+export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; readonly config: ConsensusModuleConfig };
 
 /** The resources of a running module, besides its agent. */
 interface Resources {
   readonly markFile: MarkFile;
   readonly errors: ServerErrors;
   readonly memberFiles: MemberFiles;
+  /** Undefined if the member must ask a cluster for it. */
+  readonly membership: StoredMembership | undefined;
 }
 
 export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleServer> {
@@ -71,13 +76,17 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       }
     }
     const errors = new ServerErrors(markFile, platform.clock, plan);
+    let membership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
-      canRepair: canRepair(config),
-      membership: { memberId: config.clusterMemberId, memberIds: config.members.map(({ id }) => id) },
+      canRepair: config.rejoinEnabled,
+      identify: (record) => {
+        membership = planMembership(config, record);
+        return membership;
+      },
       initialTermId: candidateTermOfMarkFile(markFile),
       onError: errors.onError,
     });
-    return connect(plan, { markFile, errors, memberFiles });
+    return connect(plan, { markFile, errors, memberFiles, membership });
   });
 }
 
@@ -88,7 +97,8 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
     platform,
     aeronDirectoryName: config.aeronDirectoryName,
     clientName:
-      config.agentRoleName ?? `consensus-module clusterId=${config.clusterId} memberId=${config.clusterMemberId}`,
+      config.agentRoleName ??
+      `consensus-module clusterId=${config.clusterId} memberId=${resources.membership?.memberId ?? 'new'}`,
     useConductorAgentInvoker: true,
     errorHandler: onError,
     subscriberErrorHandler: (error) => {
@@ -105,14 +115,29 @@ async function connect(plan: ConsensusModulePlan, resources: Resources): Promise
   }
 }
 
-async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
-  const { config, platform, authenticator, authorisationService, notice } = plan;
+async function assemble(given: ConsensusModulePlan, resources: Resources, aeron: Aeron): Promise<ModuleServer> {
+  const { platform, authenticator, authorisationService, notice } = given;
   const { markFile, errors, memberFiles } = resources;
   const { onError } = errors;
   const [serviceLink, consensusSubscription] = await Promise.all([
-    ServiceLink.open(aeron, config),
-    MemberInbox.open(aeron, config),
+    ServiceLink.open(aeron, given.config),
+    MemberInbox.open(aeron, given.config),
   ]);
+  const membership =
+    resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
+  if (resources.membership === undefined) {
+    const { lack, memberId } = memberFiles.record;
+    // A record that is lost proves nothing, and the repair replaces all that it says.
+    checkOwner(given.config.clusterDirectoryName, lack?.kind === 'LOST' ? undefined : memberId, membership.memberId);
+    memberFiles.change(membership);
+    notice(`member ${membership.memberId} has joined the cluster`);
+  }
+  const roster = new Roster(memberFiles, membership);
+  const id = roster.memberId;
+  const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });
+  const plan = { ...given, config };
+  const digests = new DigestExchange(id, roster.voters);
+  roster.onChange(() => digests.setVoters(roster.voters));
   const counters = await addModuleCounters(aeron, config);
   errors.counter = counters.errors;
   const clusterClock = new ClusterClock(platform.clock, config.timeUnit);
@@ -125,6 +150,7 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
     clusterClock,
     recordingLog: memberFiles.recordingLog,
     memberFiles,
+    roster,
     counters,
     readiness: new Readiness(counters.problems, notice),
     events,
@@ -148,7 +174,7 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
     serviceLink,
     serviceAcks: new ServiceAcks(config.serviceCount),
     consensusSubscription,
-    digests: new DigestExchange(config),
+    digests,
     progresses: new MemberProgresses(),
     authenticator,
     authorisationService: failClosed(authorisationService, onError),
@@ -158,6 +184,7 @@ async function assemble(plan: ConsensusModulePlan, resources: Resources, aeron: 
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
+    config,
     agent: new ConsensusModuleAgent(dependencies, markFile, archiveConfig),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,

@@ -30,7 +30,7 @@ const MARK_FILE_INTERVAL_NS = 1_000_000_000;
 export class ConsensusModuleAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  readonly operator = new Operator(() => this.#member?.maintenance);
+  readonly operator = new Operator(() => this.#member);
   readonly #dependencies: MemberDependencies;
   readonly #markFile: MarkFile;
   readonly #archiveConfig: ArchiveClientConfig;
@@ -63,6 +63,7 @@ export class ConsensusModuleAgent implements Agent {
     const handlers = serviceRequestHandlers({
       config,
       platform,
+      roster: shared.roster,
       events: shared.events,
       state,
       serviceLink,

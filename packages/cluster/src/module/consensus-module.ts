@@ -49,11 +49,11 @@ export class ConsensusModule implements AsyncDisposable {
 
   /**
    * Launches a consensus module. It takes part in the cluster as soon as its archive answers and its services have
-   * started.
+   * started. A member that joins a cluster first waits for its id.
    *
    * @throws ConfigurationError with everything that is wrong with the settings; AeronError ACTIVE_MARK_FILE when
    * another member uses the directory; DRIVER_TIMEOUT without a media driver; REGISTRATION when that refuses a channel;
-   * or what the file system reports.
+   * CLUSTER when the cluster refuses a new member; or what the file system reports.
    */
   static async launch(options: ConsensusModuleOptions = {}): Promise<ConsensusModule> {
     const plan = await planConsensusModule(options);
@@ -67,12 +67,17 @@ export class ConsensusModule implements AsyncDisposable {
       const { members, member: _, ...settings } = config;
       notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
     }
-    return new ConsensusModule(config, running, server.agent.operator);
+    return new ConsensusModule(server.config, running, server.agent.operator);
   }
 
   /** Whether this member leads. */
   get isLeader(): boolean {
     return this.#operator.isLeader;
+  }
+
+  /** @internal Whether there is another voter. */
+  get hasTransferee(): boolean {
+    return this.#operator.hasTransferee;
   }
 
   /**

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import type { ConsensusSettings } from '../consensus/member-setup.ts';
 import type { LogFormat } from './log/log-channels.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
 
 const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
 /**
@@ -13,13 +14,13 @@ const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
 
 /** Selects the settings that the consensus rules need. */
 export function consensusSettings(
-  config: ConsensusModuleConfig,
+  { config, roster }: Pick<ModuleDependencies, 'config' | 'roster'>,
   { termBufferLength }: LogFormat,
   random: () => number,
 ): ConsensusSettings {
   return {
     memberId: config.clusterMemberId,
-    memberIds: config.members.map(({ id }) => id),
+    memberIds: roster.repairIds,
     appointedLeaderId: config.appointedLeaderId,
     startupCanvassTimeoutMs: config.startupCanvassTimeoutNs / NS_PER_MS,
     restartCanvassTimeoutMs: config.restartCanvassTimeoutNs / NS_PER_MS,

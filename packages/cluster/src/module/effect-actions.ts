@@ -14,6 +14,7 @@ import type {
 import type { Input } from '../consensus/inputs.ts';
 import { termTimestamp } from '../consensus/log-terms.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
+import type { MemberConfiguration } from '../files/member-configuration.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ControlToggle } from './control-toggle.ts';
 import { catchupDestination, liveDestination } from './log/log-channels.ts';
@@ -90,9 +91,15 @@ export class EffectActions {
         const { clusterClock, recordingLog } = this.#dependencies;
         const { recordingId } = recording;
         const timestamp = termTimestamp(clusterClock.time(), recordingLog.terms.at(-1)?.timestamp);
-        recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp });
+        const { roster } = this.#dependencies;
+        roster.store((effect.configuration as MemberConfiguration | undefined) ?? roster.configuration, () =>
+          recordingLog.storeTerm({ recordingId, leadershipTermId, termBaseLogPosition, timestamp }),
+        );
         break;
       }
+      case 'storeConfiguration':
+        this.#dependencies.roster.store(effect.configuration as MemberConfiguration);
+        break;
       case 'addLiveLog':
         this.#tasks.set('addLiveLog', this.#addLiveLog());
         break;

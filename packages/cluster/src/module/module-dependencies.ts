@@ -12,6 +12,7 @@ import type { ModuleCounters } from '../status/module-counters.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ExtensionHost } from './extension/extension-host.ts';
 import type { ClusterEvents } from './member-events.ts';
+import type { Roster } from './members/roster.ts';
 
 export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;
@@ -21,6 +22,7 @@ export interface ModuleDependencies {
   readonly clusterClock: ClusterClock;
   readonly recordingLog: RecordingLog;
   readonly memberFiles: MemberFiles;
+  readonly roster: Roster;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
   readonly events: ClusterEvents;

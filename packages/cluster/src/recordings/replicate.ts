@@ -4,7 +4,8 @@
 import { replicationFields, settled } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { assert, type Task, watchProgress } from '@aeron/core/internal';
+import { type Task, watchProgress } from '@aeron/core/internal';
+import type { ClusterMember } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { findRecordingCounter } from './archive-calls.ts';
 
@@ -40,9 +41,11 @@ interface ReplicateOptions {
 }
 
 /** The archive of another member. */
-export function memberSource(config: ConsensusModuleConfig, archive: ArchiveSession, memberId: number): CopySource {
-  const member = config.members.find(({ id }) => id === memberId);
-  assert(member !== undefined, `not a member: memberId=${memberId}`);
+export function memberSource(
+  config: ConsensusModuleConfig,
+  archive: ArchiveSession,
+  member: ClusterMember,
+): CopySource {
   const source = sourceAt(config, archive, member.archiveEndpoint);
   if (member.archiveResponseEndpoint === '') {
     return source;

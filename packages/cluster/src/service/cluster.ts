@@ -10,7 +10,7 @@ import { findClusterCounter } from '../status/find-cluster-counter.ts';
 import type { ClaimWriter } from './claims.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ContainerConfig } from './config/container-config.ts';
-import type { ClusterRole, ClusterTimeUnitName, LogState } from './log-state.ts';
+import type { ClusterRole, ClusterTimeUnitName, GreetedMembers, LogState } from './log-state.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
@@ -80,6 +80,11 @@ export class Cluster {
    */
   get historyId(): string | undefined {
     return this.#state.historyId;
+  }
+
+  /** @internal Undefined until the service has joined a log; null if the consensus module does not tell them. */
+  get greetedMembers(): GreetedMembers | null | undefined {
+    return this.#state.members ?? (this.#state.memberId === -1 ? undefined : null);
   }
 
   /**

@@ -8,11 +8,20 @@ export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
 /** One of {@link CLUSTER_ROLES}. */
 export type ClusterRole = (typeof CLUSTER_ROLES)[number];
 
+/** This member and the voters, in the formats of the settings. */
+export interface GreetedMembers {
+  readonly memberId: number;
+  readonly endpoints: string;
+  readonly voters: string;
+}
+
 /** The state of the log as of the entry that the service is handling. */
 export interface LogState {
   /** -1 until the node has joined the cluster. */
   memberId: number;
   historyId?: string | undefined;
+  /** As the consensus module has last told them. One of the reference does not. */
+  members?: GreetedMembers | undefined;
   role: ClusterRole;
   logPosition: number;
   time: number;

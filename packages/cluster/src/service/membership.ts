@@ -2,10 +2,10 @@
 /**
  * Only the leader's `cluster.offer` reaches the log. So a follower connects as a client to send a message of its own.
  */
-import { ConfigurationError } from '@aeron/core';
+import { AeronError, ConfigurationError } from '@aeron/core';
 import { resolveSettings } from '@aeron/core/internal';
 import type { ClusterClientOptions } from '../client/config/cluster-client-options.ts';
-import { formatIngressEndpoints, parseClusterMembers } from '../config/cluster-members.ts';
+import { formatIngressEndpoints, memberWith, parseClusterMembers } from '../config/cluster-members.ts';
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -14,7 +14,8 @@ const SHORT_TERM = 'term-length=64k';
 /** The place of a member in its cluster. */
 export interface Membership {
   readonly memberId: number;
-  readonly memberCount: number;
+  /** The members that vote. */
+  readonly voterIds: readonly number[];
   /**
    * The options with which a service connects to its own cluster, through its own media driver. They suit short
    * messages.
@@ -23,16 +24,23 @@ export interface Membership {
 }
 
 /**
- * Reads the membership from the properties of the container, so the replicated state must not depend on it.
+ * The membership as this member knows it now, so the replicated state must not depend on it. Beside a consensus module of
+ * the reference it comes from the properties of the container.
  *
- * @throws ConfigurationError if they lack the members, or the id of this one.
+ * @throws ConfigurationError if those lack the members, or the id of this one; AeronError CLUSTER_CALL_NOT_ALLOWED before
+ * the service has joined the log, as in `onStart`.
  */
-export function membershipOf({ aeron, context }: Cluster): Membership {
+export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluster): Membership {
+  if (greeted === undefined) {
+    throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'the members are known only when the service has joined the log');
+  }
   const { properties, environment, onError } = context;
   const settings = resolveSettings(consensusModuleSettings, { properties, environment });
-  const { clusterMembers, clusterMemberId: memberId, ingressChannel, ingressStreamId } = settings;
+  const { ingressChannel, ingressStreamId } = settings;
+  const clusterMembers = greeted?.voters ?? settings.clusterMembers;
+  const memberId = greeted?.memberId ?? settings.clusterMemberId;
   const members = clusterMembers === undefined ? [] : parseClusterMembers(clusterMembers);
-  const self = members.find(({ id }) => id === memberId);
+  const self = greeted ? memberWith({ id: memberId, ...greeted }) : members.find(({ id }) => id === memberId);
   if (self === undefined) {
     throw new ConfigurationError(
       'the container of this service needs the properties aeron.cluster.members and aeron.cluster.member.id: ' +
@@ -49,5 +57,5 @@ export function membershipOf({ aeron, context }: Cluster): Membership {
     ...(!hasOwnEndpoint && { ingressEndpoints: formatIngressEndpoints(members) }),
     egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
   };
-  return { memberId, memberCount: members.length, clientOptions };
+  return { memberId, voterIds: members.map(({ id }) => id), clientOptions };
 }

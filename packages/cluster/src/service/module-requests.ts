@@ -52,7 +52,9 @@ export class ModuleRequests {
       ServiceTerminationPosition: ({ logPosition, ackRequired }) => {
         this.termination = { logPosition, ackRequired };
       },
-      ModuleGreeting: ({ historyId }) => {
+      ModuleGreeting: (greeting) => {
+        const { historyId, ...members } = greeting.toObject();
+        state.members = members;
         state.historyId = historyId === NO_HISTORY ? undefined : historyText(historyId);
         link.hasExtendedProtocol = true;
       },

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { votersOf } from '../consensus/configuration.ts';
 import { ClusterClock, UNITS_PER_MS, WallClocks } from './cluster-clock.ts';
+
+const voters = (...ids: number[]) => votersOf({ members: ids.map((id) => ({ id, role: 'voter' })) }, 0);
 
 const WALL_MS = 1_700_000_000_000;
 
@@ -31,7 +34,7 @@ it('a follower whose monotonic clock is fast is not ahead of its leader after an
 
 describe('the agreed time of three members', () => {
   it('is unknown while only the own clock is known, and when the last reading of a peer is old', () => {
-    const clocks = new WallClocks(0, 3);
+    const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     expect(clocks.agreedMs(0, false)).toBeUndefined();
     clocks.onReading(1, WALL_MS - 5, 0);
@@ -41,7 +44,7 @@ describe('the agreed time of three members', () => {
   });
 
   it('leaves out one clock that is before the time of the log, but not two', () => {
-    const clocks = new WallClocks(0, 3);
+    const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, 0, 0);
     clocks.onReading(1, WALL_MS, 0);
     expect([clocks.agreedMs(0, false), clocks.agreedMs(0, false, WALL_MS - 9000)]).toEqual([0, WALL_MS]);
@@ -50,14 +53,14 @@ describe('the agreed time of three members', () => {
   });
 
   it('is the own clock without its recent steps, if the others are members of the reference', () => {
-    const clocks = new WallClocks(0, 3);
+    const clocks = new WallClocks(0, voters(0, 1, 2));
     clocks.onReading(0, WALL_MS, 0);
     clocks.onReading(0, 2 * WALL_MS, 10);
     expect(clocks.agreedMs(10, true)).toBe(WALL_MS + 10);
   });
 
   it('does not follow many small steps of the only clock', () => {
-    const clocks = new WallClocks(0, 1);
+    const clocks = new WallClocks(0, voters(0));
     for (let nowMs = 0; nowMs <= 10_000; nowMs += 250) {
       clocks.onReading(0, WALL_MS + 1.8 * nowMs, nowMs);
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Cluster time, and the wall clocks from which it comes. No single wrong clock can move it. See ADR 185. */
 import { type Clock, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
-import { quorumSize } from '../consensus/quorum.ts';
+import type { Voters } from '../consensus/configuration.ts';
 
 export const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: NS_PER_MS } as const;
 
@@ -95,32 +95,39 @@ export interface ClockFinding {
   readonly isWrong: boolean;
 }
 
-/** The wall clocks of all members, as one member sees them. Each `nowMs` is a time of its `elapsedNs`. */
+/** The wall clocks of the voters, as one member sees them. Each `nowMs` is a time of its `elapsedNs`. */
 export class WallClocks {
   readonly #memberId: number;
-  readonly #memberCount: number;
-  readonly #quorum: number;
+  #voters: Voters;
   readonly #readings = new Map<number, Reading>();
   /** The offset of this member's clock, without the steps forward that have not lasted yet. */
   #lastingOffsetMs = Number.POSITIVE_INFINITY;
   #steppedAtMs: number | undefined;
   #ownReadAtMs = 0;
 
-  constructor(memberId: number, memberCount: number) {
+  constructor(memberId: number, voters: Voters) {
     this.#memberId = memberId;
-    this.#memberCount = memberCount;
-    this.#quorum = quorumSize(memberCount);
+    this.#voters = voters;
+  }
+
+  setVoters(voters: Voters): void {
+    this.#voters = voters;
+    for (const memberId of this.#readings.keys()) {
+      if (memberId !== this.#memberId && !voters.ids.includes(memberId)) {
+        this.#readings.delete(memberId);
+      }
+    }
   }
 
   /** The reading of a peer is late by the time that its message took. That can only hold cluster time back. */
   onReading(memberId: number, wallMs: number, nowMs: number): void {
     const offsetMs = wallMs - nowMs;
     const reading = this.#readings.get(memberId);
-    if (reading === undefined) {
-      this.#readings.set(memberId, { offsetMs, atMs: nowMs, wrongSinceMs: undefined, isReported: false });
-    } else {
+    if (reading !== undefined) {
       reading.offsetMs = offsetMs;
       reading.atMs = nowMs;
+    } else if (memberId === this.#memberId || this.#voters.ids.includes(memberId)) {
+      this.#readings.set(memberId, { offsetMs, atMs: nowMs, wrongSinceMs: undefined, isReported: false });
     }
     if (memberId === this.#memberId) {
       this.#onOwnOffset(offsetMs, nowMs);
@@ -135,18 +142,19 @@ export class WallClocks {
    * @returns undefined if too few members were heard.
    */
   agreedMs(nowMs: number, hasSilentClocks: boolean, loggedMs = Number.NEGATIVE_INFINITY): number | undefined {
+    const { ids, quorum } = this.#voters;
     const offsets: number[] = [];
     for (const { offsetMs, atMs } of this.#readings.values()) {
       if (nowMs - atMs < READING_LIFE_MS) {
         offsets.push(offsetMs);
       }
     }
-    if (this.#quorum > 1 && offsets.length >= this.#quorum) {
+    if (quorum > 1 && offsets.length >= quorum) {
       const lateCount = offsets.filter((offsetMs) => nowMs + offsetMs < loggedMs - WRONG_OFFSET_MS).length;
-      const usableCount = offsets.length - (lateCount <= this.#memberCount - this.#quorum ? lateCount : 0);
-      return nowMs + (offsets.sort((left, right) => right - left)[Math.min(this.#quorum, usableCount) - 1] as number);
+      const usableCount = offsets.length - (lateCount <= ids.length - quorum ? lateCount : 0);
+      return nowMs + (offsets.sort((left, right) => right - left)[Math.min(quorum, usableCount) - 1] as number);
     }
-    const isAlone = (this.#quorum === 1 || hasSilentClocks) && offsets.length > 0;
+    const isAlone = (quorum === 1 || hasSilentClocks) && offsets.length > 0;
     return isAlone ? nowMs + Math.min(this.#lastingOffsetMs, ...offsets) : undefined;
   }
 

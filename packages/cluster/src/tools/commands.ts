@@ -15,7 +15,7 @@ import { inspect } from './history/inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers } from './members.ts';
-import { purge, transferLeadership } from './operator-commands.ts';
+import { addMember, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import { reconfigure } from './reconfigure.ts';
 import {
   invalidateLatestSnapshot,
@@ -42,6 +42,26 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   pid: { doc: 'Prints the process id of the member or backup.', run: printPid },
   errors: { doc: 'Prints the error logs of member, media driver and services.', run: printErrors },
   'list-members': { doc: 'Prints the leader and all members.', run: withMark(listMembers) },
+  'add-member': {
+    usage: '<address> [standby]',
+    doc: 'Adds a member. It votes when it has caught up, unless it is a standby.',
+    run: withMark(addMember),
+  },
+  'promote-member': {
+    usage: '<id-or-address>',
+    doc: 'Lets a standby vote.',
+    run: withMark(changeMembers('promote')),
+  },
+  'move-member': {
+    usage: '<id-or-address> <new-address>',
+    doc: 'Gives a member another address.',
+    run: withMark(changeMembers('move')),
+  },
+  'remove-member': {
+    usage: '<id-or-address>',
+    doc: 'Removes a member, which then ends.',
+    run: withMark(changeMembers('remove')),
+  },
   'is-leader': {
     doc: 'Exits with 0 if the member leads, otherwise with 1.',
     run: withMark(async (call) => ((await withNode(call, isLeader)) ? SUCCESS : NOT_LEADER)),

@@ -16,8 +16,10 @@ export interface ClusterMembership {
   readonly leaderMemberId: number;
   /** The time of the answer, on the same clock as `timeOfLastAppendNs`. */
   readonly currentTimeNs: number | bigint;
-  /** All members. Only the leader knows the positions of the others. */
+  /** The voters. Only the leader knows the positions of the others. */
   readonly activeMembers: readonly ClusterMemberStatus[];
+  /** The members that do not vote. */
+  readonly passiveMembers: readonly ClusterMemberStatus[];
 }
 
 /** One member in a {@link ClusterMembership}. */
@@ -63,7 +65,9 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
   }
   const { currentTimeNs, leaderMemberId, memberId } = membership;
   const activeMembers = membership.activeMembers.map((member) => memberText(member, leaderMemberId));
-  call.print(fieldsText({ currentTimeNs, leaderMemberId, memberId, activeMembers }));
+  const passiveMembers = membership.passiveMembers.map((member) => memberText(member, leaderMemberId));
+  const fields = { currentTimeNs, leaderMemberId, memberId, activeMembers };
+  call.print(fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers }));
   return SUCCESS;
 }
 

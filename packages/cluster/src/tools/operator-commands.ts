@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `transfer-leadership` and `purge`. The running member does the work. */
+/** `transfer-leadership`, `purge`, and the changes of the members. The running member does the work. */
+
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
+import { type MemberRequest, memberRequestFields } from '../member-request.ts';
 import type { ClusterMessageFields } from '../message-writer.ts';
 import { askModule } from './ask-module.ts';
 import { withNode } from './live-node.ts';
@@ -31,7 +33,25 @@ export function purge(call: ClusterToolCall, [count, ...rest]: readonly string[]
   }));
 }
 
-async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'>(
+export function addMember(call: ClusterToolCall, [address = '', ...rest]: readonly string[]): number | Promise<number> {
+  if (rest.length > 0 && rest.join(' ') !== 'standby') {
+    return fail(call, `expected only the word standby after the address: ${rest.join(' ')}`);
+  }
+  return changeMembers(rest.length > 0 ? 'addStandby' : 'add')(call, [address]);
+}
+
+export function changeMembers(action: MemberRequest['action']) {
+  return (call: ClusterToolCall, args: readonly string[]): number | Promise<number> => {
+    const [target = '', address = ''] = args;
+    return args.length > (action === 'move' ? 2 : 1)
+      ? fail(call, `the command changes one member at a time: ${args.join(' ')}`)
+      : request(call, 'MemberRequest', (correlationId) =>
+          memberRequestFields({ action, target, address }, correlationId),
+        );
+  };
+}
+
+async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   call: ClusterToolCall,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,

@@ -82,7 +82,7 @@ export const operatorResponse = message(
   1005,
   'OperatorResponse',
   { correlationId: CORRELATION_ID.at(0), isDone: boolean32.at(8), text: ascii.about('What was done, or why not.') },
-  { doc: 'Answers a TransferLeadershipRequest or a PurgeRequest.' },
+  { doc: 'Answers the TransferLeadershipRequest, PurgeRequest or MemberRequest of a tool.' },
 );
 
 export const servicePosition = message(
@@ -97,8 +97,15 @@ export const moduleGreeting = message(
   cluster,
   1007,
   'ModuleGreeting',
-  { historyId: HISTORY_ID.at(0), memberId: SENDER.at(8) },
-  { doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress.' },
+  {
+    historyId: HISTORY_ID.at(0),
+    memberId: SENDER.at(8),
+    voters: ascii.about('As in aeron.cluster.members.'),
+    endpoints: ascii.about('Those of the sender.'),
+  },
+  {
+    doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress. It is repeated when a field changes.',
+  },
 );
 
 export const scheduleTimerAt = message(

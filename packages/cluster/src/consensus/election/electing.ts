@@ -99,7 +99,7 @@ function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers,
   if (!detector.isQuickFailover || backoff.hasBallotExpired) {
     return asElector.randomDelayMs;
   }
-  const goesFirst = peers.all.every(
+  const goesFirst = peers.voters.every(
     (peer) =>
       peer.log === undefined ||
       peer.memberId === asElector.departedLeaderId ||
@@ -109,7 +109,7 @@ function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers,
 }
 
 function begin(member: Member): void {
-  if (member.peers.all.length > 0) {
+  if (member.peers.voters.length > 0) {
     member.enter('CANVASS');
   } else if (!member.isPaused) {
     member.campaign();
@@ -138,13 +138,15 @@ function onCanvassPosition(member: Member, message: CanvassPosition): void {
 function canCampaign(member: Member): boolean {
   const { asElector, detector, log, nowMs, peers } = member;
   const { appointedLeaderId, memberId } = member.settings;
-  if (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId) {
+  if (!member.voters.includesSelf || (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId)) {
     return false;
   }
   if (!hasPreVotes(member) || defersToTransferee(member) || !canVoteFor(member, log.end)) {
     return false;
   }
-  const isUnanimous = peers.all.every((peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer));
+  const isUnanimous = peers.voters.every(
+    (peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer),
+  );
   const hasWaited =
     detector.isLeaderSilent(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
   return transfereeId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
@@ -157,7 +159,7 @@ function firstCanvassMs({ log, peers, settings }: Member): number {
 
 /** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
 function hasPreVotes(member: Member): boolean {
-  return member.peers.all.filter((peer) => supports(member, peer)).length + 1 >= member.quorum;
+  return member.peers.voters.filter((peer) => supports(member, peer)).length + 1 >= member.voters.quorum;
 }
 
 /** A peer stops canvassing when it has found a leader, so its support expires. */
@@ -175,7 +177,7 @@ function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
   return (
     isCovered(log.end) &&
     end.logPosition >= log.quorumPosition &&
-    (!isRejoining || peers.all.every(({ lastLog }) => isCovered(lastLog)))
+    (!isRejoining || peers.voters.every(({ lastLog }) => isCovered(lastLog)))
   );
 }
 
@@ -183,7 +185,7 @@ function requestVotes(member: Member): void {
   if (!member.isSendDue(statusIntervalMs(member))) {
     return;
   }
-  for (const { memberId, vote } of member.peers.all) {
+  for (const { memberId, vote } of member.peers.voters) {
     if (vote === undefined) {
       member.send(memberId, {
         type: 'RequestVote',
@@ -207,8 +209,8 @@ function onVote(member: Member, message: Vote): void {
   const { logLeadershipTermId, logPosition } = message;
   peer.log = { logLeadershipTermId, logPosition };
   const votes =
-    member.peers.all.filter(({ vote }) => vote === true).length + (canVoteFor(member, member.log.end) ? 1 : 0);
-  if (votes >= member.quorum) {
+    member.peers.voters.filter(({ vote }) => vote === true).length + (canVoteFor(member, member.log.end) ? 1 : 0);
+  if (votes >= member.voters.quorum) {
     member.lead(`${votes} votes`);
   }
 }
@@ -218,7 +220,7 @@ function onRequestVote(member: Member, request: RequestVote): void {
   const { candidateMemberId, candidateTermId } = request;
   const isRepeated = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
   const isFree = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
-  const vote = isRepeated || (isFree && canVoteFor(member, request));
+  const vote = isRepeated || (isFree && member.voters.includesSelf && canVoteFor(member, request));
   if (vote && !isRepeated) {
     member.votes.cast(candidateTermId, candidateMemberId, member.log.appendPosition);
     member.votes.promise();

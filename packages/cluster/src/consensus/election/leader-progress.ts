@@ -58,9 +58,9 @@ function weaknessOf({ asLeader, backoff, detector, isStorageLow, nowMs, peers }:
 }
 
 /** Call it when the leader or a follower has recorded more. */
-export function timeDisks({ asLeader: { diskRace, followers }, log, nowMs }: Member): void {
+export function timeDisks({ asLeader: { diskRace, voters }, log, nowMs }: Member): void {
   if (diskRace.isRunning) {
-    const withoutLeader = [NULL_VALUE, ...followers.map(({ confirmedPosition }) => confirmedPosition)];
+    const withoutLeader = [NULL_VALUE, ...voters.map(({ confirmedPosition }) => confirmedPosition)];
     diskRace.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
   }
 }
@@ -81,7 +81,8 @@ export function stepDownIfStalled(member: Member): void {
 
 /** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
 export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
-  const isAwaited = follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
+  const isAwaited =
+    follower.isVoter && follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
   if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
     member.onProgress();
   }
@@ -97,7 +98,7 @@ export function defersToOthers(member: Member): boolean {
   if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {
     return false;
   }
-  const hasRival = peers.all.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const hasRival = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
   const patienceMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
   return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
 }
@@ -129,7 +130,7 @@ function stallReason(member: Member): string {
  * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
  * how long the snapshot should take. Those of the reference don't report it.
  */
-function lagsInSnapshot({ asLeader, electionState, log, module, peers, quorum }: Member): boolean {
+function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
   const isAllCommitted =
     electionState === 'LEADER_REPLAY' || (electionState === 'CLOSED' && log.commitPosition === log.appendPosition);
   if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
@@ -137,17 +138,20 @@ function lagsInSnapshot({ asLeader, electionState, log, module, peers, quorum }:
   }
   const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
     hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
-  return asLeader.followers.filter(isDone).length >= quorum;
+  return asLeader.voters.filter(isDone).length >= voters.quorum;
 }
 
 function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
   return (
     electionState === 'CLOSED' &&
     log.appendPosition === log.quorumPosition &&
-    (asLeader.followers.length === 0 || asLeader.followers.some((each) => each.confirmedPosition > log.appendPosition))
+    (asLeader.voters.length === 0 || asLeader.voters.some((each) => each.confirmedPosition > log.appendPosition))
   );
 }
 
-function haveOthersQuorum({ detector, nowMs, peers, quorum, settings }: Member): boolean {
-  return settings.appointedLeaderId === NULL_VALUE && peers.countHeardAfter(nowMs - detector.timeoutMs) >= quorum;
+function haveOthersQuorum({ detector, nowMs, peers, settings, voters }: Member): boolean {
+  return (
+    settings.appointedLeaderId === NULL_VALUE &&
+    peers.countVotersHeardAfter(nowMs - detector.timeoutMs) >= voters.quorum
+  );
 }

@@ -117,13 +117,13 @@ function replay(member: Member): void {
  */
 function appendTermEvent(member: Member): void {
   const { electionStatusIntervalMs, electionTimeoutMs } = member.settings;
-  const { followers, termBaseLogPosition } = member.asLeader;
+  const { termBaseLogPosition, voters } = member.asLeader;
   if (member.asLeader.isAppendingTerm) {
     return;
   }
-  const following = followers.filter(({ confirmedPosition }) => confirmedPosition >= termBaseLogPosition);
+  const following = voters.filter(({ confirmedPosition }) => confirmedPosition >= termBaseLogPosition);
   const joinedCount = following.filter(({ hasJoined }) => hasJoined).length;
-  const hasQuorum = joinedCount + 1 >= member.quorum && member.hasBeenInStateFor(electionStatusIntervalMs);
+  const hasQuorum = joinedCount + 1 >= member.voters.quorum && member.hasBeenInStateFor(electionStatusIntervalMs);
   if (joinedCount === following.length || hasQuorum || member.hasBeenInStateFor(electionTimeoutMs)) {
     const { leadershipTermId } = member;
     member.asLeader.isAppendingTerm = true;

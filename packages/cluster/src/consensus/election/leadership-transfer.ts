@@ -6,8 +6,13 @@
  *
  * These rules only decide who campaigns when. Votes are given as always, so a lost or late message costs time but
  * never an entry.
+ *
+ * A change of the members ends a term in the same way. The leader stores the new configuration, and is its own
+ * transferee. The next election already counts the new voters. See ADR 204.
  */
-import type { TransferLeadership } from '../inputs.ts';
+import { assert } from '@aeron/core/internal';
+import { replaces, votersOf } from '../configuration.ts';
+import type { ChangeMembers, ConfigurationHeard, TransferLeadership } from '../inputs.ts';
 import type { Member } from '../member.ts';
 import { type LeadershipTransfer, NULL_VALUE } from '../messages.ts';
 import type { Progress } from '../roles.ts';
@@ -22,6 +27,8 @@ const MISSED_HEARTBEATS_MAX = 3;
 /** These rules apply in every election state. */
 export const leadershipTransferRules: Handlers = {
   transferLeadership,
+  changeMembers,
+  configurationHeard,
   LeadershipTransfer: onLeadershipTransfer,
   tick: (member) => {
     awaitTransferee(member);
@@ -39,7 +46,10 @@ export function transfereeId({ nowMs, announcedTransfer }: Member): number {
 /** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
 export function defersToTransferee(member: Member): boolean {
   const { detector, memberId, nowMs, announcedTransfer } = member;
-  if (announcedTransfer?.message.leaderMemberId === memberId) {
+  if (
+    announcedTransfer?.message.leaderMemberId === memberId &&
+    announcedTransfer.message.transfereeMemberId !== memberId
+  ) {
     return nowMs < announcedTransfer.deadlineMs + detector.timeoutMs;
   }
   const id = transfereeId(member);
@@ -94,6 +104,67 @@ function transferLeadership(member: Member, request: TransferLeadership, weaknes
   }
 }
 
+function changeMembers(member: Member, { configuration, leadershipTermId, logPosition }: ChangeMembers): void {
+  const { memberId: transfereeId, module, voters } = member;
+  const isFree = member.mayChangeMembers && member.asLeader.pendingTransfer === undefined && module.isReading;
+  if (!isFree || leadershipTermId !== member.leadershipTermId) {
+    member.effects.push({ type: 'leadershipTransferFailed', reason: 'the member is busy, or does not lead' });
+    return;
+  }
+  const { ids, includesSelf } = votersOf(configuration, transfereeId);
+  const changedIds = [...ids, ...voters.ids].filter((id) => ids.includes(id) !== voters.ids.includes(id));
+  assert(includesSelf && changedIds.length <= 1, `a change adds or removes at most one other voter: voterIds=${ids}`);
+  member.asLeader.pendingTransfer = {
+    type: 'transferLeadership',
+    transfereeId,
+    logPosition,
+    weakness: undefined,
+    deadlineMs: member.nowMs + transferTimeoutMs(member),
+    configuration: { ...configuration, termId: leadershipTermId, changeTermId: leadershipTermId },
+  };
+}
+
+/** Votes and confirmations count only among the members for which they were given, so the member leaves its role. */
+function configurationHeard(member: Member, { configuration }: ConfigurationHeard): void {
+  if (!replaces(configuration, member.configuration)) {
+    return;
+  }
+  const { announcedTransfer, electionState, role } = member;
+  const reason = `the members have changed in term ${configuration.changeTermId}`;
+  member.storeConfiguration(configuration);
+  if (role.name === 'ELECTOR') {
+    if (electionState !== 'INIT' && electionState !== 'CANVASS') {
+      member.enter('CANVASS', reason);
+    }
+    return;
+  }
+  // A follower that knows of the change reads its term to the end first. The leader that has made it stays a member.
+  const { leadershipTermId } = announcedTransfer?.message ?? {};
+  const isExpected =
+    role.name === 'FOLLOWER' &&
+    leadershipTermId === role.leader.leadershipTermId &&
+    leadershipTermId === configuration.changeTermId;
+  if (!isExpected) {
+    startElection(member, reason);
+  }
+}
+
+/** The followers that read the live log, are near its end, and were heard lately. */
+export function followersInStep(member: Member): Progress[] {
+  const { asLeader, log, settings } = member;
+  return asLeader.followers.filter(
+    (follower) =>
+      isActive(member, follower) &&
+      !follower.isCatchingUp &&
+      follower.confirmedPosition >= log.commitPosition - settings.liveLogWindow,
+  );
+}
+
+function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: Progress): boolean {
+  const silentMs = nowMs - peers.get(memberId).lastHeardMs;
+  return hasJoined && silentMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
+}
+
 function refusal(member: Member, request: TransferLeadership): string | undefined {
   if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
     return 'this member does not lead';
@@ -113,12 +184,10 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
 }
 
 /** Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer. */
-function candidates({ asLeader, nowMs, peers, settings }: Member, request: TransferLeadership): Progress[] {
-  const active = asLeader.followers.filter(
-    ({ hasJoined, memberId }) =>
-      hasJoined &&
-      nowMs - peers.get(memberId).lastHeardMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs &&
-      (request.transfereeId === NULL_VALUE || request.transfereeId === memberId),
+function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
+  const { asLeader, peers } = member;
+  const active = asLeader.voters.filter(
+    (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
   );
   const fit = active.filter(({ isUnfit }) => !isUnfit);
   const own = fit.filter(({ memberId }) => !peers.get(memberId).isReference);
@@ -131,24 +200,30 @@ function awaitTransferee(member: Member): void {
     return;
   }
   const { pendingTransfer } = role;
-  const { logPosition, weakness } = pendingTransfer;
+  const { configuration, logPosition, weakness } = pendingTransfer;
   const [transferee] = candidates(member, pendingTransfer)
     .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
     .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
-  if (transferee !== undefined && member.log.commitPosition >= logPosition) {
+  const transfereeMemberId = configuration === undefined ? transferee?.memberId : leaderMemberId;
+  if (transfereeMemberId !== undefined && member.log.commitPosition >= logPosition) {
     onLeadershipTransfer(member, {
       type: 'LeadershipTransfer',
       leadershipTermId,
       logPosition,
       leaderMemberId,
-      transfereeMemberId: transferee.memberId,
+      transfereeMemberId,
     });
     announceTransfer(member);
+    if (configuration !== undefined) {
+      member.storeConfiguration(configuration);
+      startElection(member, 'changes the members');
+      return;
+    }
     if (weakness !== undefined) {
       member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not give it back
     }
     const cause = weakness === undefined ? '' : `, because ${weakness}`;
-    startElection(member, `transfers leadership to member ${transferee.memberId}${cause}`);
+    startElection(member, `transfers leadership to member ${transfereeMemberId}${cause}`);
   } else if (member.nowMs >= pendingTransfer.deadlineMs) {
     role.pendingTransfer = undefined;
     member.effects.push({
@@ -184,9 +259,8 @@ function leaveEndedTerm(member: Member): void {
     message.leadershipTermId === member.role.leader.leadershipTermId &&
     member.log.commitPosition >= message.logPosition
   ) {
-    startElection(
-      member,
-      `member ${message.leaderMemberId} transfers leadership to member ${message.transfereeMemberId}`,
-    );
+    const { leaderMemberId, transfereeMemberId: id } = message;
+    const action = id === leaderMemberId ? 'changes the members' : `transfers leadership to member ${id}`;
+    startElection(member, `member ${leaderMemberId} ${action}`);
   }
 }

@@ -84,8 +84,8 @@ export function announceTerm(member: Member): void {
 
 /** @returns whether a quorum was heard in time. If not, the member steps down. */
 export function checkQuorum(member: Member, timeoutMs: number): boolean {
-  const { nowMs, peers, quorum } = member;
-  if (!member.hasBeenInStateFor(timeoutMs) || peers.countHeardAfter(nowMs - timeoutMs) + 1 >= quorum) {
+  const { nowMs, peers, voters } = member;
+  if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersHeardAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
     return true;
   }
   startElection(member, 'lost contact with the quorum');
@@ -95,7 +95,7 @@ export function checkQuorum(member: Member, timeoutMs: number): boolean {
 /** Position that a quorum has confirmed in this term, and this member's own archive has too; -1 if there is none. */
 export function confirmedByQuorum({ asLeader, log }: Member): number {
   const positions = [log.appendPosition];
-  for (const { confirmedPosition } of asLeader.followers) {
+  for (const { confirmedPosition } of asLeader.voters) {
     positions.push(confirmedPosition);
   }
   return Math.min(log.appendPosition, quorumPosition(positions));
@@ -104,7 +104,7 @@ export function confirmedByQuorum({ asLeader, log }: Member): number {
 /** Reports once for each commit position. That position itself never falls. */
 function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
   const { commitPosition } = log;
-  const positions = asLeader.followers.map(({ confirmedPosition, memberId }) =>
+  const positions = asLeader.voters.map(({ confirmedPosition, memberId }) =>
     peers.get(memberId).lastHeardMs > nowMs - timeoutMs ? Math.max(confirmedPosition, 0) : 0,
   );
   const position = quorumPosition([log.appendPosition, ...positions]);
@@ -206,10 +206,11 @@ function onAppendPosition(member: Member, { flags, followerMemberId, leadershipT
   follower.confirmedPosition = logPosition;
   follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
   follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
-  if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0) {
+  if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0 && follower.isVoter) {
     member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);
   }
   const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
+  follower.isCatchingUp = isCatchingUp;
   if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
     stopCatchup(member, follower);
     member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });

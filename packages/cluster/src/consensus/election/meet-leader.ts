@@ -37,7 +37,7 @@ export function meetLeader(member: Member, message: NewLeadershipTerm): void {
       break;
     case 'missingTerm':
       if (difference.term.leadershipTermId === leadershipTermId) {
-        log.storeTerm(difference.term);
+        member.storeCurrentTerm(difference.term);
         member.follow(new Follower(message));
       } else if (difference.stopPosition !== NULL_VALUE && !skipFiller(member, message)) {
         log.storeTerm(difference.term);
@@ -45,6 +45,9 @@ export function meetLeader(member: Member, message: NewLeadershipTerm): void {
       }
       break;
     case 'none':
+      if (member.configuration.termId < leadershipTermId) {
+        member.storeConfiguration({ ...member.configuration, termId: leadershipTermId }); // the term came with a snapshot
+      }
       member.follow(new Follower(message));
       break;
   }

@@ -36,7 +36,10 @@ export function formatFinding({ level, check, text }: Finding): string {
   return `${level.padEnd('warning'.length)} ${check}: ${text}`;
 }
 
-function checkMemberCount({ members: { length }, clusterMemberId }: ConsensusModuleConfig): Finding {
+function checkMemberCount({ members: { length }, clusterMemberId, join }: ConsensusModuleConfig): Finding {
+  if (join.length > 0) {
+    return { level: 'ok', check: 'settings', text: `this member joins the cluster at ${join}` };
+  }
   return length % 2 === 0
     ? { level: 'warning', check: 'settings', text: `${length} members survive no more failures than ${length - 1}` }
     : { level: 'ok', check: 'settings', text: `this is member ${clusterMemberId} of ${length}` };

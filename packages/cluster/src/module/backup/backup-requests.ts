@@ -156,7 +156,7 @@ export class BackupRequests {
   }
 
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
-    const { config, counters, recordingLog, view } = this.#dependencies;
+    const { config, counters, recordingLog, roster, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
@@ -171,7 +171,7 @@ export class BackupRequests {
         leaderMemberId: view.leaderMemberId,
         memberId: config.clusterMemberId,
         snapshots: snapshotsForQuery(recordingLog.entries, config.serviceCount, logPosition),
-        clusterMembers: formatClusterMembers(config.members),
+        clusterMembers: formatClusterMembers(roster.members),
       })
     );
   }

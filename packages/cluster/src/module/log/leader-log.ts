@@ -16,25 +16,37 @@ export function* openLogPublication(
 ): Task<LogPublicationOpened> {
   const { aeron, config, platform, publisher, recording, streams } = dependencies;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
-  const channel = publicationChannel(config, tags, position, recording.format);
+  const channel = publicationChannel(dependencies, tags, position, recording.format);
   const pending = addPublication(aeron, channel, config.logStreamId);
   let isOpen = false;
   try {
     const publication = yield* until('ADD_LOG_PUBLICATION', () => pending.poll(platform.clock.nanoTime()));
     isOpen = true;
-    if (hasDestinations(config)) {
-      for (const { logEndpoint } of config.members.filter(({ id }) => id !== config.member.id)) {
-        publication.asyncAddDestination(ChannelUri.createDestinationUri(config.logChannel, logEndpoint));
-      }
-    }
     [streams.channelTag] = tags;
     streams.publication = publication;
+    streams.logEndpoints = [];
     publisher.publication = publication;
+    updateLogDestinations(dependencies);
     return { type: 'logPublicationOpened', logSessionId: publication.sessionId };
   } finally {
     if (!isOpen) {
       pending.cancel();
     }
+  }
+}
+
+/** No-op unless the member leads. A follower can move during a term, and the quorum may depend on it. */
+export function updateLogDestinations({ config, roster, streams }: LogDependencies): void {
+  const { logEndpoints: old, publication } = streams;
+  if (publication === undefined || publication.isClosed || !hasDestinations(config)) {
+    return;
+  }
+  streams.logEndpoints = roster.others.map(({ logEndpoint }) => logEndpoint);
+  for (const endpoint of old.filter((each) => !streams.logEndpoints.includes(each))) {
+    publication.asyncRemoveDestination(ChannelUri.createDestinationUri(config.logChannel, endpoint));
+  }
+  for (const endpoint of streams.logEndpoints.filter((each) => !old.includes(each))) {
+    publication.asyncAddDestination(ChannelUri.createDestinationUri(config.logChannel, endpoint));
   }
 }
 

@@ -10,6 +10,7 @@ import type { Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { ModuleDependencies } from '../module-dependencies.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the previous log has the same port, and is closed in the background. */
@@ -38,7 +39,7 @@ export function hasDestinations({ logChannel }: Pick<ConsensusModuleConfig, 'log
  * @param format undefined for a new log.
  */
 export function publicationChannel(
-  config: ConsensusModuleConfig,
+  { config, roster }: Pick<ModuleDependencies, 'config' | 'roster'>,
   tags: readonly [number, number],
   position: number,
   format: LogFormat | undefined,
@@ -47,7 +48,7 @@ export function publicationChannel(
   uri.put('alias', 'log');
   uri.put('tags', tags.join());
   if (uri.isUdp) {
-    uri.put('ssc', String(config.members.length === 1));
+    uri.put('ssc', String(roster.voters.quorum === 1));
     if (hasDestinations(config)) {
       uri.put('control-mode', 'manual');
       const control = ChannelUri.replacePortWithWildcard(config.member.logEndpoint);

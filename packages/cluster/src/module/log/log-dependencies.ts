@@ -17,6 +17,8 @@ export interface LogStreams {
   /** The tag by which archive and services find the leader's publication. */
   channelTag: number;
   publication: ExclusivePublication | undefined;
+  /** The log endpoints to which that publication sends. */
+  logEndpoints: readonly string[];
   subscription: Subscription | undefined;
   readonly destinations: LogDestinations;
 }

@@ -4,15 +4,19 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { Ledger } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
+import { foundersOf } from '../../files/member-configuration.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import { MemberInbox } from './member-inbox.ts';
-import { ClusterStamp, type PeerSettings } from './peer-gate.ts';
+import { ClusterStamp, type StampedSettings } from './peer-gate.ts';
+import { Roster } from './roster.ts';
+
+type PeerSettings = StampedSettings & { readonly members: readonly ClusterMember[]; readonly changeTermId: number };
 
 const members = planMembers(['a', 'b', 'c']);
 const OWN: PeerSettings = {
   members,
-  member: members[0] as ClusterMember,
+  changeTermId: -1,
   membersCheck: 'endpoints',
   clusterId: 0,
   appVersion: 1,
@@ -36,7 +40,10 @@ function encode<Name extends ClusterMessageName>(
   fields: ClusterMessageFields<Name>,
   sender?: Partial<PeerSettings>,
 ): AtomicBuffer {
-  const writer = new MessageWriter(sender && new ClusterStamp({ ...OWN, ...sender }).buffer);
+  const settings = { ...OWN, ...sender };
+  const stamp = new ClusterStamp(settings);
+  stamp.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
+  const writer = new MessageWriter(sender && stamp.buffer);
   return writer.buffer.slice(0, writer.encode(name, fields));
 }
 
@@ -55,12 +62,14 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
     {
       config: OWN,
       memberFiles: { record: {} },
+      roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: foundersOf(members) }),
       onError: ({ message }) => errors.push(message),
     },
     new Ledger('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
   );
   const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
   inbox.owners = { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') };
+  inbox.onOtherConfiguration = (memberId) => types.push(`another configuration: ${memberId}`);
   inbox.poll();
   if (inbox.hasReferencePeer && types.some((type) => type.startsWith('backups'))) {
     errors.push('a backup counts as a member of the reference');
@@ -80,6 +89,15 @@ describe('the inbox', () => {
         encode('CommitPosition', COMMIT, {}),
       ),
     ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });
+  });
+
+  it('holds back the messages of a peer with another configuration, but only until it has the same', () => {
+    expect(
+      receive(encode('RequestVote', VOTE_REQUEST, { changeTermId: 0 }), encode('CommitPosition', COMMIT, {})),
+    ).toEqual({
+      errors: [],
+      types: ['another configuration: 1', 'CommitPosition'],
+    });
   });
 
   it('skips an invalid message, and goes on', () => {

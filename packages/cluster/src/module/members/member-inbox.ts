@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
+
 import {
   type Aeron,
   ControlledAction,
@@ -9,7 +10,12 @@ import {
   type Subscription,
 } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
-import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import {
+  CLUSTER_SCHEMA,
+  type MemberConfigurationFields,
+  type MemberRequestFields,
+  type MemberResponseFields,
+} from '@aeron/codecs/cluster';
 import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { type Duty, isAeronError } from '@aeron/core/internal';
@@ -27,11 +33,19 @@ type BackupName = 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot' | 'Chal
 /** A request of a backup or a standby. It is not a member, so each request is authenticated by itself. */
 export type BackupMessage = { [Name in BackupName]: ClusterMessageFields<Name> & { readonly type: Name } }[BackupName];
 
+export type ConfigurationMessage = MemberConfigurationFields & { readonly type: 'MemberConfiguration' };
+
+export type ChangeMessage =
+  | (MemberRequestFields & { readonly type: 'MemberRequest' })
+  | (MemberResponseFields & { readonly type: 'MemberResponse' });
+
 interface OwnedMessages {
   readonly rules: MemberMessage;
   readonly reads: ReadMessage;
   readonly survey: SurveyMessage;
   readonly digests: DigestMessage;
+  readonly configurations: ConfigurationMessage;
+  readonly changes: ChangeMessage;
   readonly backups: BackupMessage;
 }
 
@@ -75,6 +89,9 @@ const ROUTES: Readonly<Record<Message['type'], Route>> = {
   DiskReport: { owner: 'survey', sender: 'memberId' },
   ServiceDigest: { owner: 'digests', sender: 'memberId' },
   NoServiceDigest: { owner: 'digests', sender: 'memberId' },
+  MemberConfiguration: { owner: 'configurations' },
+  MemberRequest: { owner: 'changes', sender: 'memberId' },
+  MemberResponse: { owner: 'changes', sender: 'memberId' },
   BackupQuery: { owner: 'backups' },
   HeartbeatRequest: { owner: 'backups' },
   StandbySnapshot: { owner: 'backups' },
@@ -86,6 +103,8 @@ export class MemberInbox {
   hasReferencePeer = false;
   /** Those of the start, and then those of the active member. */
   owners: Owners = {};
+  /** Called in place of the owner if the sender has another configuration. */
+  onOtherConfiguration: ((memberId: number) => void) | undefined;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
@@ -144,7 +163,11 @@ export class MemberInbox {
     const memberId = sender === undefined ? undefined : (message as unknown as Record<string, number>)[sender];
     const wallMs = this.#wallMs;
     if (owner !== 'backups') {
-      if (!this.#gate.admitsMessage(message as PeerMessage, memberId, header)) {
+      if (this.#gate.hasOtherConfiguration && owner !== 'configurations') {
+        this.onOtherConfiguration?.(memberId ?? -1);
+        return;
+      }
+      if (!this.#gate.admitsMessage(message as PeerMessage, memberId, wallMs !== undefined, header)) {
         return;
       }
       this.hasReferencePeer ||= wallMs === undefined;

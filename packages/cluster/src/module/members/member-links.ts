@@ -8,7 +8,6 @@ import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, toError } from '@aeron/core/internal';
-import type { ClusterMember } from '../../config/cluster-members.ts';
 import type { CommitPosition } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { MessageWriter } from '../../message-writer.ts';
@@ -22,11 +21,16 @@ const HOLD_NS = 50_000_000;
 const HOLD_SHARE = 1 / 4;
 /** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
 const MAX_HELD_LENGTH = 4096;
+/** Each link to an endpoint that is no member's costs a publication, so there are few, and they end soon. */
+const MAX_STRANGER_COUNT = 8;
+const STRANGER_LIFE_NS = 5e9;
 
 export class MemberLinks {
   /** The time at which `sendDue` has something to send. */
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
+  readonly #strangers = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
+  readonly #open: (endpoint: string) => MemberLink;
   readonly #clock: Clock;
   readonly #stamp: ClusterStamp;
   readonly #memberFiles: ModuleDependencies['memberFiles'];
@@ -36,16 +40,48 @@ export class MemberLinks {
     this.#stamp = new ClusterStamp(dependencies.config);
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#stamp.buffer);
-    const { members, member: own } = dependencies.config;
-    for (const member of members.filter(({ id }) => id !== own.id)) {
-      this.#links.set(member.id, new MemberLink(dependencies, member, writer));
-    }
+    const { roster } = dependencies;
+    this.#open = (endpoint) => new MemberLink(dependencies, endpoint, writer);
+    const update = (): void => {
+      this.#stamp.setConfiguration(roster.configuration);
+      for (const [memberId, link] of this.#links) {
+        if (
+          !roster.others.some(({ consensusEndpoint, id }) => id === memberId && consensusEndpoint === link.endpoint)
+        ) {
+          link.close();
+          this.#links.delete(memberId);
+        }
+      }
+      for (const { consensusEndpoint, id } of roster.others.filter((member) => !this.#links.has(member.id))) {
+        this.#links.set(id, this.#open(consensusEndpoint));
+      }
+    };
+    update();
+    roster.onChange(update);
   }
 
   /** Opens the missing publications. Call it every few milliseconds. */
   poll(nowNs: number): void {
     for (const link of this.#links.values()) {
       link.poll(nowNs);
+    }
+    for (const { endNs, link } of this.#strangers.values()) {
+      link.poll(nowNs);
+      if (nowNs >= endNs) {
+        link.close();
+        this.#strangers.delete(link.endpoint);
+      }
+    }
+  }
+
+  /** Like `send`, to a consensus endpoint. The first message only opens the link, so the other side must ask again. */
+  sendToStranger(endpoint: string, message: PeerMessage): void {
+    if (this.#strangers.has(endpoint) || this.#strangers.size < MAX_STRANGER_COUNT) {
+      const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
+      this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+      this.#stamp.setWallMs(this.#clock.epochMs());
+      this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+      link.send(message);
     }
   }
 
@@ -84,6 +120,9 @@ export class MemberLinks {
       link.commits.flush();
       link.close();
     }
+    for (const { link } of this.#strangers.values()) {
+      link.close();
+    }
   }
 
   #updateDue(): void {
@@ -94,35 +133,29 @@ export class MemberLinks {
   }
 }
 
-class MemberLink {
+/** A publication that is added again until the media driver accepts it. */
+export class RetriedPublication {
   publication: ExclusivePublication | undefined;
-  readonly commits: CommitPacer;
-  readonly #writer: MessageWriter;
-  readonly #dependencies: ModuleDependencies;
+  readonly #dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>;
   readonly #channel: string;
+  readonly #streamId: number;
   #pending: PendingResource<ExclusivePublication> | undefined;
   #retryAtNs = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
 
-  constructor(dependencies: ModuleDependencies, member: ClusterMember, writer: MessageWriter) {
+  constructor(dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>, channel: string, streamId: number) {
     this.#dependencies = dependencies;
-    this.#channel = channelTo(dependencies, member);
-    this.#writer = writer;
-    const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
-    this.commits = new CommitPacer((message) => this.send(message), holdNs);
-  }
-
-  send(message: PeerMessage): void {
-    this.#writer.send(this.publication, message.type, message as never);
+    this.#channel = channel;
+    this.#streamId = streamId;
   }
 
   poll(nowNs: number): void {
     if ((this.publication !== undefined && !this.publication.isClosed) || nowNs < this.#retryAtNs) {
       return;
     }
-    const { aeron, config, onError } = this.#dependencies;
+    const { aeron, onError } = this.#dependencies;
     try {
-      this.#pending ??= addPublication(aeron, this.#channel, config.consensusStreamId);
+      this.#pending ??= addPublication(aeron, this.#channel, this.#streamId);
       this.publication = this.#pending.poll(nowNs);
       if (this.publication !== undefined) {
         this.#pending = undefined;
@@ -144,7 +177,25 @@ class MemberLink {
   }
 }
 
-function channelTo({ config }: ModuleDependencies, { consensusEndpoint }: ClusterMember): string {
+class MemberLink extends RetriedPublication {
+  readonly endpoint: string;
+  readonly commits: CommitPacer;
+  readonly #writer: MessageWriter;
+
+  constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter) {
+    super(dependencies, channelTo(dependencies, endpoint), dependencies.config.consensusStreamId);
+    this.endpoint = endpoint;
+    this.#writer = writer;
+    const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
+    this.commits = new CommitPacer((message) => this.send(message), holdNs);
+  }
+
+  send(message: PeerMessage): void {
+    this.#writer.send(this.publication, message.type, message as never);
+  }
+}
+
+function channelTo({ config }: ModuleDependencies, consensusEndpoint: string): string {
   const uri = ChannelUri.parse(config.consensusChannel);
   uri.put('endpoint', consensusEndpoint);
   const control = ChannelUri.replacePortWithWildcard(config.member.consensusEndpoint);

@@ -8,17 +8,19 @@ import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { hasOtherRules } from '../../config/app-version.ts';
+import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { isFixed, type MemberConfiguration } from '../../files/member-configuration.ts';
 import { formatDifference } from '../compatibility.ts';
-
-export type PeerSettings = StampedSettings & Pick<ConsensusModuleConfig, 'member'>;
+import type { Roster } from './roster.ts';
 
 export interface GateDependencies {
-  readonly config: PeerSettings;
+  readonly config: StampedSettings;
   readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
+  readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
   readonly onError: ErrorHandler;
 }
 
@@ -40,10 +42,13 @@ interface CheckedFields {
 }
 
 export class PeerGate {
+  /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
+  hasOtherConfiguration = false;
   readonly #memberFiles: GateDependencies['memberFiles'];
-  readonly #config: PeerSettings;
+  readonly #config: StampedSettings;
   readonly #stamp: ClusterStamp;
-  readonly #otherIds: ReadonlySet<number>;
+  #otherIds: ReadonlySet<number> = new Set();
+  #hasChangedMembers = false;
   readonly #onError: ErrorHandler;
   /**
    * Only some messages of the reference carry its versions, so a refusal holds for the whole image. A restarted peer
@@ -54,26 +59,40 @@ export class PeerGate {
   /** The peers of another history that were reported. */
   readonly #foreign = new WeakSet<Image>();
 
-  constructor({ config, memberFiles, onError }: GateDependencies) {
+  constructor({ config, memberFiles, onError, roster }: GateDependencies) {
     this.#memberFiles = memberFiles;
     this.#config = config;
     this.#stamp = new ClusterStamp(config);
-    this.#otherIds = new Set(config.members.map(({ id }) => id).filter((id) => id !== config.member.id));
     this.#onError = onError;
+    const update = (): void => {
+      this.#stamp.setConfiguration(roster.configuration);
+      this.#otherIds = new Set(roster.others.map(({ id }) => id));
+      this.#hasChangedMembers = roster.configuration.changeTermId !== NULL_VALUE;
+    };
+    update();
+    roster.onChange(update);
   }
 
   /** Call it before a message is decoded. */
   admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
+    if (this.#refused.has(header.context as Image)) {
+      return false;
+    }
+    const difference = this.#stamp.difference(buffer, offset, length);
+    this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
     return (
-      !this.#refused.has(header.context as Image) &&
-      this.#judge(this.#stamp.difference(buffer, offset, length), header) &&
+      (this.hasOtherConfiguration || this.#judge(difference, header)) &&
       this.#admitsHistory(buffer, offset, length, header)
     );
   }
 
   /** @param senderId undefined if the message does not name its sender. */
-  admitsMessage(message: CheckedFields, senderId: number | undefined, header: Header): boolean {
-    return this.#judge(this.#difference(message, senderId), header);
+  admitsMessage(message: CheckedFields, senderId: number | undefined, isStamped: boolean, header: Header): boolean {
+    const difference =
+      !isStamped && this.#hasChangedMembers
+        ? 'no stamp, like a Java member, but this cluster has changed its members'
+        : this.#difference(message, senderId);
+    return this.#judge(difference, header);
   }
 
   #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
@@ -139,7 +158,7 @@ function hasValidNumbers(message: CheckedFields): boolean {
 
 export type StampedSettings = Pick<
   ConsensusModuleConfig,
-  'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'members' | 'membersCheck' | 'timeUnit'
+  'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'membersCheck' | 'timeUnit'
 >;
 
 /** Clock and history id are int64, the other fields int32. The marker fills two, so that no message looks like it. */
@@ -158,6 +177,9 @@ const STAMP_LENGTH = 44;
 const MARKER = -0x2c51a3e7;
 /** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
+/** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
+export const OTHER_CONFIGURATION = 'another configuration';
+const SIGN_BIT = 1 << 31;
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
@@ -170,16 +192,19 @@ export class ClusterStamp {
   readonly #config: StampedSettings;
 
   constructor(config: StampedSettings) {
-    const { appVersion, clusterId, members, membersCheck, timeUnit } = config;
-    const endpoints = members.map(({ consensusEndpoint }) => consensusEndpoint);
+    const { appVersion, clusterId, timeUnit } = config;
     this.#config = config;
     this.buffer.putInt32(OFFSETS.clusterId, clusterId);
     this.buffer.putInt32(OFFSETS.appVersion, appVersion);
     this.buffer.putInt32(OFFSETS.timeUnit, ClusterTimeUnit[timeUnit]);
-    this.buffer.putInt32(OFFSETS.ids, hashOf(members.map(({ id }) => id)));
-    this.buffer.putInt32(OFFSETS.endpoints, membersCheck === 'ids' ? ANY : hashOf(endpoints));
     this.buffer.putInt32(OFFSETS.marker, MARKER);
     this.buffer.putInt32(OFFSETS.markerEnd, MARKER);
+  }
+
+  setConfiguration(configuration: MemberConfiguration): void {
+    const [ids, endpoints] = versionOf(configuration);
+    this.buffer.putInt32(OFFSETS.ids, ids);
+    this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
   }
 
   /** Each message tells the time of its sender, so a new leader knows that of a quorum before it appends an entry. */
@@ -208,22 +233,52 @@ export class ClusterStamp {
   #compare(buffer: AtomicBuffer, start: number): string | undefined {
     const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
     const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
-    if (found('clusterId') !== own('clusterId')) {
-      return `another cluster id (aeron.cluster.id): found=${found('clusterId')} own=${own('clusterId')}`;
+    const settings = { clusterId: found('clusterId'), appVersion: found('appVersion'), timeUnit: found('timeUnit') };
+    const difference = settingsDifference(this.#config, settings);
+    if (difference !== undefined || (found('ids') === own('ids') && found('endpoints') === own('endpoints'))) {
+      return difference;
+    }
+    if (found('ids') >= 0 || own('ids') >= 0) {
+      return OTHER_CONFIGURATION;
     }
     if (found('ids') !== own('ids')) {
-      return 'other ids in its member list (aeron.cluster.members)';
+      return 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
     }
-    if (found('endpoints') !== own('endpoints') && found('endpoints') !== ANY && own('endpoints') !== ANY) {
-      return 'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
-    }
-    const difference = formatDifference(this.#config, { appVersion: found('appVersion'), timeUnit: found('timeUnit') });
-    if (difference === undefined && hasOtherRules(this.#config, found('appVersion'))) {
-      const versions = `found=${formatVersion(found('appVersion'))} own=${formatVersion(own('appVersion'))}`;
-      return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs "cluster-tool shutdown"`;
-    }
-    return difference;
+    return found('endpoints') === ANY || own('endpoints') === ANY
+      ? undefined
+      : 'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
   }
+}
+
+/** @returns how the settings of another member differ, or undefined. */
+export function settingsDifference(
+  own: StampedSettings,
+  found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
+): string | undefined {
+  if (found.clusterId !== own.clusterId) {
+    return `another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
+  }
+  const difference = formatDifference(own, found);
+  if (difference === undefined && hasOtherRules(own, found.appVersion)) {
+    const versions = `found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
+    return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs "cluster-tool shutdown"`;
+  }
+  return difference;
+}
+
+/**
+ * The two fields of the stamp that tell configurations apart. Those of a fixed cluster come from settings, which may be
+ * wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the exact
+ * term of the last change, plus 1.
+ */
+export function versionOf(configuration: MemberConfiguration): [ids: number, endpoints: number] {
+  const { changeTermId, members } = configuration;
+  if (isFixed(configuration)) {
+    const endpoints = members.map((member) => memberWith(member).consensusEndpoint);
+    return [hashOf(members.map(({ id }) => id)) | SIGN_BIT, hashOf(endpoints)];
+  }
+  const moves = members.flatMap(({ endpoints, id, moveCount }) => (moveCount > 0 ? [id, moveCount, endpoints] : [id]));
+  return [(changeTermId + 1) & ~SIGN_BIT, hashOf(moves)];
 }
 
 export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): boolean {

@@ -21,7 +21,9 @@ export class TimeKeeper {
     this.#dependencies = dependencies;
     this.#view = view;
     this.#hasReferencePeer = hasReferencePeer;
-    this.#clocks = new WallClocks(dependencies.config.clusterMemberId, dependencies.config.members.length);
+    const { roster } = dependencies;
+    this.#clocks = new WallClocks(roster.memberId, roster.voters);
+    roster.onChange(() => this.#clocks.setVoters(roster.voters));
   }
 
   onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {

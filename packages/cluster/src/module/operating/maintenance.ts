@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The work of a running member beside consensus: it transfers leadership on request, and purges old data. */
-import { AeronError, ConfigurationError, isAeronError, type Task, until, within } from '@aeron/core/internal';
+/** The work of a running member beside consensus: it ends its term on request, and purges old data. */
+
+import { AeronError, ConfigurationError, isAeronError, type Task, toError, until, within } from '@aeron/core/internal';
+import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { MemberAnswer, MemberRequest } from '../../member-request.ts';
+import { requestOf } from '../../member-request.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
@@ -34,6 +38,20 @@ export class Maintenance {
 
   get isIdle(): boolean {
     return this.#transfers.isEmpty && this.#diskTasks.isEmpty;
+  }
+
+  get hasTransferee(): boolean {
+    return this.#view.voters.otherIds.length > 0;
+  }
+
+  /** Whether a leadership transfer or a change of the members is under way. */
+  get isEndingTerm(): boolean {
+    return !this.#transfers.isEmpty;
+  }
+
+  /** Makes one attempt. Whoever wants the change sees from the roster whether it has happened. */
+  changeMembers(configuration: Configuration): void {
+    this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
   }
 
   /** @param outcome gets the id of the new leader. */
@@ -103,6 +121,16 @@ export class Maintenance {
     return view.leaderMemberId;
   }
 
+  *#changeMembers(configuration: Configuration, leadershipTermId: number): Task<void> {
+    const { streams, submit } = this.#dependencies;
+    const view = this.#view;
+    yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
+    this.#transferFailure = undefined;
+    submit({ type: 'changeMembers', configuration, leadershipTermId, logPosition: streams.publication?.position ?? 0 });
+    const hasEnded = (): boolean => view.role !== 'LEADER' || view.leadershipTermId > leadershipTermId;
+    yield* until('END_TERM', () => hasEnded() || this.#transferFailure);
+  }
+
   #retain(nowNs: number): void {
     const { config, counters, notice } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
@@ -132,17 +160,26 @@ export class Maintenance {
   };
 }
 
-/** Takes requests to transfer leadership or to purge, from the application and from tools. */
-export class Operator {
-  readonly #maintenance: () => Maintenance | undefined;
+interface RunningMember {
+  readonly maintenance: Maintenance;
+  readonly changes: { run(request: MemberRequest, onEnd: (answer: MemberAnswer) => void): void };
+}
 
-  /** @param maintenance returns undefined while the member starts. */
-  constructor(maintenance: () => Maintenance | undefined) {
-    this.#maintenance = maintenance;
+/** Takes requests to transfer leadership, to purge or to change the members, from the application and from tools. */
+export class Operator {
+  readonly #member: () => RunningMember | undefined;
+
+  /** @param member returns undefined while the member starts. */
+  constructor(member: () => RunningMember | undefined) {
+    this.#member = member;
   }
 
   get isLeader(): boolean {
-    return this.#maintenance()?.isLeader === true;
+    return this.#member()?.maintenance.isLeader === true;
+  }
+
+  get hasTransferee(): boolean {
+    return this.#member()?.maintenance.hasTransferee === true;
   }
 
   transferLeadership(transfereeId: number): Promise<number> {
@@ -166,11 +203,20 @@ export class Operator {
         const outcome = answer(link, correlationId, (result: PurgeResult) => purgeLines(result, isDryRun).join('\n'));
         this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },
+      MemberRequest: (message) => {
+        const { resolve, reject } = answer(link, message.correlationId, (text: string) => text);
+        const onEnd = ({ code, text }: MemberAnswer) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
+        try {
+          void (this.#started(reject) && this.#member()?.changes.run(requestOf(message.toObject()), onEnd));
+        } catch (error) {
+          reject(toError(error));
+        }
+      },
     };
   }
 
   #started(reject: (error: Error) => void): Maintenance | undefined {
-    const maintenance = this.#maintenance();
+    const maintenance = this.#member()?.maintenance;
     if (maintenance === undefined) {
       reject(new AeronError('CLUSTER', 'the member has not started yet'));
     }

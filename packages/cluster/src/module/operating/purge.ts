@@ -50,21 +50,19 @@ export function* purge(
   survey: DiskSurvey,
   { snapshotCount, isDryRun, hasReferencePeer }: PurgeRequest,
 ): Task<PurgeResult> {
-  const { archive, config, memberFiles, recording, recordingLog } = dependencies;
+  const { archive, config, memberFiles, recording, recordingLog, roster } = dependencies;
   const { recordingId } = recording;
   const log = yield* describeRecording(archive, recordingId);
   assert(log !== undefined, `the archive does not have the log: recordingId=${recordingId}`);
   const snapshots = recordingLog.entries.filter(({ type }) => type === 'SNAPSHOT');
   const positions = yield* usablePositions(dependencies, snapshots, log.startPosition);
-  const reports = yield* survey.ask();
+  const reports = yield* survey.ask(roster.others.map(({ id }) => id));
   // A member of the reference does not answer, and can't install a snapshot.
   const isMixed =
     hasReferencePeer || memberFiles.record.historyId === NO_HISTORY || reports.some((each) => each.hasReferencePeer);
-  const silentIds = config.members
-    .map(({ id }) => id)
-    .filter(
-      (id) => id !== config.clusterMemberId && !reports.some((each) => each.memberId === id && each.diskId !== 0),
-    );
+  const silentIds = roster.voters.otherIds.filter(
+    (id) => !reports.some((each) => each.memberId === id && each.diskId !== 0),
+  );
   const keepsLog = (isMixed || !config.rejoinEnabled) && silentIds.length > 0;
   const needed = keepsLog ? 'all' : Math.min(...reports.map(({ logPosition }) => logPosition));
   const plan = planRetention(positions, snapshotCount, needed, log.startPosition);

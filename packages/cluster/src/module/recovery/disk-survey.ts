@@ -53,11 +53,26 @@ export class DiskSurvey {
     this.#waitNs = dependencies.config.electionTimeoutNs;
   }
 
-  /** @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait longer. */
-  *ask(): Task<readonly DiskReport[]> {
-    const { config, memberFiles, platform } = this.#dependencies;
+  /**
+   * @param memberIds by default the other voters.
+   * @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait longer.
+   */
+  *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
+    const { roster } = this.#dependencies;
+    for (;;) {
+      // The answers are counted against the voters, so they are void when those change.
+      const { changeTermId } = roster.configuration;
+      const reports = yield* this.#askOnce(memberIds ?? roster.voters.otherIds);
+      if (roster.configuration.changeTermId === changeTermId) {
+        return reports;
+      }
+    }
+  }
+
+  *#askOnce(others: readonly number[]): Task<readonly DiskReport[]> {
+    const { config, memberFiles, platform, roster } = this.#dependencies;
     const { clusterMemberId: memberId, electionStatusIntervalNs } = config;
-    const others = config.members.filter(({ id }) => id !== memberId);
+    const { changeTermId } = roster.configuration;
     // Random, because an answer to an earlier process of this member must not count.
     const correlationId = platform.host.randomInt32() >>> 0;
     const reports = new Map<number, DiskReport>();
@@ -66,10 +81,14 @@ export class DiskSurvey {
     const deadlineNs = sendAtNs + waitNs;
     this.#surveys.set(correlationId, reports);
     try {
-      while (reports.size < others.length && platform.clock.nanoTime() < deadlineNs) {
+      while (
+        reports.size < others.length &&
+        platform.clock.nanoTime() < deadlineNs &&
+        roster.configuration.changeTermId === changeTermId
+      ) {
         if (platform.clock.nanoTime() >= sendAtNs) {
           sendAtNs = platform.clock.nanoTime() + electionStatusIntervalNs;
-          for (const { id } of others.filter((other) => !reports.has(other.id))) {
+          for (const id of others.filter((other) => !reports.has(other))) {
             this.#links.send(id, { type: 'DiskQuery', correlationId, memberId });
           }
         }

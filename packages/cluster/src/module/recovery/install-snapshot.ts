@@ -11,7 +11,6 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
-import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { Lack } from '../../consensus/plan-recovery.ts';
 import {
@@ -30,6 +29,7 @@ import { memberSource } from '../../recordings/replicate.ts';
 import { restartRequest } from '../../restart-request.ts';
 import { consensusSettings } from '../consensus-settings.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
+import type { ConfigurationExchange } from '../members/configuration-exchange.ts';
 import type { MemberInbox } from '../members/member-inbox.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
@@ -48,6 +48,7 @@ export interface Peers {
   readonly inbox: MemberInbox;
   readonly links: MemberLinks;
   readonly survey: DiskSurvey;
+  readonly configurations: ConfigurationExchange;
 }
 
 /** Local copies of snapshots, and the empty log that begins at them. */
@@ -56,14 +57,14 @@ interface NewStart {
   readonly logRecordingId?: number;
 }
 
-export function canRepair({ members, rejoinEnabled }: ConsensusModuleConfig): boolean {
-  return rejoinEnabled && members.length > 1;
+export function canRepair({ config, roster }: ModuleDependencies): boolean {
+  return config.rejoinEnabled && roster.voters.otherIds.length > 0;
 }
 
 /** A running service can't load a snapshot, so this is left to the next start. @returns the error to throw. */
-export function requestInstall({ config, memberFiles }: ModuleDependencies, lack: Lack): AgentTerminationError {
-  if (canRepair(config)) {
-    memberFiles.change({ lack });
+export function requestInstall(dependencies: ModuleDependencies, lack: Lack): AgentTerminationError {
+  if (canRepair(dependencies)) {
+    dependencies.memberFiles.change({ lack });
   }
   return restartRequest(lack.reason);
 }
@@ -90,10 +91,12 @@ export class Installer {
   #lastText = '';
 
   constructor(disk: Disk, peers: Peers) {
-    const { inbox, survey } = peers;
+    const { configurations, inbox, survey } = peers;
     this.#disk = disk;
     this.#peers = peers;
+    inbox.onOtherConfiguration = (memberId) => configurations.sendTo(memberId);
     inbox.owners = {
+      configurations: (message) => configurations.onMessage(message),
       rules: (message) => {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
           this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
@@ -114,15 +117,17 @@ export class Installer {
     }
     this.#peers.links.poll(platform.clock.nanoTime());
     this.#peers.inbox.poll();
+    this.#peers.configurations.poll(platform.clock.nanoTime());
   }
 
   /** Ends when a member that has data, but no history id, knows to which history it belongs. */
   *findHistory(): Task<void> {
-    const { config, memberFiles } = this.#disk;
+    const { memberFiles, roster } = this.#disk;
     this.#ownFacts = { isFounding: true };
     const nextSurvey = this.#surveys(undefined);
     while (memberFiles.record.historyId === undefined) {
-      const historyId = chooseHistory(memberFiles.record, config.members.length, yield* nextSurvey());
+      const survey = yield* nextSurvey();
+      const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey);
       if (historyId !== undefined) {
         joinHistory(this.#disk, historyId);
       }
@@ -134,15 +139,16 @@ export class Installer {
    * @returns false if an outdated disk is to be used after all. Any other lack is waited out.
    */
   *install(lack: Lack, logEnd: LogEnd | undefined): Task<boolean> {
-    const { config, memberFiles } = this.#disk;
-    const settings = consensusSettings(config, ANY_FORMAT, () => 0);
+    const { memberFiles, roster } = this.#disk;
     const own = { kind: lack.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
     this.#ownFacts = { hasLostData: lack.kind !== 'EMPTY' || memberFiles.record.isRejoining };
     const nextSurvey = this.#surveys(lack);
     for (;;) {
       this.#checkDirectory(lack);
       const survey = yield* nextSurvey();
-      const historyId = chooseHistory(memberFiles.record, config.members.length, survey);
+      checkHasSource(this.#disk, lack);
+      const settings = consensusSettings(this.#disk, ANY_FORMAT, () => 0);
+      const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey);
       const disks = ofHistory(survey.disks, historyId);
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
@@ -160,7 +166,7 @@ export class Installer {
 
   /** @returns a task that runs the next survey, one in each election timeout. It explains a long wait. */
   #surveys(lack: Lack | undefined): () => Task<Survey<DiskReport>> {
-    const { config, platform } = this.#disk;
+    const { config, platform, roster } = this.#disk;
     const startNs = platform.clock.nanoTime();
     let askedNs = Number.NEGATIVE_INFINITY;
     let disks: readonly DiskReport[] = [];
@@ -171,7 +177,7 @@ export class Installer {
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
       disks = yield* this.#peers.survey.ask();
-      this.hasAwaitedMembers = disks.length + 1 < config.members.length;
+      this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
       const hasReferenceMember =
         this.#peers.inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
       const waitedMs = (askedNs - startNs) / NS_PER_MS;
@@ -190,10 +196,8 @@ export class Installer {
   }
 
   #explainWait(lack: Lack | undefined, disks: readonly DiskReport[]): void {
-    const { config, memberFiles, notice, onError, readiness } = this.#disk;
-    const silentIds = config.members
-      .map(({ id }) => id)
-      .filter((id) => id !== config.clusterMemberId && !disks.some(({ memberId }) => memberId === id));
+    const { config, memberFiles, notice, onError, readiness, roster } = this.#disk;
+    const silentIds = roster.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
     const ids = new Set(disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY));
     const text =
       ids.size > 1
@@ -256,14 +260,19 @@ export class Installer {
 
   /** Position 0 has snapshots only if the log was seeded with them. */
   *#fetch(disks: readonly DiskReport[], logPosition: number): Task<NewStart | undefined> {
-    const { archive, config, notice, onError } = this.#disk;
+    const { archive, config, notice, onError, roster } = this.#disk;
     const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
     for (const source of sources) {
       const { memberId } = source;
       const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
       let snapshots: ReportedSnapshot[];
       try {
-        snapshots = yield* copySnapshots(archive, memberSource(config, archive, memberId), set, this.#disk.memberFiles);
+        snapshots = yield* copySnapshots(
+          archive,
+          memberSource(config, archive, roster.get(memberId)),
+          set,
+          this.#disk.memberFiles,
+        );
       } catch (cause) {
         const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
         onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
@@ -279,10 +288,19 @@ export class Installer {
   }
 }
 
+/** The only voter of a cluster that has had other members must not begin again with nothing. */
+export function checkHasSource({ roster }: ModuleDependencies, { kind, reason }: Lack): void {
+  if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
+    const advice = 'this member is the only voter, so no other member can repair it: restore it from a backup';
+    throw new AeronError('CLUSTER', `${reason}; ${advice}`, { category: 'FATAL' });
+  }
+}
+
 /** Records a publication of the same kind as that of a leader, on which nothing is published. @returns the recording. */
-export function* createLog({ aeron, archive, config, platform }: Disk, position = 0, format?: LogFormat): Task<number> {
+export function* createLog(disk: Disk, position = 0, format?: LogFormat): Task<number> {
+  const { aeron, archive, config, platform } = disk;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;
-  const pending = addPublication(aeron, publicationChannel(config, tags, position, format), config.logStreamId);
+  const pending = addPublication(aeron, publicationChannel(disk, tags, position, format), config.logStreamId);
   try {
     const { sessionId, streamId } = yield* until('CREATE_LOG', () => pending.poll(platform.clock.nanoTime()));
     const channel = localLogChannel(config, tags[0], sessionId);

@@ -6,6 +6,7 @@
 
 import { listDamage, type RecordingDamage } from '@aeron/archive/internal';
 import { AeronError, isAeronError, type Task, until } from '@aeron/core/internal';
+import { formatClusterMembers, formatEndpoints } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts';
 import {
@@ -41,13 +42,18 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
   }
 }
 
-/** Tells our own services which messages they may use, and the history id. */
-export function greetServices({ config, memberFiles, serviceLink }: Greeter): void {
+/** Tells our own services which messages they may use, the history id and the voters. */
+export function greetServices({ config, memberFiles, roster, serviceLink }: Greeter): void {
   const { historyId = NO_HISTORY } = memberFiles.record;
-  serviceLink.post('ModuleGreeting', { memberId: config.clusterMemberId, historyId });
+  serviceLink.post('ModuleGreeting', {
+    memberId: roster.memberId,
+    historyId,
+    voters: formatClusterMembers(roster.votingMembers),
+    endpoints: formatEndpoints(config.member),
+  });
 }
 
-type Greeter = Pick<LogDependencies, 'config' | 'memberFiles' | 'serviceLink'>;
+type Greeter = Pick<LogDependencies, 'config' | 'memberFiles' | 'roster' | 'serviceLink'>;
 
 export class RecoveryWatch {
   /** The leader lacks entries that this member knows to be committed. No snapshot may replace them. */
@@ -136,7 +142,7 @@ export class RecoveryWatch {
 
   /** An election in which the log does not grow may mean that the others have deleted what this member needs. */
   *#checkReach(): Task<void> {
-    const { config, onError, recording, recordingLog } = this.#dependencies;
+    const { onError, recording, recordingLog } = this.#dependencies;
     const logPosition = recording.position;
     const hasStalled = logPosition === this.#electionPosition;
     this.#electionPosition = logPosition;
@@ -148,7 +154,7 @@ export class RecoveryWatch {
     }
     const facts = `logStartPosition=${other.logStartPosition} needed=${logPosition}`;
     const reason = `member ${other.memberId} has deleted a part of the log that this member needs: ${facts}`;
-    if (canRepair(config) && other.snapshots.length > 0) {
+    if (canRepair(this.#dependencies) && other.snapshots.length > 0) {
       throw requestInstall(this.#dependencies, { kind: 'OUTDATED', reason });
     }
     if (reason !== this.#lastReason) {
@@ -159,9 +165,9 @@ export class RecoveryWatch {
 
   /** A cluster gets its id when its last member of the reference has been replaced. */
   *#findHistory(): Task<void> {
-    const { config, memberFiles } = this.#dependencies;
+    const { memberFiles, roster } = this.#dependencies;
     const survey = { disks: yield* this.#survey.ask(), hasReferenceMember: false };
-    const historyId = chooseHistory(memberFiles.record, config.members.length, survey) ?? NO_HISTORY;
+    const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey) ?? NO_HISTORY;
     joinHistory(this.#dependencies, historyId);
     if (historyId !== NO_HISTORY && this.#isGreeted) {
       greetServices(this.#dependencies);
@@ -189,7 +195,7 @@ export class RecoveryWatch {
 
   /** @param isNeeded whether the next start needs the damaged data. Otherwise only other members may ask for it. */
   *#repair(reason: string, isNeeded: boolean): Task<void> {
-    const { clusterClock, config, counters, onError, readiness } = this.#dependencies;
+    const { clusterClock, counters, onError, readiness, roster } = this.#dependencies;
     const isNew = reason !== this.#lastReason;
     this.#lastReason = reason;
     if (isNew) {
@@ -199,12 +205,14 @@ export class RecoveryWatch {
       if (isNew) {
         yield* this.#transferLeadership();
       }
-      const memberIndex = config.members.findIndex(({ id }) => id === config.clusterMemberId);
-      const mayAsk = canRepair(config) && isTurnToLeave(memberIndex, config.members.length, clusterClock.timeMs());
-      if (mayAsk && canLeaveForRepair(config.members.length, yield* this.#survey.ask())) {
+      const { memberId, repairIds: ids } = roster;
+      const mayAsk =
+        canRepair(this.#dependencies) && isTurnToLeave(ids.indexOf(memberId), ids.length, clusterClock.timeMs());
+      const disks = mayAsk ? yield* this.#survey.ask() : undefined;
+      if (disks !== undefined && canLeaveForRepair(roster.repairIds.length, disks)) {
         throw requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
       }
-    } else if (config.members.length === 1 && this.#view.electionState === 'CLOSED') {
+    } else if (roster.voters.otherIds.length === 0 && this.#view.electionState === 'CLOSED') {
       // The services have the only intact copy of the state.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
@@ -218,7 +226,7 @@ export class RecoveryWatch {
   *#transferLeadership(): Task<void> {
     const { config, platform, streams, submit } = this.#dependencies;
     const { leadershipTermId, role } = this.#view;
-    if (role === 'LEADER' && config.members.length > 1) {
+    if (role === 'LEADER' && this.#view.voters.otherIds.length > 0) {
       const deadlineNs = platform.clock.nanoTime() + config.electionTimeoutNs;
       submit({ type: 'transferLeadership', transfereeId: -1, logPosition: streams.publication?.position ?? 0 });
       yield* until(

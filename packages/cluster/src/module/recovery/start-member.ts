@@ -29,6 +29,7 @@ import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
+import { ConfigurationExchange } from '../members/configuration-exchange.ts';
 import { MemberInbox } from '../members/member-inbox.ts';
 import { MemberLinks } from '../members/member-links.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
@@ -40,6 +41,7 @@ import { DiskSurvey } from './disk-survey.ts';
 import { inspectDisk, originOf } from './inspect-disk.ts';
 import {
   canRepair,
+  checkHasSource,
   createLog,
   type Disk,
   Installer,
@@ -82,7 +84,7 @@ export function* startMember(
   { consensusSubscription, state, serviceAcks, serviceLink }: StartDependencies,
   connect: () => ArchiveSession | undefined,
 ): Task<StartedMember> {
-  const { aeron, config, counters, memberFiles, platform, recordingLog } = dependencies;
+  const { aeron, config, counters, memberFiles, platform, recordingLog, roster } = dependencies;
   const archive = yield* until('CONNECT_ARCHIVE', connect);
   const syncLevel = yield* polling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
@@ -95,6 +97,7 @@ export function* startMember(
     inbox: new MemberInbox(consensusSubscription, disk, assembly),
     links,
     survey: new DiskSurvey(disk, links),
+    configurations: new ConfigurationExchange(disk, links),
   };
   const installer = new Installer(disk, peers);
   yield* recoverDisk(disk, installer);
@@ -108,6 +111,7 @@ export function* startMember(
   const { snapshots } = plan;
   const recovered = {
     ...plan.recovered,
+    configuration: roster.configuration,
     quorumPosition: memberFiles.record.commitPosition,
     hasAwaitedMembers: installer.hasAwaitedMembers,
     isRejoining: config.rejoinEnabled && memberFiles.record.isRejoining,
@@ -137,10 +141,11 @@ export function* startMember(
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
     const isGreeted = state.timers.expiries.knowsPositions;
     if (isGreeted) {
-      greetServices({ ...dependencies, serviceLink });
+      const greet = (): void => greetServices({ ...dependencies, serviceLink });
+      greet();
+      roster.onChange(greet);
     }
-    // A single member has nobody to transfer leadership to.
-    const timeoutNs = config.members.length > 1 ? config.serviceStallTimeoutNs : 0;
+    const timeoutNs = config.serviceStallTimeoutNs;
     const serviceProgress = new ServiceProgress(aeron.countersReader, relevantIds, timeoutNs, dependencies.onError);
     const hangWatch = new HangWatch(aeron.countersReader, relevantIds, dependencies);
     return { ...started, serviceWatch, serviceProgress, hangWatch, isGreeted };
@@ -157,8 +162,11 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
     const facts = yield* polling(archive, restartOnDamage(archive, inspectDisk(disk)));
     const verdict = judgeDisk(facts);
     const { lack } = verdict;
+    if (lack !== undefined && installCount === 0) {
+      checkHasSource(disk, lack);
+    }
     // A member that has copied nothing is empty for good reason: the others have no snapshots.
-    const mayInstall = canRepair(config) && installCount < (lack?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
+    const mayInstall = canRepair(disk) && installCount < (lack?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
     if (lack !== undefined && mayInstall) {
       if (lack.kind !== 'EMPTY') {
         onError(new AeronError('CLUSTER', `this member needs a repair: ${lack.reason}`, { category: 'WARN' }));
@@ -178,7 +186,7 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
       throw new AeronError('CLUSTER', `${lack.reason}; ${advice}`, { category: 'FATAL' });
     }
     acceptDisk(disk, facts, verdict);
-    if (config.members.length > 1 && !config.rejoinEnabled && !memberFiles.record.isRestored) {
+    if (disk.roster.voters.otherIds.length > 0 && !config.rejoinEnabled && !memberFiles.record.isRestored) {
       joinHistory(disk, memberFiles.record.historyId ?? NO_HISTORY); // it asks the others while it runs
     }
     return yield* polling(installer, installer.findHistory());
@@ -196,8 +204,8 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 
 /** Stores what follows from the verdict on a disk that is used. */
 function acceptDisk(disk: Disk, { unusable }: DiskFacts, { isUnproven, unstoredTerm }: Verdict): void {
-  const { config, memberFiles, platform } = disk;
-  const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(config));
+  const { memberFiles, platform } = disk;
+  const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
   memberFiles.change({ lack: undefined, isRejoining });
   if (unstoredTerm !== undefined) {
     memberFiles.propose(unstoredTerm.leadershipTermId, unstoredTerm.termBaseLogPosition, platform.clock.epochMs());

@@ -41,7 +41,7 @@ export type ServiceRequestHandlers = Pick<
 /** Tools use the streams of the services. */
 export type ToolRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
-  'TransferLeadershipRequest' | 'PurgeRequest'
+  'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'
 >;
 
 export class ServiceLink {

@@ -6,7 +6,7 @@
 
 import { AtomicBuffer } from '@aeron/core';
 import { AeronError } from '@aeron/core/internal';
-import { formatClusterMembers } from '../../config/cluster-members.ts';
+import { type ClusterMember, formatClusterMembers } from '../../config/cluster-members.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { MemberMessage } from '../../consensus/messages.ts';
 import type { DigestExchange } from '../../divergence/digest-exchange.ts';
@@ -18,7 +18,7 @@ import type { SessionDependencies } from '../sessions/session-dependencies.ts';
 import type { ServiceAcks } from './service-acks.ts';
 import type { ServiceLink, ServiceRequestHandlers } from './service-link.ts';
 
-export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config' | 'events' | 'platform'> {
+export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config' | 'events' | 'platform' | 'roster'> {
   readonly state: ReplicatedState;
   readonly serviceLink: ServiceLink;
   readonly serviceAcks: ServiceAcks;
@@ -51,13 +51,19 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
 }
 
 function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
-  const { config, platform, progresses, serviceLink } = targets;
-  const { members, clusterMemberId: memberId } = config;
+  const { platform, progresses, roster, serviceLink } = targets;
+  const { memberId, votingMembers: members } = roster;
+  const standbys = roster.members.filter((member) => !members.includes(member));
   const view = targets.view();
   const leaderMemberId = view?.leaderMemberId ?? -1;
   if (!isExtended) {
     const activeMembers = formatClusterMembers(members);
-    serviceLink.post('ClusterMembersResponse', { correlationId, leaderMemberId, activeMembers, passiveFollowers: '' });
+    serviceLink.post('ClusterMembersResponse', {
+      correlationId,
+      leaderMemberId,
+      activeMembers,
+      passiveFollowers: formatClusterMembers(standbys),
+    });
     return;
   }
   const currentTimeNs = platform.clock.nanoTime();
@@ -66,16 +72,17 @@ function answerQuery(targets: ServiceRequestTargets, correlationId: number | big
     logPosition: view?.commitPosition ?? -1,
     timeNs: currentTimeNs,
   };
+  const statusOf = ({ id, archiveResponseEndpoint: _, egressResponseEndpoint: __, ...endpoints }: ClusterMember) => {
+    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : progresses.get(id);
+    return { memberId: id, timeOfLastAppendNs, ...progress, ...endpoints };
+  };
   serviceLink.post('ClusterMembersExtendedResponse', {
     correlationId,
     currentTimeNs,
     leaderMemberId,
     memberId,
-    activeMembers: members.map(({ id, archiveResponseEndpoint: _, egressResponseEndpoint: __, ...endpoints }) => {
-      const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : progresses.get(id);
-      return { memberId: id, timeOfLastAppendNs, ...progress, ...endpoints };
-    }),
-    passiveMembers: [],
+    activeMembers: members.map(statusOf),
+    passiveMembers: standbys.map(statusOf),
   });
 }
 

@@ -4,6 +4,7 @@
 import { peerWarner } from '@aeron/client/internal';
 import { Ledger } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
+import type { MemberChanges } from '../members/member-changes.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
@@ -16,14 +17,18 @@ export class ClientSide {
   readonly #open: OpenClients;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(shared: SessionDependencies, queries: Queries, trySnapshot: () => boolean) {
+  constructor(shared: SessionDependencies, queries: Queries, changes: MemberChanges, trySnapshot: () => boolean) {
     const warnings = new Ledger('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
     this.ingress = new Ingress(
       dependencies,
-      new ClientRequests(dependencies, { connecting: this.connecting, open: this.#open, queries }, trySnapshot),
+      new ClientRequests(
+        dependencies,
+        { connecting: this.connecting, open: this.#open, queries, changes },
+        trySnapshot,
+      ),
     );
   }
 

@@ -278,9 +278,9 @@ export class ConnectingClients {
     { version, identity }: { readonly version: number; readonly identity: Identity },
     replacedId: number,
   ): Refusal | undefined {
-    const { config, state, view } = this.#dependencies;
+    const { roster, state, view } = this.#dependencies;
     if (view.role !== 'LEADER') {
-      return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(config.members) };
+      return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(roster.votingMembers) };
     }
     if (majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {
       const versions = `${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;

@@ -19,6 +19,7 @@ import {
   AdminRequestType,
   AdminResponseCode,
   CLUSTER_SCHEMA,
+  type MemberRequestFields,
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
 import { ChannelUri, Ledger } from '@aeron/codecs/internal';
@@ -27,10 +28,12 @@ import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Duty, NS_PER_MS, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { type MemberReport, requestOf } from '../../member-request.ts';
 import { routeRequest } from '../../route-request.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
 import { mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../extension/consensus-module-extension.ts';
+import type { MemberChanges } from '../members/member-changes.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
@@ -43,6 +46,8 @@ const TEMPLATE_ID_OFFSET = 2;
 const NO_PRINCIPAL = new Uint8Array(0);
 const { templateId: SESSION_MESSAGE } = CLUSTER_SCHEMA.messages.SessionMessageHeader;
 const { templateId: ADMIN_REQUEST } = CLUSTER_SCHEMA.messages.AdminRequest;
+/** The request type by which the authorisation service knows a change of the members. The reference has only 0. */
+const CHANGE_MEMBERS = 1000;
 
 interface IngressStream {
   readonly add: () => PendingResource<Subscription>;
@@ -163,6 +168,7 @@ interface RequestTargets {
   readonly connecting: ConnectingClients;
   readonly open: OpenClients;
   readonly queries: Queries;
+  readonly changes: MemberChanges;
 }
 
 /** Handles each message from a client. */
@@ -177,7 +183,7 @@ export class ClientRequests {
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
     dependencies: ClientDependencies,
-    { connecting, open, queries }: RequestTargets,
+    { changes, connecting, open, queries }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
@@ -216,6 +222,9 @@ export class ClientRequests {
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
       AdminRequest: (message, header) => this.#onAdminRequest(message, header),
+      MemberRequest: (message, header) => this.#onMemberRequest(message.toObject(), header, changes),
+      MemberJoinRequest: (message, header) =>
+        changes.onJoinRequest(message.toObject(), (header.context as Image).identity),
     });
   }
 
@@ -326,10 +335,7 @@ export class ClientRequests {
     if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
       return;
     }
-    const hasAuthenticator = this.#dependencies.authenticator !== ALLOW_ALL_AUTHENTICATOR;
-    const principal =
-      client.principal ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
-    const [responseCode, text] = this.#answerAdminRequest(requestType, principal);
+    const [responseCode, text] = this.#answerAdminRequest(requestType, client.principal, header);
     this.#open.sendAdminResponse({
       clusterSessionId,
       correlationId,
@@ -340,23 +346,55 @@ export class ClientRequests {
     });
   }
 
+  /** An OK without a payload tells the client to ask again. */
+  #onMemberRequest(message: MemberRequestFields, header: Header, changes: MemberChanges): void {
+    const { leadershipTermId, clusterSessionId, correlationId } = message;
+    const client = this.#open.get(clusterSessionId);
+    if (client === undefined || !this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+      return;
+    }
+    const request = requestOf(message);
+    const isTrusted = request.action === 'list' || (header.context as Image).identity.startsWith('member:');
+    const denial = isTrusted ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', client.principal, header);
+    const answer = denial === undefined ? changes.decide(request) : undefined;
+    const report: MemberReport | undefined =
+      answer?.code === 'DONE' ? { members: changes.members, memberId: answer.memberId } : undefined;
+    const code = answer?.code === 'REFUSED' ? 'ERROR' : 'OK';
+    this.#open.sendAdminResponse({
+      clusterSessionId,
+      correlationId,
+      requestType: CHANGE_MEMBERS as AdminRequestType,
+      responseCode: AdminResponseCode[answer === undefined ? 'UNAUTHORISED_ACCESS' : code],
+      message: answer?.text ?? denial ?? '',
+      payload: Buffer.from(report === undefined ? '' : JSON.stringify(report)),
+    });
+  }
+
+  /** @param known the principal of the session, if this leader has it. @returns why the request is not authorised. */
+  #denial(requestType: number, name: string, known: Uint8Array | undefined, header: Header): string | undefined {
+    const { authenticator, authorisationService } = this.#dependencies;
+    const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
+    const principal = known ?? (hasAuthenticator ? undefined : defaultPrincipal((header.context as Image).identity));
+    // An empty principal would slip past a rule that forbids something to one principal.
+    if (principal === undefined && authorisationService !== ALLOW_ALL) {
+      return 'The leader knows this session only from a snapshot, which has no principal: connect again';
+    }
+    return authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal ?? NO_PRINCIPAL)
+      ? undefined
+      : `Execution of the ${name} request was not authorised`;
+  }
+
   #answerAdminRequest(
     requestType: number,
     principal: Uint8Array | undefined,
+    header: Header,
   ): [keyof typeof AdminResponseCode, string] {
-    const { authorisationService } = this.#dependencies;
     if (requestType !== AdminRequestType.SNAPSHOT) {
       return ['ERROR', `Unknown request type: ${requestType}`];
     }
-    // An empty principal would slip past a rule that forbids something to one principal.
-    if (principal === undefined && authorisationService !== ALLOW_ALL) {
-      return [
-        'UNAUTHORISED_ACCESS',
-        'The leader knows this session only from a snapshot, which has no principal: connect again',
-      ];
-    }
-    if (!authorisationService.isAuthorised(CLUSTER_SCHEMA.id, ADMIN_REQUEST, requestType, principal ?? NO_PRINCIPAL)) {
-      return ['UNAUTHORISED_ACCESS', 'Execution of the SNAPSHOT request was not authorised'];
+    const denial = this.#denial(requestType, 'SNAPSHOT', principal, header);
+    if (denial !== undefined) {
+      return ['UNAUTHORISED_ACCESS', denial];
     }
     return this.#trySnapshot()
       ? ['OK', '']

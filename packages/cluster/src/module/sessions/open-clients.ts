@@ -208,7 +208,7 @@ export class OpenClients {
   }
 
   #sendEvent(clusterSessionId: number, { stream, pendingEvent, clientInfo = '' }: OpenClient): boolean {
-    const { config, state, view } = this.#dependencies;
+    const { config, roster, state, view } = this.#dependencies;
     const session = state.sessions.get(clusterSessionId);
     if (session === undefined) {
       return true;
@@ -228,7 +228,7 @@ export class OpenClients {
         leadershipTermId: view.leadershipTermId,
         clusterSessionId,
         leaderMemberId: config.clusterMemberId,
-        ingressEndpoints: formatIngressEndpoints(config.members),
+        ingressEndpoints: formatIngressEndpoints(roster.votingMembers),
       })
     );
   }

@@ -4,7 +4,7 @@ import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
-import { formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
+import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
@@ -64,16 +64,13 @@ const DEFAULT_WAIT_MS = 60_000;
 
 /** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
 export class SimulatedCluster<Service extends ClusteredService = ClusteredService> {
-  /** The members, by their ids. */
-  readonly nodes: readonly SimulatedNode<Service>[];
   /** Random numbers that follow from the seed. */
   readonly random: SeededRandom;
   /** @internal */
   readonly world: SimulatedWorld;
   readonly #timeline: Timeline;
   readonly #setup: NodeSetup<Service>;
-  readonly #ingressEndpoints: string;
-  readonly #logPorts: readonly number[];
+  readonly #nodes: SimulatedNode<Service>[];
   #clientDriver: Promise<unknown> | undefined;
 
   /** @internal */
@@ -101,11 +98,30 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.random = timeline.world.random;
     this.#timeline = timeline;
     this.#setup = { timeline, properties, services, module: options.module, allowsNodeFailures, allowsServiceErrors };
-    this.#ingressEndpoints = formatIngressEndpoints(members);
-    this.#logPorts = members
-      .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
-      .map((endpoint) => Number(endpoint.split(':')[1]));
-    this.nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
+    this.#nodes = hostNames.map((hostName, id) => new SimulatedNode(id, hostName, this.#setup));
+  }
+
+  /** The founders by their ids, and then the nodes that were added. */
+  get nodes(): readonly SimulatedNode<Service>[] {
+    return this.#nodes;
+  }
+
+  /** Adds a machine whose member joins the cluster when it is started. It asks all other nodes. */
+  addNode({ standby = false }: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
+    const id = this.#nodes.length;
+    const join = this.#members.map(({ ingressEndpoint }) => ingressEndpoint).join();
+    const node = new SimulatedNode(id, `node${id}`, this.#setup);
+    this.#nodes.push(node);
+    Object.assign(node.properties, {
+      'aeron.cluster.members': formatClusterMembers(this.#members.slice(id)),
+      'aeron.cluster.join': join,
+      'aeron.cluster.standby': String(standby),
+    });
+    return node;
+  }
+
+  get #members(): readonly ClusterMember[] {
+    return planMembers(this.#nodes.map(({ host }) => host.name));
   }
 
   /** Virtual time since the start, in ms. It is not the `nowMs` of handlers, which is the leader's time since 1970. */
@@ -174,7 +190,12 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
-    return ClusterClient.connect({ ...common, ingressEndpoints: this.#ingressEndpoints, egressChannel, ...options });
+    return ClusterClient.connect({
+      ...common,
+      ingressEndpoints: formatIngressEndpoints(this.#members),
+      egressChannel,
+      ...options,
+    });
   }
 
   /**
@@ -227,9 +248,11 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Drops the live log and the catch-up replays that this member sends, until `heal`. Its heartbeats pass. */
   breakLogPath(from: SimulatedNode): void {
     this.note(`the log path is broken: from=${from.host.name}`);
+    const logPorts = this.#members
+      .flatMap(({ logEndpoint, catchupEndpoint }) => [logEndpoint, catchupEndpoint])
+      .map((endpoint) => Number(endpoint.split(':')[1]));
     this.world.network.filters.push(
-      ({ sourceAddress, targetPort }) =>
-        this.#logPorts.includes(targetPort) && from.host.addresses.includes(sourceAddress),
+      ({ sourceAddress, targetPort }) => logPorts.includes(targetPort) && from.host.addresses.includes(sourceAddress),
     );
   }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A machine of a simulated cluster, and its faults. */
+
 import type { Aeron } from '@aeron/client';
 import { AeronError, type AtomicCounter, isAeronError } from '@aeron/core/internal';
 import { changesDisk, type SimulatedHost } from '@aeron/core/testing';
+import { addressOf, type ClusterMember, parseClusterMembers } from '../../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../../consensus/states.ts';
 import { enumNames } from '../../enum-names.ts';
 import { healthOf } from '../../launcher/health/node-health.ts';
@@ -31,7 +33,7 @@ export interface NodeSetup<Service extends ClusteredService> {
 
 /** One member of a simulated cluster, on a machine of its own. */
 export class SimulatedNode<Service extends ClusteredService = ClusteredService> {
-  /** The member id. */
+  /** The index in `nodes`. For a founder it is also the member id. */
   readonly id: number;
   /** Errors and warnings of all parts, from all starts. */
   readonly errors: Error[] = [];
@@ -41,6 +43,8 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
+  /** @internal Whether the node has ended by itself without an error since its latest start, as a removed one does. */
+  hasEndedCleanly = false;
   readonly #setup: NodeSetup<Service>;
   readonly #diskCapacity: number;
   #process: NodeProcess | undefined;
@@ -58,6 +62,12 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     this.#setup = setup;
     this.disk = new NodeDisk(this.host, (text) => this.#note(text));
     this.#diskCapacity = this.host.disk.volumeOf(DATA_DIRECTORY).capacity;
+  }
+
+  /** The address by which the calls that change the members name this one. */
+  get address(): string {
+    const members = parseClusterMembers(this.properties['aeron.cluster.members'] ?? '');
+    return addressOf(members.find(({ id }) => id === this.id) as ClusterMember);
   }
 
   /** Whether the process of the node exists. */
@@ -122,6 +132,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     }
     this.#note('starts');
     this.#failure = undefined;
+    this.hasEndedCleanly = false;
     this.#process = new NodeProcess(this.#setup.timeline, {
       hostName: this.host.name,
       properties: { ...this.properties },
@@ -279,6 +290,7 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   #onEnd(failure: Error | undefined): void {
     this.#failure = failure;
+    this.hasEndedCleanly = failure === undefined;
     this.#note(failure === undefined ? 'ends' : `fails: ${failure.message}`);
     if (failure !== undefined && !this.#setup.allowsNodeFailures) {
       this.#setup.timeline.fail(

@@ -33,6 +33,8 @@ export class Announcer {
   readonly #state: ServiceState;
   readonly #credentials: MemberCredentials;
   #membership: ResolvedMembership | undefined;
+  /** The members from which `#membership` was made. */
+  #greeted: Cluster['greetedMembers'];
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   /** The announcement that was sent to the current leader. */
@@ -56,8 +58,15 @@ export class Announcer {
   /** @returns the work count. */
   poll(next: NextVersion, nowNs: number): number {
     try {
+      const greeted = this.#cluster.greetedMembers;
+      if (greeted !== this.#greeted) {
+        this.#greeted = greeted;
+        this.#membership = undefined;
+        this.#dueNs = nowNs;
+        this.close();
+      }
       if (this.#membership === undefined) {
-        this.#membership = nowNs < this.#dueNs ? undefined : this.#resolve();
+        this.#membership = nowNs < this.#dueNs || greeted === undefined ? undefined : this.#resolve();
         return 0;
       }
       return this.#session === undefined
@@ -109,13 +118,13 @@ export class Announcer {
   }
 
   #announce(session: AeronCluster, membership: ResolvedMembership, next: NextVersion, nowNs: number): number {
-    const { memberId, memberCount, config } = membership;
+    const { memberId, voterIds, config } = membership;
     const workCount = session.pollEgress();
     if (session.isClosed) {
       this.close();
     } else if (this.#sent !== next) {
       const { fromVersion, version, outline, needsActivation } = next;
-      const fields: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, outline, needsActivation];
+      const fields: Announce = [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
       const announcement: AnnounceRequest = [...fields, this.#state.scalars.memberSecret];
       this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {

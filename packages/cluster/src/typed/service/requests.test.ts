@@ -126,9 +126,9 @@ describe('the service', () => {
   });
 
   it('takes its first version from no client', () => {
-    const forged = ['mine', ''].map((secret) => [6, 0, 1, 0, 7, 'code', false, secret]);
+    const forged = ['mine', ''].map((secret) => [6, 0, [0], 0, 7, 'code', false, secret]);
     const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
-    send([6, 0, 1, 1, 2, 'code', false, 'mine']);
+    send([6, 0, [0], 1, 2, 'code', false, 'mine']);
     expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
@@ -145,12 +145,12 @@ describe('the service', () => {
 
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
-    send([6, 0, 1, 1, 2, 'code', false, 'secret'], 'mallory');
-    send([6, 0, 3, 0, 2, 'code', false, 'mine']);
-    send([6, 0, 1, 1, 2, 'code', false, 'mine']);
-    send([6, 0, 1, 1, 2, 'code']);
+    send([6, 0, [0], 1, 2, 'code', false, 'secret'], 'mallory');
+    send([6, 0, [0, 1, 2], 0, 2, 'code', false, 'mine']);
+    send([6, 0, [0], 1, 2, 'code', false, 'mine']);
+    send([6, 0, [0], 1, 2, 'code']);
     expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([6, 0, 1, 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
+    expect(() => send([6, 0, [0], 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
   });
 });
 
@@ -259,7 +259,11 @@ describe('the members', () => {
     const { send, compared } = start(
       base.query('pid', v.void(), () => process.pid).query('bug', v.void(), () => JSON.parse('{')),
     );
-    const codes = [send([2, 1, 'pid']), send([2, 2, 'bug']), send([6, 0, 1, 1, 2, 'code', false, 'guess'], 'mallory')];
+    const codes = [
+      send([2, 1, 'pid']),
+      send([2, 2, 'bug']),
+      send([6, 0, [0], 1, 2, 'code', false, 'guess'], 'mallory'),
+    ];
     expect([codes.map((each) => each?.[1]), compared]).toEqual([[null, 'HANDLER_FAILED', undefined], []]);
   });
 

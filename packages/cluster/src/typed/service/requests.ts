@@ -301,7 +301,7 @@ export class Requests {
   }
 
   #onAnnounce(session: ClientSession, message: AnnounceRequest): void {
-    const [, memberId, memberCount, fromVersion, version, outline, needsActivation, secret] = message;
+    const [, memberId, voterIds, fromVersion, version, outline, needsActivation, secret] = message;
     const { announcements, scalars } = this.#state;
     // A forged version would stop all members, again at each replay.
     if (secret !== scalars.memberSecret || !isMember(session)) {
@@ -314,7 +314,7 @@ export class Requests {
     } else if (version === NO_VERSION.version) {
       announcements.delete(memberId);
     } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
-      const announced: Announce = [ANNOUNCE, memberId, memberCount, fromVersion, version, outline, needsActivation];
+      const announced: Announce = [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
       announcements.set(memberId, [session.id, announced]);
       if (!needsActivation && isAgreed(announced, this.#announced())) {
         this.#upgrade(announced, () => undefined);
@@ -331,12 +331,13 @@ export class Requests {
       return [null];
     });
     const ready = this.#announced().filter((each) => each[4] === version);
+    const agreed = ready.find((each) => isAgreed(each, ready));
     if (permission[0] !== null || version === scalars.version) {
       answer(permission);
     } else if (version === scalars.failedVersion) {
       answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
-    } else if (ready[0] !== undefined && isAgreed(ready[0], ready)) {
-      this.#upgrade(ready[0], answer);
+    } else if (agreed !== undefined) {
+      this.#upgrade(agreed, answer);
     } else {
       const facts = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each[1])}`;
       answer(failure('NOT_READY', `not all members run this as their next version: ${facts}`));

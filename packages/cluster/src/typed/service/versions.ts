@@ -23,10 +23,10 @@ export function nextVersion(newest: Rules, fromVersion: number, failedVersion: n
     : { fromVersion, version: next.version, outline: outlineOf(next), needsActivation: next.needsActivation };
 }
 
-/** An upgrade needs the same announcement from all members. */
+/** An upgrade needs the same announcement from all voters that it names. It does not wait for a standby. */
 export function isAgreed(latest: Announce, all: readonly Announce[]): boolean {
-  const agreeing = all.filter((other) => other.every((field, index) => index === 1 || field === latest[index]));
-  return agreeing.length >= latest[2];
+  const contentOf = ([, , ...content]: Announce): string => JSON.stringify(content);
+  return latest[2].every((id) => all.some((other) => other[1] === id && contentOf(other) === contentOf(latest)));
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */

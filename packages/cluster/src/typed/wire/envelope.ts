@@ -74,7 +74,7 @@ export type DropConsumer = readonly [type: typeof DROP_CONSUMER, id: number, nam
 export type Announce = readonly [
   type: typeof ANNOUNCE,
   memberId: number,
-  memberCount: number,
+  voterIds: readonly number[],
   fromVersion: number,
   version: number,
   outline: string,
@@ -113,7 +113,7 @@ export type EncodedEvent = readonly [
 export interface ServiceStatus {
   /** The version whose rules apply. */
   readonly version: number;
-  /** Members that run the code of the next version. It can begin when all of them do. */
+  /** Members that run the code of the next version. It can begin when all voters do. */
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
   /** The last version whose migration has failed; 0 if there is none. */
   readonly failedVersion: number;
@@ -146,6 +146,7 @@ export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
 export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 
+const isIds: Check = (field) => Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isCount);
 const isCallName: Check = (field) =>
   Array.isArray(field) ? isName(field[0]) && isTraceparent(field[1]) : isName(field);
 const isFilter: Check = (field) =>
@@ -159,7 +160,7 @@ const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCountOrNull, isCount, isFilter, isCountOrAbsent],
   [isCount, isName, isCountOrNull, isCountOrAbsent],
   [isCount],
-  [isCount, isCount, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
+  [isCount, isIds, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
   [isCount, isCount],
   [isCount, isName, (identity) => identity === undefined || typeof identity === 'string'],
 ];

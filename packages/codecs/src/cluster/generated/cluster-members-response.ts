@@ -110,7 +110,7 @@ export class ClusterMembersResponseFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.passiveFollowersOffset - 4);
   }
 
-  /** Empty since passive members were removed. */
+  /** The members that do not vote. The reference has none. */
   get passiveFollowers(): string {
     return this.buffer.getAscii(this.passiveFollowersOffset, this.passiveFollowersLength);
   }

@@ -32,6 +32,10 @@ import { HeartbeatResponseFlyweight } from './heartbeat-response.ts';
 import { JoinClusterFlyweight } from './join-cluster.ts';
 import { JoinLogFlyweight } from './join-log.ts';
 import { LeadershipTransferFlyweight } from './leadership-transfer.ts';
+import { MemberConfigurationFlyweight } from './member-configuration.ts';
+import { MemberJoinRequestFlyweight } from './member-join-request.ts';
+import { MemberRequestFlyweight } from './member-request.ts';
+import { MemberResponseFlyweight } from './member-response.ts';
 import { MembershipChangeEventFlyweight } from './membership-change-event.ts';
 import { ModuleGreetingFlyweight } from './module-greeting.ts';
 import { NewLeaderEventFlyweight } from './new-leader-event.ts';
@@ -152,6 +156,10 @@ export const CLUSTER_SCHEMA = {
     ModuleGreeting: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleGreetingFlyweight },
     ScheduleTimerAt: { templateId: 1008, sinceVersion: 0, Flyweight: ScheduleTimerAtFlyweight },
     SnapshotProgress: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotProgressFlyweight },
+    MemberConfiguration: { templateId: 1010, sinceVersion: 0, Flyweight: MemberConfigurationFlyweight },
+    MemberRequest: { templateId: 1011, sinceVersion: 0, Flyweight: MemberRequestFlyweight },
+    MemberResponse: { templateId: 1012, sinceVersion: 0, Flyweight: MemberResponseFlyweight },
+    MemberJoinRequest: { templateId: 1013, sinceVersion: 0, Flyweight: MemberJoinRequestFlyweight },
     ServiceDigest: { templateId: 1130, sinceVersion: 0, Flyweight: ServiceDigestFlyweight },
     NoServiceDigest: { templateId: 1131, sinceVersion: 0, Flyweight: NoServiceDigestFlyweight },
     ReleaseAnswers: { templateId: 1132, sinceVersion: 0, Flyweight: ReleaseAnswersFlyweight },

@@ -1,21 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /** ModuleGreeting, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+import {
+  dataEnd,
+  describeMessage,
+  NO_BUFFER,
+  putAsciiData,
+  type SbeFlyweight,
+  tooShort,
+  tooShortFor,
+} from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1007;
 const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
+/** What follows the fixed fields of a ModuleGreeting until something is set: empty groups and data. */
+const EMPTY_TAIL = new Uint8Array(8);
+
 /** The fields of ModuleGreeting as a plain object. */
 export interface ModuleGreetingFields {
   readonly historyId: number;
   readonly memberId: number;
+  readonly voters: string;
+  readonly endpoints: string;
 }
 
 /**
- * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress.
+ * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress. It is repeated when a field changes.
  *
  * @source aeron-cluster-codecs.xml template 1007
  */
@@ -31,6 +44,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     buffer.putUint16(offset + 2, TEMPLATE_ID);
     buffer.putUint16(offset + 4, SCHEMA_ID);
     buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, EMPTY_TAIL);
     return this.wrap(buffer, offset);
   }
 
@@ -67,21 +81,68 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** Bytes of a message with its header. */
-  static computeLength(): number {
-    return 20;
+  /** Where the bytes of `voters` start in the buffer. */
+  get votersOffset(): number {
+    return this.offset + this.actingBlockLength + 4;
+  }
+
+  get votersLength(): number {
+    return this.buffer.getInt32(this.votersOffset - 4);
+  }
+
+  /** As in aeron.cluster.members. */
+  get voters(): string {
+    return this.buffer.getAscii(this.votersOffset, this.votersLength);
+  }
+
+  set voters(value: string) {
+    const end = putAsciiData(this.buffer, this.votersOffset, value);
+    this.buffer.putUint8Array(end, EMPTY_TAIL, 4);
+  }
+
+  /** Where the bytes of `endpoints` start in the buffer. */
+  get endpointsOffset(): number {
+    const start = this.votersOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
+  }
+
+  get endpointsLength(): number {
+    return this.buffer.getInt32(this.endpointsOffset - 4);
+  }
+
+  /** Those of the sender. */
+  get endpoints(): string {
+    return this.buffer.getAscii(this.endpointsOffset, this.endpointsLength);
+  }
+
+  set endpoints(value: string) {
+    putAsciiData(this.buffer, this.endpointsOffset, value);
+  }
+
+  /** Bytes of a message with its header, for variable-length fields of these lengths. */
+  static computeLength(votersLength: number, endpointsLength: number): number {
+    return 28 + votersLength + endpointsLength;
   }
 
   get encodedLength(): number {
-    return this.offset + this.actingBlockLength - this.messageStart;
+    const start = this.endpointsOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
     const required = 12;
-    const end = this.offset + this.actingBlockLength;
+    let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
+    }
+    end = dataEnd(this.buffer, end, limit);
+    if (end < 0) {
+      return tooShortFor('voters', length);
+    }
+    end = dataEnd(this.buffer, end, limit);
+    if (end < 0) {
+      return tooShortFor('endpoints', length);
     }
     return undefined;
   }
@@ -91,6 +152,8 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     return {
       historyId: this.historyId,
       memberId: this.memberId,
+      voters: this.voters,
+      endpoints: this.endpoints,
     };
   }
 
@@ -98,6 +161,8 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
   set(values: ModuleGreetingFields): this {
     this.historyId = values.historyId;
     this.memberId = values.memberId;
+    this.voters = values.voters;
+    this.endpoints = values.endpoints;
     return this;
   }
 

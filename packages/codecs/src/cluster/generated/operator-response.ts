@@ -27,7 +27,7 @@ export interface OperatorResponseFields {
 }
 
 /**
- * Answers a TransferLeadershipRequest or a PurgeRequest.
+ * Answers the TransferLeadershipRequest, PurgeRequest or MemberRequest of a tool.
  *
  * @source aeron-cluster-codecs.xml template 1005
  */

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The requests of a client to the leader itself: for a snapshot, and about the members. */
+import { AeronError, type Clock } from '@aeron/core/internal';
+import type { MemberReport, MemberRequest } from '../member-request.ts';
+import type { AeronCluster } from './aeron-cluster.ts';
+import type { ClusterAdminResponse } from './egress/egress-listener.ts';
+
+/** A change takes one or two elections, and may wait for another change. */
+const MEMBERS_TIMEOUT_MS = 30_000;
+const REPEAT_INTERVAL_NS = 100_000_000;
+
+interface WaitOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
+}
+
+interface AdminDependencies {
+  readonly clock: Pick<Clock, 'nanoTime'>;
+  readonly session: () => AeronCluster | undefined;
+  readonly nextCorrelationId: () => number;
+  /** Calls `probe` until it returns something. `what` describes the wait after a timeout. */
+  readonly until: <T>(what: () => string, probe: () => T | undefined, options: WaitOptions) => Promise<T>;
+}
+
+export class AdminRequests {
+  readonly #dependencies: AdminDependencies;
+  /** The last response to each pending request, by correlation id. */
+  readonly #responses = new Map<number | bigint, ClusterAdminResponse | undefined>();
+
+  constructor(dependencies: AdminDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get size(): number {
+    return this.#responses.size;
+  }
+
+  onResponse(response: ClusterAdminResponse): void {
+    if (this.#responses.has(response.correlationId)) {
+      this.#responses.set(response.correlationId, response);
+    }
+  }
+
+  async snapshot(options: WaitOptions): Promise<void> {
+    let isSent = false;
+    const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
+      isSent = isSent || this.#dependencies.session()?.sendAdminRequestToTakeASnapshot(correlationId) === true;
+      return response;
+    };
+    const { code, message } = await this.#exchange(() => 'the response to the snapshot request', step, options);
+    if (code !== 'OK') {
+      throw new AeronError('CLUSTER', `the cluster refused the snapshot request: ${code} ${message}`);
+    }
+  }
+
+  /** Repeats the request, also with the next leader, until it is done or refused. */
+  async members(
+    request: MemberRequest,
+    { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions,
+  ): Promise<MemberReport> {
+    const { clock, session } = this.#dependencies;
+    let repeatAtNs = Number.NEGATIVE_INFINITY;
+    let reason = 'no leader answers; one that is a Java member never does';
+    const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
+      if (response !== undefined && (response.code !== 'OK' || response.payload.length > 0)) {
+        return response;
+      }
+      reason = response?.message ?? reason;
+      if (clock.nanoTime() >= repeatAtNs && session()?.sendMemberRequest(request, correlationId)) {
+        repeatAtNs = clock.nanoTime() + REPEAT_INTERVAL_NS;
+      }
+      return undefined;
+    };
+    const facts = `action=${request.action}${request.target && ` member=${request.target}`}`;
+    const what = (): string => `the members (${reason}): ${facts}`;
+    const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });
+    if (code !== 'OK') {
+      const advice =
+        code === 'ERROR' ? '' : '. Use the key of a member, cluster-tool, or an authorisation service that allows it';
+      throw new AeronError('CLUSTER', `the cluster refuses to change its members: ${facts}: ${message}${advice}`);
+    }
+    return JSON.parse(Buffer.from(payload).toString());
+  }
+
+  async #exchange(
+    what: () => string,
+    step: (correlationId: number, response: ClusterAdminResponse | undefined) => ClusterAdminResponse | undefined,
+    options: WaitOptions,
+  ): Promise<ClusterAdminResponse> {
+    const { nextCorrelationId, until } = this.#dependencies;
+    await until(
+      () => 'an open client',
+      () => true,
+      options,
+    );
+    const correlationId = nextCorrelationId();
+    this.#responses.set(correlationId, undefined);
+    try {
+      return await until(what, () => step(correlationId, this.#responses.get(correlationId)), options);
+    } finally {
+      this.#responses.delete(correlationId);
+    }
+  }
+}

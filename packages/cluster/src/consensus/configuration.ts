@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The members of a cluster, and which of them vote. See ADR 204.
+ *
+ * Each member keeps one configuration, and replaces it by any newer one that it hears of. Members take part in each
+ * other's elections and logs only while their configurations come from the same change.
+ */
+import { NULL_VALUE } from './messages.ts';
+import { quorumSize } from './quorum.ts';
+
+/** In the order of their codes on the wire. */
+export const MEMBER_ROLES: readonly MemberRole[] = ['voter', 'learner', 'standby'];
+
+/** Only a `voter` votes and leads. A `learner` becomes one when it has caught up. A `standby` stays what it is. */
+export type MemberRole = 'voter' | 'learner' | 'standby';
+
+export interface ConfiguredMember {
+  readonly id: number;
+  readonly role: MemberRole;
+}
+
+/** The rules pass on further fields of the members, such as their addresses, without reading them. */
+export interface Configuration<Entry extends ConfiguredMember = ConfiguredMember> {
+  /** The latest term whose leader is known to have had these members. */
+  readonly termId: number;
+  /** The term that has ended with the change to these members; -1 for the founders. It identifies ids and roles. */
+  readonly changeTermId: number;
+  /** All lower ids have been used. */
+  readonly nextMemberId: number;
+  /** In the order of their ids. */
+  readonly members: readonly Entry[];
+}
+
+export function foundingConfiguration<Entry extends ConfiguredMember>(members: readonly Entry[]): Configuration<Entry> {
+  const nextMemberId = Math.max(...members.map(({ id }) => id)) + 1;
+  return { termId: NULL_VALUE, changeTermId: NULL_VALUE, nextMemberId, members };
+}
+
+/** Whether a member with `own` must take `other`. A later leader that has kept the old members undoes a change. */
+export function replaces(other: Configuration, own: Configuration): boolean {
+  return (
+    other.changeTermId !== own.changeTermId && (other.termId - own.termId || other.changeTermId - own.changeTermId) > 0
+  );
+}
+
+/** The members that count for a quorum, as one member sees them. Whatever needs a majority takes it from here. */
+export interface Voters {
+  readonly ids: readonly number[];
+  readonly otherIds: readonly number[];
+  readonly includesSelf: boolean;
+  readonly quorum: number;
+}
+
+export function votersOf({ members }: Pick<Configuration, 'members'>, memberId: number): Voters {
+  const ids = members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+  const otherIds = ids.filter((id) => id !== memberId);
+  return { ids, otherIds, includesSelf: otherIds.length < ids.length, quorum: quorumSize(ids.length) };
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The members of the cluster as this member has stored them. All parts of the module take them from here. */
+import { AeronError } from '@aeron/core';
+import { type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { type Voters, votersOf } from '../../consensus/configuration.ts';
+import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../files/member-configuration.ts';
+import type { MemberFiles } from '../../files/member-files.ts';
+
+export class Roster {
+  readonly memberId: number;
+  configuration: MemberConfiguration;
+  voters: Voters;
+  /** All members, this one included. */
+  members: readonly ClusterMember[];
+  readonly #memberFiles: Pick<MemberFiles, 'change'>;
+  readonly #listeners: (() => void)[] = [];
+
+  constructor(memberFiles: Pick<MemberFiles, 'change'>, { configuration, memberId }: StoredMembership) {
+    this.#memberFiles = memberFiles;
+    this.memberId = memberId;
+    this.configuration = configuration;
+    this.voters = votersOf(configuration, memberId);
+    this.members = configuration.members.map(memberWith);
+  }
+
+  get others(): readonly ClusterMember[] {
+    return this.members.filter(({ id }) => id !== this.memberId);
+  }
+
+  /** The members that can lead. Clients need no others. */
+  get votingMembers(): readonly ClusterMember[] {
+    return this.members.filter(({ id }) => this.voters.ids.includes(id));
+  }
+
+  /**
+   * The members by which a repair counts its quorums. A standby counts itself, because it may have been promoted and
+   * have voted before it lost its disk.
+   */
+  get repairIds(): readonly number[] {
+    return [...this.voters.otherIds, this.memberId].sort((left, right) => left - right);
+  }
+
+  /** @throws AeronError CLUSTER if it has been removed meanwhile. */
+  get(memberId: number): ClusterMember {
+    const member = this.members.find(({ id }) => id === memberId);
+    if (member === undefined) {
+      throw new AeronError('CLUSTER', `not a member: memberId=${memberId}`);
+    }
+    return member;
+  }
+
+  /** The listeners are called in their order, after members, roles or addresses have changed. */
+  onChange(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Stores a configuration, but keeps the later addresses that are known. @param editLog see `MemberFiles.change`. */
+  store(next: MemberConfiguration, editLog?: () => void): void {
+    const old = this.configuration;
+    const configuration = withMovesOf(next, old);
+    const textOf = ({ changeTermId, members }: MemberConfiguration): string => JSON.stringify([changeTermId, members]);
+    const hasChanged = textOf(configuration) !== textOf(old);
+    if (hasChanged || configuration.termId !== old.termId || editLog !== undefined) {
+      this.#memberFiles.change({ configuration }, editLog);
+      this.configuration = configuration;
+    }
+    if (hasChanged) {
+      this.voters = votersOf(configuration, this.memberId);
+      this.members = configuration.members.map(memberWith);
+      for (const listener of this.#listeners) {
+        listener();
+      }
+    }
+  }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Members are added, promoted, moved and removed while a client goes on. `SEED=2` gives other runs. */
+import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { count, createCounter, hasReported } from './counter-service.ts';
+import { giveKeys } from './swarm/keys.ts';
+
+type Counter = ReturnType<typeof createCounter>;
+type Cluster = SimulatedCluster<Counter>;
+type Node = SimulatedNode<Counter>;
+
+const MEMBERS = 'aeron.cluster.members';
+const AUTHORISATION = 'aeron.cluster.authorisation.service.supplier';
+
+function run(
+  options: Partial<SimulationOptions<Counter>>,
+  script: (cluster: Cluster, client: ClusterClient) => Promise<void>,
+) {
+  const seed = Number(process.env['SEED'] ?? 1);
+  const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
+  const properties = { [AUTHORISATION]: 'ALLOW_ALL' };
+  return simulate({ service: createCounter, seed, stepMs: 8, properties, log, ...options }, async (cluster) =>
+    script(cluster, await cluster.connect()),
+  );
+}
+
+async function tool(cluster: Cluster, { host }: Node, command: string, ...args: string[]): Promise<[number, string]> {
+  const lines: string[] = [];
+  const options = { platform: cluster.world.platform(host.name), print: (line: string) => lines.push(line) };
+  return [await new ClusterTool('/data/cluster', options).run(command, ...args), lines.join('\n')];
+}
+
+async function roles(client: ClusterClient): Promise<string> {
+  return (await client.members()).map(({ id, role }) => `${id}:${role}`).join(' ');
+}
+
+async function join(cluster: Cluster, client: ClusterClient, standby = false): Promise<Node> {
+  const node = cluster.addNode({ standby });
+  node.start();
+  await cluster.until(() => node.isReady);
+  const isThere = async () =>
+    (await client.members()).some(({ address, role }) => address === node.address && role !== 'learner');
+  while (!(await isThere())) {
+    await cluster.advance(100);
+  }
+  return node;
+}
+
+/** Gives the member other ports, from its next start on. */
+function readdress(node: Node, entries = [node.id]): void {
+  const shift = (entry: string): string =>
+    entries.includes(Number.parseInt(entry, 10))
+      ? entry.replace(/:(\d+)/g, (_, port) => `:${Number(port) + 10}`)
+      : entry;
+  node.properties[MEMBERS] = (node.properties[MEMBERS] ?? '').split('|').map(shift).join('|');
+}
+
+/** One more message reaches all members that run. */
+async function expectService(cluster: Cluster, client: ClusterClient): Promise<void> {
+  const expected = await count(client);
+  await cluster.until(() =>
+    cluster.nodes.every((node) => !node.isRunning || (node.isReady && node.service.count === expected)),
+  );
+}
+
+it('one member grows to three, and all are replaced, while a client keeps its session', () =>
+  run({ nodes: 1 }, async (cluster, client) => {
+    const [founder] = cluster.nodes as [Node];
+    const { clusterSessionId } = client.session ?? {};
+    await count(client);
+    await cluster.snapshot();
+    await count(client);
+    const second = await join(cluster, client);
+    await join(cluster, client);
+    await expectService(cluster, client);
+    expect([await roles(client), second.service.count]).toEqual(['0:voter 1:voter 2:voter', 3]);
+
+    // The leader removes itself, by its own tool. Then it stays out.
+    expect(await tool(cluster, founder, 'remove-member', '0')).toEqual([0, expect.stringContaining('removed')]);
+    await cluster.until(() => !founder.isRunning);
+    await expectService(cluster, client);
+    const { leadershipTermId } = await cluster.awaitLeader();
+    founder.start();
+    await cluster.until(() => !founder.isRunning);
+    expect([founder.failure, cluster.leader?.leadershipTermId]).toEqual([undefined, leadershipTermId]);
+
+    await join(cluster, client);
+    await client.removeMember(second.address);
+    await client.removeMember(second.address);
+    expect([await roles(client), client.session?.clusterSessionId]).toEqual(['2:voter 3:voter', clusterSessionId]);
+
+    // The client was given only the founder's address.
+    await cluster.until(() => !second.isRunning);
+    const rest = cluster.nodes.filter(({ isRunning }) => isRunning);
+    rest.map((node) => node.losePower());
+    rest.map((node) => node.start());
+    await cluster.until(() => client.session !== undefined && client.session.clusterSessionId !== clusterSessionId);
+    await expectService(cluster, client);
+  }));
+
+it('a standby neither votes nor is waited for, until it is promoted', () =>
+  run({}, async (cluster, client) => {
+    const standby = await join(cluster, client, true);
+    const leader = await cluster.awaitLeader();
+    const followers = cluster.nodes.filter((node) => node !== leader && node !== standby);
+    await expectService(cluster, client);
+    expect((await tool(cluster, standby, 'list-members'))[1]).toMatch(/passiveMembers=\[ClusterMember{id=3,/);
+
+    followers.map((node) => node.kill());
+    await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();
+    await cluster.advance(6000);
+    expect(cluster.leader).toBeUndefined();
+    await cluster.recover();
+
+    standby.kill();
+    await expectService(cluster, client);
+    await cluster.snapshot();
+    await expect(client.promoteMember(3)).rejects.toThrow('only when it runs and has caught up');
+    standby.wipeDisk();
+    await cluster.recover();
+    expect(await tool(cluster, standby, 'promote-member', standby.address)).toEqual([
+      0,
+      expect.stringContaining('3 is a voter'),
+    ]);
+    await expectService(cluster, client);
+  }));
+
+it('a distant or stopped standby does not slow the answers', () =>
+  run({ stepMs: 2 }, async (cluster, client) => {
+    const slowestMs = async (): Promise<number> => {
+      let slowest = 0;
+      for (let i = 0; i < 60; i++) {
+        const startMs = cluster.nowMs;
+        await client.request('x'.repeat(5000), () => true);
+        slowest = Math.max(slowest, cluster.nowMs - startMs);
+      }
+      return slowest;
+    };
+    const limitMs = 1.1 * (await slowestMs());
+    const standby = await join(cluster, client, true);
+    await count(client);
+    const { leadershipTermId } = await cluster.awaitLeader();
+    cluster.distance(standby, 150);
+    expect(await slowestMs()).toBeLessThanOrEqual(limitMs);
+    standby.pause();
+    expect(await slowestMs()).toBeLessThanOrEqual(limitMs);
+    expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
+  }));
+
+it('refuses a change that would cost the quorum, and replaces a dead member', () =>
+  run({}, async (cluster, client) => {
+    const leader = await cluster.awaitLeader();
+    const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
+    dead.kill();
+    await cluster.advance(1000);
+    await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
+    await expect(client.moveMember(alive.id, 'node9:9000')).rejects.toThrow('would cost the quorum');
+    await expect(client.addMember(`node${alive.id}:${9001 + 100 * alive.id}`)).rejects.toThrow('is in use');
+    await expect(client.promoteMember(7)).rejects.toThrow('no such member');
+    expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([
+      0,
+      expect.stringContaining('no such member'),
+    ]);
+    await client.removeMember(dead.id);
+    await join(cluster, client);
+
+    // It has missed both changes, and even its disk is gone.
+    dead.wipeDisk();
+    dead.start();
+    await cluster.until(() => !dead.isRunning);
+    // The settings of this founder still name the old members.
+    alive.wipeDisk();
+    alive.start();
+    await expectService(cluster, client);
+    await client.removeMember(3);
+    await client.removeMember(alive.id);
+    await expect(client.removeMember(leader.id)).rejects.toThrow('the last voter');
+    await expectService(cluster, client);
+  }));
+
+it('members move by a new address in their settings, all at once, or by a request', () =>
+  run({}, async (cluster, client) => {
+    const leader = await cluster.awaitLeader();
+    const [first, second] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
+    await first.stop();
+    readdress(first);
+    first.start();
+    await expectService(cluster, client);
+
+    const address = `node${second.id}:${9010 + 100 * second.id}`;
+    expect(await client.moveMember(second.address, address)).toMatchObject({ id: second.id, address });
+    await cluster.until(() => !second.isRunning);
+    second.wipeDisk();
+    readdress(second);
+    second.properties['aeron.cluster.join'] = `node${leader.id}:${9002 + 100 * leader.id}`;
+    second.start();
+    await expectService(cluster, client);
+
+    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    cluster.nodes.map((node) => readdress(node));
+    const entries = cluster.nodes.map(({ id, properties }) => properties[MEMBERS]?.split('|')[id]);
+    for (const node of cluster.nodes) {
+      node.properties[MEMBERS] = entries.join('|');
+    }
+    await cluster.recover();
+    expect(cluster.nodes.map(({ service }) => service.count)).toEqual([2, 2, 2]);
+  }));
+
+it('by default a client may only list the members, and a member of another cluster is not added', () =>
+  run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
+    await expect(client.addMember('node5:9000')).rejects.toThrow('not authorised');
+    const stranger = cluster.addNode();
+    stranger.properties['aeron.cluster.id'] = '7';
+    stranger.start();
+    await cluster.until(() => !stranger.isRunning);
+    expect(stranger.failure?.message).toContain('another cluster id');
+
+    const [founder] = cluster.nodes as [Node];
+    await founder.stop();
+    founder.properties[AUTHORISATION] = 'DENY_ALL';
+    founder.start();
+    stranger.properties['aeron.cluster.id'] = '0';
+    stranger.start();
+    await cluster.until(() => !stranger.isRunning);
+    expect([stranger.failure?.message, await roles(client)]).toEqual([
+      expect.stringContaining('not authorised'),
+      '0:voter',
+    ]);
+    expect((await tool(cluster, founder, 'add-member', stranger.address, 'standby'))[0]).toBe(0);
+    stranger.start();
+    await expectService(cluster, client);
+    expect(await roles(client)).toBe('0:voter 1:standby');
+  }));
+
+it('with keys, only the key of a member adds members', () => {
+  const prepare = (cluster: SimulatedCluster): void => {
+    cluster.addNode();
+    giveKeys(cluster);
+  };
+  return run({ nodes: 1, properties: KEY_PROPERTIES, prepare }, async (cluster, client) => {
+    const [founder, added] = cluster.nodes as [Node, Node];
+    await expect(client.removeMember(1)).rejects.toThrow('not authorised');
+    await expectService(cluster, client);
+    expect([added.service.count, hasReported(founder, 'may join')]).toEqual([1, false]);
+  });
+});

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Layout table for changes of the members. The reference does not have these messages and skips them. See ADR 204. */
+import { ascii, boolean32, group, i32, i64, message } from '../../sbe-rows.ts';
+import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
+
+const SENDER = i32.about('The sender.');
+const ENDPOINTS = ascii.about('As in aeron.cluster.member.endpoints.');
+
+export const memberConfiguration = message(
+  cluster,
+  1010,
+  'MemberConfiguration',
+  {
+    termId: i64.at(0).about('Latest term whose leader is known to have had these members.'),
+    changeTermId: i64.at(8).about('Term that has ended with the change to these members. -1: they are the founders.'),
+    nextMemberId: i32.at(16).about('All lower ids have been used.'),
+    memberId: SENDER.at(20),
+    isCommitted: boolean32.at(24).about('No election can undo the change.'),
+    isAnswer: boolean32.at(28).about('It gets no answer.'),
+    members: group({
+      id: i32.at(0),
+      role: i32.at(4).about('0: voter, 1: learner, 2: standby.'),
+      moveCount: i32.at(8).about('Rises with each change of the endpoints.'),
+      endpoints: ENDPOINTS,
+    }),
+  },
+  { doc: 'The members of the cluster, as the sender has stored them.' },
+);
+
+export const memberRequest = message(
+  cluster,
+  1011,
+  'MemberRequest',
+  {
+    correlationId: i64.at(0),
+    leadershipTermId: LEADERSHIP_TERM_ID.at(8),
+    clusterSessionId: i64.at(16).about('-1 unless a client sends it.'),
+    memberId: i32.at(24).about('The member that passes it on to the leader, or -1.'),
+    action: i32.at(28).about('0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove.'),
+    target: ascii.about('Id or address of a member.'),
+    address: ascii.about('The new address, for a move.'),
+  },
+  { doc: 'A client, a tool or a member asks the leader to list or change the members. It may be repeated.' },
+);
+
+export const memberResponse = message(
+  cluster,
+  1012,
+  'MemberResponse',
+  {
+    correlationId: i64.at(0),
+    memberId: SENDER.at(8),
+    code: i32.at(12).about('0: done, 1: ask again, 2: refused.'),
+    text: ascii,
+  },
+  { doc: 'Answers the MemberRequest of a member, or refuses a MemberJoinRequest.' },
+);
+
+export const memberJoinRequest = message(
+  cluster,
+  1013,
+  'MemberJoinRequest',
+  {
+    clusterId: i32.at(0),
+    appVersion: i32.at(4),
+    timeUnit: i32.at(8),
+    serviceCount: i32.at(12),
+    isStandby: boolean32.at(16),
+    endpoints: ENDPOINTS,
+  },
+  { doc: 'A new member asks any ingress to be added. It gets a MemberConfiguration on its consensus channel.' },
+);
