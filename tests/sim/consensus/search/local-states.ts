@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there. */
+import type { Configuration } from '@aeron/cluster/consensus/configuration';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 import type { LogEnd } from '@aeron/cluster/consensus/quorum';
 import type { ElectionState } from '@aeron/cluster/consensus/states';
 import { type Disk, type MemberEvent, SearchedMember } from './searched-member.ts';
 
-export const MEMBER_COUNT = 3;
-/** The adapter joins logs without these. */
-const UNUSED_MESSAGES = ['CatchupPosition', 'StopCatchup'];
+/** The adapter joins logs without the first two. The third affects only timing. */
+const UNUSED_MESSAGES = ['CatchupPosition', 'StopCatchup', 'LeadershipTransfer'];
 
 /** Fields that affect only timing and sessions. Fixed values keep the number of messages small. */
 const WITHOUT_HINTS: Partial<Record<MemberMessage['type'], object>> = {
@@ -23,6 +23,8 @@ export interface LocalState {
   readonly latestTermId: number;
   /** The entries that it takes for committed. */
   readonly committed: string;
+  /** The term that it leads, if a quorum has stored that; otherwise -1. */
+  readonly committedTermId: number;
   /** Distance to its leader in the ring: 0 if it leads, -1 without a leader. */
   readonly leaderOffset: number;
   readonly origin: { readonly disk: Disk; readonly events: readonly MemberEvent[] };
@@ -42,6 +44,28 @@ export class LocalStates {
   readonly #starts = new WeakMap<Disk, LocalState>();
   readonly #events = new Map<string, MemberEvent>();
 
+  readonly #memberCount: number;
+  readonly #heard = new WeakMap<Configuration, MemberEvent[]>();
+
+  constructor(memberCount: number) {
+    this.#memberCount = memberCount;
+  }
+
+  /** A configuration with the ids of the member that is `offset` further in the ring. */
+  rotate(configuration: Configuration, offset: number): Configuration {
+    const members = configuration.members.map(({ id, role }) => ({ id: this.#idAt(id, offset), role }));
+    return { ...configuration, members: members.sort((left, right) => left.id - right.id) };
+  }
+
+  /** The event by which that member hears of the configuration. */
+  heard(configuration: Configuration, offset: number): MemberEvent {
+    const events = cached(this.#heard, configuration, () => []);
+    events[offset] ??= this.#intern(
+      JSON.stringify({ type: 'configurationHeard', configuration: this.rotate(configuration, offset) }),
+    );
+    return events[offset];
+  }
+
   start(disk: Disk): LocalState {
     return cached(this.#starts, disk, () => this.#stateOf(new SearchedMember(disk), { disk, events: [] }));
   }
@@ -56,16 +80,27 @@ export class LocalStates {
       }
       const sent = searched.sent
         .filter(({ message }) => !UNUSED_MESSAGES.includes(message.type))
-        .map(({ memberId, message }) => ({ offset: memberId, message: this.#translate(message, memberId) }));
+        .map(({ changeTermId, memberId, message }) => ({
+          offset: memberId,
+          message: this.#translate({ ...message, changeTermId }, memberId),
+        }));
       return { next: this.#stateOf(searched, origin), sent, crashes: searched.written.map((disk) => this.start(disk)) };
     });
   }
 
-  #translate(message: MemberMessage, offset: number): MemberEvent {
+  #translate(message: MemberMessage & { changeTermId: number | undefined }, offset: number): MemberEvent {
     const text = JSON.stringify({ ...message, ...WITHOUT_HINTS[message.type] }, (name, value) =>
-      name.endsWith('MemberId') ? (value + MEMBER_COUNT - offset) % MEMBER_COUNT : value,
+      name.endsWith('MemberId') ? this.#idAt(value, offset) : value,
     );
+    return this.#intern(text);
+  }
+
+  #intern(text: string): MemberEvent {
     return cached(this.#events, text, () => JSON.parse(text));
+  }
+
+  #idAt(id: number, offset: number): number {
+    return (id + this.#memberCount - offset) % this.#memberCount;
   }
 
   #stateOf({ disk, key, member }: SearchedMember, origin: LocalState['origin']): LocalState {
@@ -77,6 +112,7 @@ export class LocalStates {
       electionState,
       latestTermId: votes.latestTermId,
       committed: disk.entries.slice(0, log.quorumPosition),
+      committedTermId: role.name === 'LEADER' && electionState === 'CLOSED' ? member.leadershipTermId : -1,
       leaderOffset: role.name === 'FOLLOWER' ? role.leader.leaderMemberId : { LEADER: 0, ELECTOR: -1 }[role.name],
       origin,
       edges: new Map(),

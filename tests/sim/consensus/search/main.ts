@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 all,2,2`: searches with each concurrency, terms and entries. */
+/** `npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 all,2,2,vvl`: searches with each concurrency, terms, entries and roles. */
 import { type Bounds, search } from './search.ts';
 
 for (const text of process.argv.slice(2)) {
-  const [, concurrency, terms, entries] = /^(pairs|all|delays),(\d),(\d)$/.exec(text) ?? [];
+  const [, concurrency, terms, entries, roles] = /^(pairs|all|delays),(\d),(\d)(?:,(v[vl]{2,3}))?$/.exec(text) ?? [];
   if (concurrency === undefined) {
-    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES: bounds=${text}`);
+    throw new Error(`expected pairs|all|delays,TERMS,ENTRIES[,ROLES]: bounds=${text}`);
   }
-  const states = search({ concurrency, terms: Number(terms), entries: Number(entries) } as Bounds);
+  const states = search({ concurrency, terms: Number(terms), entries: Number(entries), roles } as Bounds);
   console.log(`safe: bounds=${text} states=${states}`);
 }

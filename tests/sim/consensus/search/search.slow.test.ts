@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
+import { Member } from '@aeron/cluster/consensus/member';
 import { Votes } from '@aeron/cluster/consensus/votes';
 import { forgetEmptyTerms } from '../forget-empty-terms.ts';
 import { search } from './search.ts';
@@ -9,6 +10,7 @@ afterEach(() => jest.restoreAllMocks());
 it.each([
   { concurrency: 'pairs', terms: 3, entries: 1 },
   { concurrency: 'all', terms: 2, entries: 0 },
+  { concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' },
 ] as const)('finds every state safe: %j', (bounds) => {
   expect(search(bounds)).toBeGreaterThan(10_000);
 });
@@ -21,4 +23,13 @@ it('finds the loss if a vote is no promise', () => {
 it('finds the loss if empty terms are forgotten', () => {
   forgetEmptyTerms();
   expect(() => search({ concurrency: 'pairs', terms: 4, entries: 1 })).toThrow('without a committed entry');
+});
+
+it('finds two quorums if a leader changes the members before a quorum has stored its term', () => {
+  jest.spyOn(Member.prototype, 'mayChangeMembers', 'get').mockImplementation(function (this: Member) {
+    return this.role.name === 'LEADER';
+  });
+  expect(() => search({ concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' })).toThrow(
+    'elected by different voters',
+  );
 });

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Visits every state that three members with the real rules can reach within bounds, breadth first. At any moment a
+ * Visits every state that a few members with the real rules can reach within bounds, breadth first. At any moment a
  * member may campaign, time out, record an entry, repeat its messages, or crash, also between two disk writes.
  * Any message may be lost. Otherwise it arrives at once, and so does its answer.
+ *
+ * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may hear the
+ * configuration of any other.
  */
+import { foundingConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
-import { cached, type LocalState, LocalStates, MEMBER_COUNT } from './local-states.ts';
+import { cached, type LocalState, LocalStates } from './local-states.ts';
 import type { MemberEvent } from './searched-member.ts';
 
 export interface Bounds {
@@ -14,18 +18,22 @@ export interface Bounds {
   /** In each log. */
   readonly entries: number;
   /**
-   * - `pairs`: when two members talk, the third one restarts; after a crash and before a campaign, all others do.
+   * - `pairs`: when two members talk, the others restart; after a crash and before a campaign, all others do.
    *   That reaches the most terms.
-   * - `all`: all three keep their memory, so deposed leaders and rival candidates go on.
+   * - `all`: all keep their memory, so deposed leaders and rival candidates go on.
    * - `delays`: in addition, one message at a time may arrive at any later moment, and repeatedly.
    */
   readonly concurrency: 'pairs' | 'all' | 'delays';
+  /** One letter for each of three or four members at the start: `v` for a voter, `l` for a learner. Default: three fixed voters. */
+  readonly roles?: string | undefined;
 }
 
 interface World {
   readonly members: readonly LocalState[];
   /** The longest log that any member has ever taken for committed. */
   readonly committed: string;
+  /** The latest term that a quorum has stored. It is tracked only if the members change. */
+  readonly committedTermId: number;
   readonly delayed: { readonly to: number; readonly message: MemberEvent } | undefined;
   readonly parent: World | undefined;
   readonly action: string;
@@ -35,8 +43,10 @@ const CAMPAIGN = { type: 'campaign' } as const;
 const TIMEOUT = { type: 'timeout' } as const;
 const TICK = { type: 'tick' } as const;
 const RECORD = [...'0123456789'].map((entry) => ({ type: 'record', entry }) as const);
+const CHANGE = [0, 1, 2, 3].map((memberId) => ({ type: 'change', memberId }) as const);
 /** A message and its answer. */
 const HOPS = 2;
+const FIXED = foundingConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
 const ID_LIMIT = 2 ** 17;
 
 /** @returns the number of states. @throws Error with a shortest way to a state that is not safe. */
@@ -46,18 +56,26 @@ export function search(bounds: Bounds): number {
 
 class Search {
   readonly #bounds: Bounds;
-  readonly #local = new LocalStates();
-  /** By delayed message and committed entries. */
+  readonly #local: LocalStates;
+  /** By delayed message and what is committed. */
   readonly #seen = new Map<MemberEvent | undefined, Map<string, Set<number>>>();
   readonly #queue: World[] = [];
 
   constructor(bounds: Bounds) {
     this.#bounds = bounds;
+    this.#local = new LocalStates(bounds.roles?.length ?? 3);
   }
 
   run(): number {
-    const empty = this.#local.start({ candidateTermId: -1, terms: [], entries: '' });
-    this.#visit({ members: [empty, empty, empty], committed: '', delayed: undefined, parent: undefined, action: '' });
+    const { roles } = this.#bounds;
+    const founders = [...(roles ?? 'vvv')].map(
+      (letter, id) => ({ id, role: letter === 'v' ? 'voter' : 'learner' }) as const,
+    );
+    const members = founders.map(({ id }) => {
+      const configuration = roles === undefined ? undefined : this.#local.rotate(foundingConfiguration(founders), id);
+      return this.#local.start({ candidateTermId: -1, terms: [], entries: '', configuration });
+    });
+    this.#visit({ members, committed: '', committedTermId: -1, delayed: undefined, parent: undefined, action: '' });
     for (const world of this.#queue) {
       try {
         checkSafety(world);
@@ -78,6 +96,7 @@ class Search {
       if (record !== undefined) {
         this.#apply(world, id, record, 0);
       }
+      this.#expandChanges(world, id);
       const isInPairs = this.#bounds.concurrency === 'pairs';
       if (state.electionState !== 'CANVASS' && !isInPairs) {
         this.#apply(world, id, TIMEOUT, 0);
@@ -90,6 +109,21 @@ class Search {
         this.#apply(world, delayed.to, delayed.message, 1);
       }
       this.#visit({ ...world, delayed: undefined, parent: world, action: 'loss' });
+    }
+  }
+
+  #expandChanges(world: World, id: number): void {
+    const { disk, leaderOffset } = memberOf(world, id);
+    const { configuration } = disk;
+    for (const { id: offset } of configuration?.members.slice(1) ?? []) {
+      const to = (id + offset) % world.members.length;
+      if (leaderOffset === 0) {
+        this.#apply(world, id, CHANGE[offset] as MemberEvent, 0);
+      }
+      const own = memberOf(world, to).disk.configuration;
+      if (configuration !== undefined && configuration.changeTermId !== own?.changeTermId) {
+        this.#apply(this.#alone(world, id, to), to, this.#local.heard(configuration, offset), 0);
+      }
     }
   }
 
@@ -112,31 +146,44 @@ class Search {
       this.#visit(this.#alone(change(before, id, crashed, `${event.type}, crash`), id));
     }
     for (const { message, offset } of sent) {
-      const to = (id + offset) % MEMBER_COUNT;
+      const to = (id + offset) % world.members.length;
       if (concurrency === 'delays' && world.delayed === undefined) {
         this.#visit({ ...world, delayed: { to, message } });
       }
       if (hops > 0 && !isPreVote(memberOf(world, to), message)) {
-        const third = id + MEMBER_COUNT - offset;
-        this.#apply(concurrency === 'pairs' ? this.#restart(world, third) : world, to, message, hops - 1);
+        this.#apply(this.#alone(world, id, to), to, message, hops - 1);
       }
     }
   }
 
-  #alone(world: World, id: number): World {
-    return this.#bounds.concurrency === 'pairs' ? this.#restart(this.#restart(world, id + 1), id + 2) : world;
+  /** In pairs, all members but these restart. */
+  #alone(world: World, id: number, partnerId = id): World {
+    let result = world;
+    for (let other = 0; other < world.members.length && this.#bounds.concurrency === 'pairs'; other++) {
+      result = other === id || other === partnerId ? result : this.#restart(result, other);
+    }
+    return result;
   }
 
   #restart(world: World, id: number): World {
-    return change(world, id % MEMBER_COUNT, this.#local.start(memberOf(world, id).disk), 'restart');
+    return change(world, id, this.#local.start(memberOf(world, id).disk), 'restart');
   }
 
   /** Rotations of the ring are the same state. */
   #visit(world: World): void {
-    const { committed, delayed } = world;
-    const key = delayed ? keyOf(world, delayed.to) : Math.min(keyOf(world, 0), keyOf(world, 1), keyOf(world, 2));
+    const { committed, committedTermId, delayed, members } = world;
+    // The only voter campaigns without being asked.
+    if (members.some(({ latestTermId }) => latestTermId >= this.#bounds.terms)) {
+      return;
+    }
+    let first = delayed?.to ?? 0;
+    for (let id = 1; id < members.length && delayed === undefined; id++) {
+      first = keyOf(world, id) < keyOf(world, first) ? id : first;
+    }
+    const key = keyOf(world, first);
+    const rest = members.length > 3 ? memberOf(world, first + 3).id : 0;
     const byCommitted = cached(this.#seen, delayed?.message, () => new Map<string, Set<number>>());
-    const seen = cached(byCommitted, committed, () => new Set<number>());
+    const seen = cached(byCommitted, `${committed} ${committedTermId} ${rest}`, () => new Set<number>());
     if (!seen.has(key)) {
       seen.add(key);
       this.#queue.push(world);
@@ -149,7 +196,7 @@ function isPreVote(receiver: LocalState, { type }: MemberEvent): boolean {
 }
 
 function memberOf({ members }: World, id: number): LocalState {
-  return members[id % MEMBER_COUNT] as LocalState;
+  return members[id % members.length] as LocalState;
 }
 
 function keyOf(world: World, first: number): number {
@@ -164,23 +211,63 @@ function change(world: World, id: number, state: LocalState, action: string): Wo
   }
   expectThat(state.id < ID_LIMIT, 'the bounds are too large');
   const committed = state.committed.startsWith(world.committed) ? state.committed : world.committed;
-  return { members: world.members.with(id, state), committed, delayed: world.delayed, parent: world, action };
+  const committedTermId = state.disk.configuration ? Math.max(world.committedTermId, state.committedTermId) : -1;
+  return {
+    members: world.members.with(id, state),
+    committed,
+    committedTermId,
+    delayed: world.delayed,
+    parent: world,
+    action,
+  };
 }
 
 /** Raft's properties: state machine safety, election safety, leader completeness, log matching. */
-function checkSafety({ committed, members }: World): void {
+function checkSafety(world: World): void {
+  const { committed, committedTermId, members } = world;
+  const ballots = members.map((_, id) => bestBallot(world, id));
   for (const [id, own] of members.entries()) {
+    const ballot = ballots[id];
     const { entries } = own.disk;
     expectThat(committed.startsWith(own.committed), 'different entries are committed');
+    expectThat(
+      (entries.startsWith(committed) && own.logEnd.logLeadershipTermId >= committedTermId) || ballot === undefined,
+      'a member could be elected without a committed entry',
+    );
+    expectThat(
+      ballots.every(
+        (rival) =>
+          !ballot || !rival || new Set([...ballot.voterIds, ...rival.voterIds]).size < ballot.quorum + rival.quorum,
+      ),
+      'two members could be elected by different voters',
+    );
     for (const other of members.filter((_, otherId) => otherId !== id)) {
-      const getsVote = compareLogs(own.logEnd, other.logEnd) >= 0;
-      expectThat(!getsVote || entries.startsWith(committed), 'a member could be elected without a committed entry');
-      if (getsVote && own.logEnd.logLeadershipTermId === other.logEnd.logLeadershipTermId) {
+      if (
+        compareLogs(own.logEnd, other.logEnd) >= 0 &&
+        own.logEnd.logLeadershipTermId === other.logEnd.logLeadershipTermId
+      ) {
         expectThat(own.leaderOffset !== 0 || other.leaderOffset !== 0, 'a term has two leaders');
         expectThat(entries.startsWith(other.disk.entries), 'logs that end in the same term differ');
       }
     }
   }
+}
+
+/** The voters that would take its configuration, and then vote for its log. Undefined if they are no quorum. */
+function bestBallot(world: World, id: number): { readonly voterIds: number[]; readonly quorum: number } | undefined {
+  const { disk, logEnd } = memberOf(world, id);
+  const { configuration = FIXED } = disk;
+  const { ids, includesSelf, quorum } = votersOf(configuration, 0);
+  const supporters = ids.filter((offset) => {
+    const voter = memberOf(world, id + offset);
+    const { configuration: own = FIXED } = voter.disk;
+    return (
+      compareLogs(logEnd, voter.logEnd) >= 0 &&
+      (own.changeTermId === configuration.changeTermId || replaces(configuration, own))
+    );
+  });
+  const voterIds = supporters.map((offset) => (id + offset) % world.members.length);
+  return includesSelf && voterIds.length >= quorum ? { voterIds, quorum } : undefined;
 }
 
 function expectThat(holds: boolean, violation: string): void {
@@ -192,7 +279,9 @@ function expectThat(holds: boolean, violation: string): void {
 function describe({ action, members, parent }: World): string {
   const columns = members.map(({ disk, electionState }) => {
     const terms = disk.terms.map((term) => `${term.leadershipTermId}@${term.termBaseLogPosition}`);
-    return `${electionState} vote=${disk.candidateTermId} terms=${terms} log=${disk.entries}`;
+    const { configuration } = disk;
+    const voters = configuration ? ` voterOffsets=${votersOf(configuration, 0).ids}@${configuration.termId}` : '';
+    return `${electionState} vote=${disk.candidateTermId} terms=${terms} log=${disk.entries}${voters}`;
   });
   return parent === undefined ? '' : `${describe(parent)}${action}: ${columns.join(' | ')}\n`;
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The real rules of one member, on an adapter whose operations end at once. Time stands still between timeouts.
- * Each member calls itself 0, and the next two in the ring 1 and 2. So all three share one graph of local states.
+ * Each member calls itself 0, and the next ones in the ring 1, 2 and so on. So all share one graph of local states.
  */
+import type { Configuration } from '@aeron/cluster/consensus/configuration';
 import { ConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, Send } from '@aeron/cluster/consensus/effects';
-import type { Input } from '@aeron/cluster/consensus/inputs';
+import type { ConfigurationHeard, Input } from '@aeron/cluster/consensus/inputs';
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import { Member } from '@aeron/cluster/consensus/member';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
@@ -16,10 +17,16 @@ export interface Disk {
   readonly terms: readonly LogTerm[];
   /** One digit per entry: the term that wrote it. Positions count entries. */
   readonly entries: string;
+  /** Undefined if the members never change. */
+  readonly configuration?: Configuration | undefined;
 }
 
 export type MemberEvent =
-  | MemberMessage
+  /** A member gets a message only if its configuration is from the same change as that of the sender. */
+  | (MemberMessage & { readonly changeTermId?: number | undefined })
+  | ConfigurationHeard
+  /** Removes a voter, or promotes a learner. */
+  | { readonly type: 'change'; readonly memberId: number }
   | { readonly type: 'campaign' | 'timeout' | 'tick' }
   | { readonly type: 'record'; readonly entry: string };
 
@@ -45,7 +52,7 @@ export class SearchedMember {
   readonly member: Member;
   disk: Disk;
   /** The messages of the last event, and the disk after each of its writes. */
-  sent: Send[] = [];
+  sent: (Send & { readonly changeTermId: number | undefined })[] = [];
   written: Disk[] = [];
   readonly #rules: ConsensusRules;
   #nowMs = 0;
@@ -55,20 +62,23 @@ export class SearchedMember {
     this.disk = { ...disk, terms: disk.terms.filter((term) => term.termBaseLogPosition <= appendPosition) };
     this.member = new Member(SETTINGS, { ...this.disk, appendPosition, commitPosition: 0 });
     this.#rules = new ConsensusRules(this.member);
-    this.#step(TICK);
+    if (this.member.peers.voters.length > 0) {
+      this.#step(TICK); // the only voter would begin a term at each restart
+    }
   }
 
   /** The state that decides votes, cuts and commits. If the rules get more such state, it must be added here. */
   get key(): string {
-    const { electionState, log, role, votes } = this.member;
-    const { candidateTermId, entries, terms } = this.disk;
+    const { electionState, log, peers, role, votes } = this.member;
+    const { candidateTermId, configuration, entries, terms } = this.disk;
     const countedPosition = electionState === 'CLOSED' ? log.quorumPosition : -1;
     return JSON.stringify([
-      [candidateTermId, entries, terms],
+      [candidateTermId, entries, terms, configuration],
+      electionState === 'CANDIDATE_BALLOT' && peers.voters.map(({ vote }) => vote),
       electionState === 'FOLLOWER_CATCHUP' ? 'CLOSED' : electionState,
       [votes.termId, votes.memberId, votes.promisedTermId, votes.latestTermId],
       [log.end, log.quorumPosition, log.commitPosition],
-      role.name === 'LEADER' && role.followers.map((each) => Math.max(each.confirmedPosition, countedPosition)),
+      role.name === 'LEADER' && role.voters.map((each) => Math.max(each.confirmedPosition, countedPosition)),
       role.name === 'FOLLOWER' && [
         role.leader.leaderMemberId,
         role.leader.leadershipTermId,
@@ -81,13 +91,19 @@ export class SearchedMember {
   handle(event: MemberEvent): void {
     this.sent = [];
     this.written = [];
+    if ('changeTermId' in event && event.changeTermId !== this.disk.configuration?.changeTermId) {
+      return;
+    }
     switch (event.type) {
+      case 'change':
+        this.#change(event.memberId);
+        break;
       case 'timeout':
         this.#nowMs += TIMEOUT_MS;
         break;
       case 'campaign':
         // Safety must not depend on the pre-vote, so the member gets any support that it wants.
-        for (const followerMemberId of [1, 2]) {
+        for (const { memberId: followerMemberId } of this.member.peers.voters) {
           this.#step({ ...this.member.canvassPosition(), followerMemberId });
         }
         this.#step(TICK);
@@ -104,7 +120,20 @@ export class SearchedMember {
       this.#step(TICK);
     }
     this.#reportProgress();
-    this.member.peers.forgetElection(); // one vote wins, and a leader answers each canvass at once
+    const supporters = this.member.peers.voters.filter(({ vote }) => vote === true);
+    this.member.peers.forgetElection(); // only votes count, and a leader answers each canvass at once
+    for (const peer of supporters) {
+      peer.vote = true;
+    }
+  }
+
+  /** Safety must not depend on the wait for the end of the log, or on who has caught up. */
+  #change(memberId: number): void {
+    const { configuration: old, leadershipTermId } = this.member;
+    const members = old.members.flatMap((each) =>
+      each.id !== memberId ? [each] : each.role === 'voter' ? [] : [{ ...each, role: 'voter' as const }],
+    );
+    this.#step({ type: 'changeMembers', configuration: { ...old, members }, leadershipTermId, logPosition: 0 });
   }
 
   #reportProgress(): void {
@@ -135,16 +164,28 @@ export class SearchedMember {
   }
 
   #carryOut(effect: Effect): Input[] {
-    const { entries, terms } = this.disk;
+    const { configuration, entries, terms } = this.disk;
     switch (effect.type) {
       case 'send':
-        this.sent.push(effect);
+        this.sent.push({ ...effect, changeTermId: this.disk.configuration?.changeTermId });
         return [];
       case 'storeCandidateTerm':
         this.#write({ candidateTermId: effect.candidateTermId });
         return [];
       case 'storeTerm':
-        this.#write({ terms: [...terms, effect] });
+        this.#write({
+          terms: [
+            ...terms,
+            { leadershipTermId: effect.leadershipTermId, termBaseLogPosition: effect.termBaseLogPosition },
+          ],
+          configuration: configuration && (effect.configuration ?? configuration),
+        });
+        return [];
+      case 'storeConfiguration':
+        if (configuration !== undefined) {
+          this.sent = []; // the heartbeats before a change are those of any tick
+          this.#write({ configuration: effect.configuration });
+        }
         return [];
       case 'closeLog':
         if (effect.truncatePosition >= 0) {
@@ -170,7 +211,7 @@ export class SearchedMember {
 
   #write(change: Partial<Disk>): void {
     // With this order, a crash between two writes has sent nothing that a crash before the event could not have.
-    if (this.sent.some(({ message }) => message.type !== 'CanvassPosition')) {
+    if (this.sent.some(({ message }) => !['CanvassPosition', 'LeadershipTransfer'].includes(message.type))) {
       throw new Error('a message was sent before a write of the same step');
     }
     this.disk = { ...this.disk, ...change };
