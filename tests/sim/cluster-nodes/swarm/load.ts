@@ -74,6 +74,11 @@ export class Load {
     return this.answeredIndex >= index;
   }
 
+  async countVoters(): Promise<number> {
+    const members = await (this.#clients[0] as ClusterClient).members({ timeoutMs: 45_000 });
+    return members.filter(({ role }) => role === 'voter').length;
+  }
+
   stop(): void {
     this.#isOver = true;
   }

@@ -40,6 +40,8 @@ export interface Plan {
   /** Comes before the faults. */
   readonly accident?: AccidentKind | undefined;
   readonly hasHostileClient?: boolean;
+  /** Whether each round that can bear the loss of a member begins to replace one. */
+  readonly replacesMembers?: boolean;
   readonly properties: Readonly<Record<string, string | undefined>>;
 }
 
@@ -78,7 +80,12 @@ export function choosePlan(seed: number): Plan {
   const kinds = ACCIDENT_KINDS.filter((kind) => plan.nodes > 1 || kind.endsWith('clock'));
   const chosen = random.chance(0.3) ? withAccident(plan, random.pick(kinds)) : plan;
   // The limits for that client are too low for the shipped lengths.
-  return { ...chosen, hasHostileClient: random.chance(0.2) && !('aeron.term.buffer.length' in plan.properties) };
+  const hasHostileClient = random.chance(0.2) && !('aeron.term.buffer.length' in plan.properties);
+  return {
+    ...chosen,
+    hasHostileClient,
+    replacesMembers: random.chance(0.3) && plan.nodes > 1,
+  };
 }
 
 export function withAccident(plan: Plan, accident: AccidentKind): Plan {

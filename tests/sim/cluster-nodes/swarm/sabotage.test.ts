@@ -13,6 +13,7 @@ const MAX_SEED = IS_UNGUIDED ? 1000 : 20;
 const CHEAP: Partial<Plan> = {
   nodes: 3,
   hasHostileClient: false,
+  replacesMembers: false,
   serviceCount: 1,
   clientCount: 1,
   stepMs: 8,

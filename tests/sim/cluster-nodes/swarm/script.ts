@@ -8,6 +8,7 @@ import { ACCIDENTS, type AccidentKind } from './accidents.ts';
 import { FAULTS, type Fault, type FaultKind, MAX_CLOCK_STEP_MS, skewed } from './faults.ts';
 import { Load } from './load.ts';
 import { type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
+import { beginReplacement } from './replacement.ts';
 import { Supervisor } from './supervisor.ts';
 import { awaitTrigger, type Trigger } from './triggers.ts';
 import { Vandal } from './vandal.ts';
@@ -48,6 +49,7 @@ export class Script {
   /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
   readonly #damaged = new Map<SimulatedNode, unknown>();
   #highestPosition = 0;
+  #isRemovalOver: (() => boolean) | undefined;
 
   constructor(cluster: TallyCluster, plan: Plan, hasKeys = false) {
     this.#cluster = cluster;
@@ -162,6 +164,9 @@ export class Script {
     const { random, nodes } = cluster;
     this.#rememberFiles();
     await cluster.advance(this.load.burst());
+    if (this.#plan.replacesMembers && this.#damaged.size === 0) {
+      await this.#beginReplacement();
+    }
     const faultCount = random.nextBetween(1, 3);
     for (let i = 0; i < faultCount; i++) {
       await this.#awaitMoment();
@@ -182,6 +187,31 @@ export class Script {
       await cluster.advance(skewed(random, 3000));
     }
     await cluster.advance(random.nextInt(random.pick(MAX_FAULT_MS)));
+  }
+
+  /** The member counts as damaged, because the others must do without it. */
+  async #beginReplacement(): Promise<void> {
+    const cluster = this.#cluster;
+    const { random, nodes } = cluster;
+    const node = (random.chance(0.3) ? cluster.leader : undefined) ?? random.pick(nodes);
+    this.#count('replacement');
+    this.#damaged.set(node, node.service);
+    this.#isRemovalOver = beginReplacement(cluster, node);
+    await cluster.advance(skewed(random, 5000));
+  }
+
+  async #awaitReplacement(): Promise<void> {
+    const cluster = this.#cluster;
+    if (this.#isRemovalOver !== undefined) {
+      await this.#expect('the end of the removal', this.#isRemovalOver);
+      this.#isRemovalOver = undefined;
+      for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; (await this.load.countVoters()) < cluster.nodes.length; ) {
+        if (cluster.nowMs > endMs) {
+          throw new Error('timed out waiting for the new member to vote');
+        }
+        await cluster.advance(POLL_MS);
+      }
+    }
   }
 
   /** Waits for the time of the next fault: a random one, or one just after a change that can be expected now. */
@@ -295,6 +325,7 @@ export class Script {
     }
     cluster.note('all faults have ended');
     await this.#expectService('service after the faults');
+    await this.#awaitReplacement();
     const index = this.load.answeredIndex;
     await this.#expect('all members to be ready', () =>
       nodes.every(

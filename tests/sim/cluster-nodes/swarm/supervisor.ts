@@ -58,6 +58,9 @@ export class Supervisor {
       if (this.#excuses.get(node) === 'this process') {
         this.#excuses.delete(node);
       }
+      if (node.hasEndedCleanly) {
+        node.wipeDisk(); // it was removed, and joins again
+      }
       this.#startedMs.set(node, this.#cluster.nowMs);
       node.start();
     }

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An operator replaces a member while the faults go on: it is removed, emptied, added under a new id, and promoted. */
+import { ClusterTool } from '@aeron/cluster';
+import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+
+/** Longer than a member repeats the request. A power cut ends the tool without a result. */
+const TOOL_LIMIT_MS = 31_000;
+
+/**
+ * Begins the removal. The supervisor does the rest when the member has ended.
+ *
+ * @returns whether the request is over.
+ */
+export function beginReplacement(cluster: SimulatedCluster, node: SimulatedNode): () => boolean {
+  const { nodes, random } = cluster;
+  const others = nodes.filter((other) => other !== node);
+  node.properties['aeron.cluster.join'] = others.map(({ host, id }) => `${host.name}:${9002 + 100 * id}`).join();
+  const platform = cluster.world.platform(random.pick(nodes).host.name);
+  let endMs = cluster.nowMs + TOOL_LIMIT_MS;
+  cluster.note(`${node.host.name} is to be replaced`);
+  // Other faults may defeat the command. What counts is what the cluster does.
+  new ClusterTool('/data/cluster', { platform, print: (line) => cluster.note(`remove-member: ${line}`) })
+    .run('remove-member', node.address)
+    .then(
+      (status) => {
+        endMs = status === 0 ? 0 : endMs;
+      },
+      (error) => cluster.note(`remove-member: ${error.message}`),
+    );
+  return () => cluster.nowMs >= endMs;
+}
