@@ -19,6 +19,8 @@ import type { SeededRandom } from '@aeron/core/testing';
 import { type Machine, shell, timed } from './machine.ts';
 
 export const CLUSTER_PROGRAMS = join(import.meta.dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin');
+const INGRESS_PORT = 9002;
+const CHANGE_LIMIT_MS = 90_000;
 const KILLS_DURING_START = 4;
 const DAMAGE_RANGE_LENGTH = 32 * 1024 * 1024;
 
@@ -96,12 +98,54 @@ export const MACHINE_FAULTS: Readonly<Record<string, Fault>> = {
       }
     });
   },
-  snapshot: ({ leader }) => {
-    const command = [join(CLUSTER_PROGRAMS, 'cluster-tool.js'), `${leader.dataDirectory}/cluster`, 'snapshot'];
-    // A network fault may prevent it.
-    return new Promise((resolve) => execFile(process.execPath, command, { timeout: 20_000 }, resolve));
-  },
+  // A network fault may prevent it.
+  snapshot: ({ leader }) => runTool(leader, 'snapshot'),
+  replace,
 };
+
+/** Removes the victim, maybe while a member is killed. Then it joins with an empty disk, under a new id. */
+async function replace({ machines, others, random, victim }: Scene): Promise<void> {
+  const remove = () => runTool(random.pick(others), 'remove-member', `${victim.address}:${INGRESS_PORT}`);
+  const disturb = async (): Promise<void> => {
+    await delay(random.nextBetween(0, 1500));
+    if (random.chance(0.5)) {
+      await random.pick(machines).stop();
+      await delay(random.nextBetween(0, 3000));
+    }
+    for (const machine of machines) {
+      machine.healNetwork();
+      machine.start();
+    }
+  };
+  await Promise.all([remove(), disturb()]);
+  await repeat('the removal', async () => (await remove()) !== undefined);
+  await victim.stop();
+  rmSync(victim.dataDirectory, { recursive: true });
+  victim.environment['AERON_CLUSTER_JOIN'] = others.map(({ address }) => `${address}:${INGRESS_PORT}`).join();
+  victim.start();
+  await disturb();
+  // The next round may damage a disk, which only a minority of the voters may suffer.
+  await repeat('the promotion', async () => {
+    const voters = (await runTool(victim, 'list-members'))?.split('passiveMembers')[0];
+    return voters?.includes(`${victim.address}:${INGRESS_PORT}`) === true;
+  });
+}
+
+async function repeat(what: string, attempt: () => Promise<boolean>): Promise<void> {
+  for (const endMs = performance.now() + CHANGE_LIMIT_MS; !(await attempt()); await delay(500)) {
+    if (performance.now() > endMs) {
+      throw new Error(`timed out waiting for ${what}`);
+    }
+  }
+}
+
+/** @returns the output; undefined if the command has failed. */
+function runTool({ dataDirectory }: Machine, ...args: string[]): Promise<string | undefined> {
+  const command = [join(CLUSTER_PROGRAMS, 'cluster-tool.js'), `${dataDirectory}/cluster`, ...args];
+  return new Promise((resolve) =>
+    execFile(process.execPath, command, { timeout: 20_000 }, (error, output) => resolve(error ? undefined : output)),
+  );
+}
 
 function disconnect(one: Machine, other: Machine): void {
   one.drop(`ip saddr ${other.address}`);

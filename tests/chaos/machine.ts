@@ -38,6 +38,8 @@ export class Machine {
   readonly reportFile: string;
   /** The arguments of Node at the next start. */
   program: readonly string[] = [];
+  /** Further environment variables for the next start. */
+  readonly environment: Record<string, string> = {};
   /** How often the process has ended by itself. */
   exitCount = 0;
   readonly #outputFile: string;
@@ -66,7 +68,12 @@ export class Machine {
       return;
     }
     clearTimeout(this.#restart);
-    const env = { ...process.env, AERON_DIR: `/dev/shm/${this.name}`, CHAOS_REPORT_FILE: this.reportFile };
+    const env = {
+      ...process.env,
+      ...this.environment,
+      AERON_DIR: `/dev/shm/${this.name}`,
+      CHAOS_REPORT_FILE: this.reportFile,
+    };
     const child = spawn('nsenter', [`--net=/run/netns/${this.name}`, process.execPath, ...this.program], { env });
     this.#child = child;
     for (const input of [child.stdout, child.stderr]) {

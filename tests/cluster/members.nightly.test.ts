@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, the same is proven by cluster/members and sim/cluster-nodes/members.
+import { ChangingCluster, LIMIT_MS } from './support/changing-cluster.ts';
+
+jest.setTimeout(4 * LIMIT_MS);
+
+it('a cluster grows from 1 to 3 to 5, gets five new machines and shrinks to 3, and no call waits for 3 s', async () => {
+  await using cluster = new ChangingCluster();
+  await cluster.found();
+  await cluster.add(2);
+  await cluster.add(2);
+  for (let count = 0; count < 5; count++) {
+    await cluster.add();
+    await cluster.removeOldest();
+  }
+  await cluster.removeOldest();
+  await cluster.removeOldest();
+  const longestMs = await cluster.check();
+  console.log(`the longest call: waitedMs=${Math.round(longestMs)}`);
+  expect(longestMs).toBeLessThan(3000);
+});
