@@ -263,6 +263,21 @@ describe('a service container', () => {
     expect(received).toEqual(texts.map((text) => `${text}\0`));
   });
 
+  it('waits for the next request if the log has gone on before the service has joined it', async () => {
+    const service = new ListService();
+    const module = await joined(service);
+    const { logPosition } = module;
+    module.commit(module.message(1, 'one'));
+    await module.until(() => service.list.length === 1);
+    module.join({ logPosition });
+    await module.until(() => errors.length > 0);
+    expect(errors[0]).toContain('has left this log');
+    module.join();
+    await module.awaitAck(3);
+    module.commit(module.message(1, 'two'));
+    await module.until(() => service.list.length === 2);
+  });
+
   it('joins a log that comes late', async () => {
     const service = new ListService();
     const module = await ScriptedModule.open(stage);

@@ -192,8 +192,12 @@ export class ServiceLife {
   /** Applies all entries before the start of this log. */
   *#reach({ logPosition }: JoinRequest, { joinPosition }: Image): Task<void> {
     const { state, aeron, archiveConfig } = this.#dependencies;
-    if (joinPosition !== logPosition || joinPosition < state.logPosition) {
-      const facts = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
+    const facts = `logPosition=${logPosition} joinPosition=${joinPosition} servicePosition=${state.logPosition}`;
+    if (joinPosition > logPosition) {
+      // Only the module's subscription holds the position. A new election closes it, and another request follows.
+      throw new AeronError('CLUSTER', `the consensus module has left this log: ${facts}`);
+    }
+    if (joinPosition < logPosition || joinPosition < state.logPosition) {
       throw new AgentTerminationError(`the log does not continue at the position of the service: ${facts}`);
     }
     if (state.logPosition < joinPosition) {
