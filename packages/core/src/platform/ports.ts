@@ -288,7 +288,8 @@ export interface DatagramSocket {
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one.
+   * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one. Whatever a poll below its limit
+   * leaves behind is announced by `onReadable`.
    *
    * @returns number of bytes received.
    */

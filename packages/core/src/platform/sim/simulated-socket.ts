@@ -98,7 +98,8 @@ export class SimulatedSocket implements DatagramSocket {
 
   poll(handler: DatagramHandler, context: number, limit: number): number {
     let bytesReceived = 0;
-    for (let count = Math.min(limit, this.#waiting.length); count > 0 && this.state === 'open'; count--) {
+    // A simulated attacker answers at once, so datagrams can arrive during the poll.
+    for (let count = 0; count < limit && this.#waiting.length > 0 && this.state === 'open'; count++) {
       const { content, sourceAddress, sourcePort } = this.#waiting.shift() as Received;
       this.#waitingLength -= content.length;
       bytesReceived += content.length;
