@@ -24,7 +24,7 @@ import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './repla
 
 const COMMANDS_PER_CYCLE = 10;
 /** Nothing signals that the subscribers of a replay have gone, or have stalled for too long. */
-const CHECK_INTERVAL_NS = 100_000_000;
+const IDLE_VISIT_INTERVAL_NS = 100_000_000;
 
 /** The dependencies that the replayer's thread provides. */
 export interface ReplayerDependencies extends Omit<ReplayDependencies, 'header' | 'checksum'> {
@@ -140,7 +140,7 @@ export class Replayer implements Agent {
       } else if (session.state !== 'REPLAYING') {
         session.duty.poll();
       } else if (session.duty.timerIndex < 0) {
-        session.duty.wakeAt(nowNs + 1, CHECK_INTERVAL_NS);
+        session.duty.wakeAt(nowNs + 1, IDLE_VISIT_INTERVAL_NS);
       }
       this.#dependencies.fileIo?.publish();
       return workCount;

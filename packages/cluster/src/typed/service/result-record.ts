@@ -18,6 +18,7 @@ const POSITION = 0;
 const TIME = 8;
 const HASH = 16;
 const CHECKSUM = 20;
+const CHECKED_WORDS = [POSITION, POSITION + 4, TIME, TIME + 4, HASH];
 
 export class ResultRecord {
   readonly #cluster: Cluster;
@@ -43,19 +44,17 @@ export class ResultRecord {
   onEntry(hash: number): void {
     const { logPosition, time } = this.#cluster;
     const expected = this.#expected;
-    if (expected !== undefined) {
-      if (logPosition < expected.logPosition) {
-        return;
-      }
-      if (logPosition === expected.logPosition && time === expected.time && hash !== expected.hash) {
-        throw new AgentTerminationError(
-          `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
-            'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
-            `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
-        );
-      }
-      this.#expected = undefined;
+    if (expected !== undefined && logPosition < expected.logPosition) {
+      return;
     }
+    if (logPosition === expected?.logPosition && time === expected.time && hash !== expected.hash) {
+      throw new AgentTerminationError(
+        `replaying the log gives other results than this member had before: logPosition=${logPosition}. ` +
+          'Restore the code that the handlers call, and make the change in a new version with upgrade(). ' +
+          `If no code has changed, a handler is not deterministic. To accept the new results, delete ${this.#path}`,
+      );
+    }
+    this.#expected = undefined;
     const view = this.#file?.view;
     if (view !== undefined) {
       const offset = this.#offset;
@@ -83,9 +82,8 @@ export class ResultRecord {
       files.kind(this.#path) === 'file'
         ? mapper.map(this.#path, { access: 'read-write' })
         : mapper.create(this.#path, FILE_LENGTH, { sparse: false });
-    const view = new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH);
-    this.#file = { view, unmap: () => mapped.unmap() };
-    this.#expected = newestNote(view);
+    this.#file = { view: new DataView(mapped.memory, mapped.memoryOffset, FILE_LENGTH), unmap: () => mapped.unmap() };
+    this.#expected = newestNote(this.#file.view);
   }
 }
 
@@ -102,9 +100,5 @@ export function newestNote(view: DataView): { logPosition: number; time: number;
 }
 
 function checksumOf(view: DataView, offset: number): number {
-  let checksum = 0;
-  for (let field = 0; field < CHECKSUM; field += 4) {
-    checksum = mix(checksum, view.getInt32(offset + field, true));
-  }
-  return checksum;
+  return CHECKED_WORDS.reduce((checksum, field) => mix(checksum, view.getInt32(offset + field, true)), 0);
 }

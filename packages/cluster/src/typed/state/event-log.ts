@@ -235,14 +235,11 @@ export class EventLog {
     if (position >= tailPosition || position < this.firstPosition) {
       return this.#tail[position - tailPosition];
     }
-    const known = this.#decoded?.events[position - this.#decoded.block.firstPosition];
-    if (known !== undefined) {
-      return known;
+    if (this.#decoded?.events[position - this.#decoded.block.firstPosition] === undefined) {
+      const block = this.#blocks.all.findLast(({ firstPosition }) => firstPosition <= position) as Block;
+      this.#decoded = { block, events: decode(this.#blocks.read(block)) as StoredEvent[] };
     }
-    const block = this.#blocks.all.findLast(({ firstPosition }) => firstPosition <= position) as Block;
-    const events = decode(this.#blocks.read(block)) as StoredEvent[];
-    this.#decoded = { block, events };
-    return events[position - block.firstPosition];
+    return this.#decoded.events[position - this.#decoded.block.firstPosition];
   }
 
   #gone(position: number): Outcome {

@@ -118,11 +118,8 @@ export class TableStore {
   }
 
   #table(name: string): ManagedTable {
-    let table = this.#tables.get(name);
-    if (table === undefined) {
-      table = new ManagedTable(this, name, new OrderedMap());
-      this.#tables.set(name, table);
-    }
+    const table = this.#tables.get(name) ?? new ManagedTable(this, name, new OrderedMap());
+    this.#tables.set(name, table);
     return table;
   }
 }
