@@ -8,6 +8,9 @@ import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
+/** A driver that sleeps updates the position of a receiver only with its next status message. */
+const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
+
 export class LogWatch {
   readonly #dependencies: LogDependencies;
   readonly #duty: Duty;
@@ -125,7 +128,7 @@ export class LogWatch {
       .map((id) => (id === NULL_COUNTER_ID ? undefined : aeron.countersReader.getCounterValue(id)));
     const isLasting = position < highestPosition && position === this.#gapPosition;
     this.#gapPosition = position < highestPosition && !isLasting ? position : undefined;
-    this.#gapCheckAtNs = nowNs + config.leaderHeartbeatTimeoutNs;
+    this.#gapCheckAtNs = nowNs + Math.max(config.leaderHeartbeatTimeoutNs, MIN_GAP_CHECK_INTERVAL_NS);
     return isLasting;
   }
 }
