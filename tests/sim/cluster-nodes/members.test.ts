@@ -157,6 +157,9 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
     await expect(client.moveMember(alive.id, 'node9:9000')).rejects.toThrow('would cost the quorum');
     await expect(client.addMember(`node${alive.id}:${9001 + 100 * alive.id}`)).rejects.toThrow('is in use');
+    // The running member would announce its endpoints again, and each round would cost an election.
+    const endpoints = [9, 3, 4, 5, 1].map((offset) => `node${alive.id}:${9000 + 100 * alive.id + offset}`);
+    await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow('keeps its consensus endpoint');
     await expect(client.promoteMember(7)).rejects.toThrow('no such member');
     expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([
       0,
@@ -243,5 +246,61 @@ it('with keys, only the key of a member adds members', () => {
     await expect(client.removeMember(1)).rejects.toThrow('not authorised');
     await expectService(cluster, client);
     expect([added.service.count, hasReported(founder, 'may join')]).toEqual([1, false]);
+  });
+});
+
+it('with keys, nobody joins through an ingress that is open to clients without keys', () => {
+  const properties = { ...KEY_PROPERTIES, 'aeron.cluster.ingress.channel': 'aeron:udp?term-length=64k|security=off' };
+  const prepare = (cluster: SimulatedCluster): void => {
+    cluster.addNode();
+    giveKeys(cluster);
+  };
+  const options = { service: createCounter, seed: 1, stepMs: 8, log: () => undefined, allowsNodeFailures: true };
+  return simulate({ ...options, nodes: 1, properties, prepare }, async (cluster) => {
+    const [founder, added] = cluster.nodes as [Node, Node];
+    await cluster.until(() => !added.isRunning || added.isReady);
+    expect(added.failure?.message).toContain('not authorised');
+    expect((await tool(cluster, founder, 'add-member', added.address))[0]).toBe(0);
+    await cluster.recover();
+  });
+});
+
+it('founders that may have different member lists refuse a change, which would give all of them one list', () => {
+  const prepare = ({ nodes }: SimulatedCluster): void => {
+    for (const { id, properties } of nodes) {
+      const port = 9003 + 100 * id;
+      properties[MEMBERS] = (properties[MEMBERS] ?? '').replace(`node${id}:${port}`, `0.0.0.0:${port}`);
+    }
+  };
+  const properties = { 'aeron.cluster.members.check': 'ids' };
+  return run({ properties, prepare, allowsNodeFailures: true }, async (cluster, client) => {
+    const added = cluster.addNode();
+    added.start();
+    await cluster.until(() => cluster.nodes.some(({ isRunning }) => !isRunning));
+    expect(added.failure?.message).toContain('unset aeron.cluster.members.check');
+    await expectService(cluster, client);
+  });
+});
+
+it('a member that was joining an earlier cluster at the same addresses does not bring back its members', () => {
+  let hasId = false;
+  const log = (line: string): void => {
+    hasId ||= line.includes('has joined the cluster');
+  };
+  return run({ nodes: 1, log }, async (cluster) => {
+    const [founder] = cluster.nodes as [Node];
+    const added = cluster.addNode();
+    added.start();
+    await cluster.until(() => hasId);
+    added.kill();
+    founder.kill();
+    founder.wipeDisk();
+    cluster.permitLoss();
+    founder.start();
+    const { leadershipTermId } = await cluster.awaitLeader();
+    added.start();
+    await cluster.advance(2000);
+    const [, members] = await tool(cluster, founder, 'list-members');
+    expect([members, founder.leadershipTermId]).toEqual([expect.not.stringContaining('node1'), leadershipTermId]);
   });
 });

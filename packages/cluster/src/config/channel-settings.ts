@@ -14,7 +14,7 @@ export const channelSettings = settingsTable(
     membersCheck: choice(['endpoints', 'ids'], {
       property: 'aeron.cluster.members.check',
       default: 'endpoints',
-      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a Java member moves to another address.',
+      doc: 'What the member list of another member must share with this one: ids and consensus endpoints, or only ids. One side with `ids` is enough. Use it while a Java member moves to another address. A leader with `ids` refuses to change the members.',
     }),
     memberEndpoints: text({
       property: 'aeron.cluster.member.endpoints',

@@ -207,7 +207,7 @@ export class ActiveMember {
           : survey.onMessage(message),
       digests: (message) => this.#divergence.onMessage(message),
       backups: (message, origin) => this.#backups.onMessage(message, origin),
-      configurations: (message) => started.configurations.onMessage(message),
+      configurations: (message, origin) => started.configurations.onMessage(message, origin),
       changes: (message) => this.changes.onMessage(message),
     };
     started.configurations.owner = {

@@ -10,9 +10,10 @@ import { AeronError, AgentTerminationError, toError } from '@aeron/core/internal
 import { addressOf, memberWith } from '../../config/cluster-members.ts';
 import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { type MemberConfiguration, memberLike, withMove, withMovesOf } from '../../files/member-configuration.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
-import type { ConfigurationMessage } from './member-inbox.ts';
+import type { ConfigurationMessage, Origin } from './member-inbox.ts';
 import type { MemberLinks } from './member-links.ts';
 import { versionOf } from './peer-gate.ts';
 
@@ -85,15 +86,21 @@ export class ConfigurationExchange {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ConfigurationMessage): void {
+  onMessage(message: ConfigurationMessage, { hasHistory }: Origin): void {
     const { config, memberFiles, roster } = this.#dependencies;
     const heard = configurationOf(message);
     // A restored member begins a cluster of its own.
     if (memberFiles.record.isRestored === true || this.ending !== undefined) {
       return;
     }
-    const isNewer = replaces(heard, roster.configuration);
-    const next = isNewer ? withMovesOf(heard, roster.configuration) : withMovesOf(roster.configuration, heard);
+    // A sender without a history id may have its configuration from another cluster, so it speaks only for itself.
+    const isProven = hasHistory || (memberFiles.record.historyId ?? NO_HISTORY) === NO_HISTORY;
+    const isSameChange = heard.changeTermId === roster.configuration.changeTermId;
+    const members = heard.members.filter(({ id }) => isProven || (isSameChange && id === message.memberId));
+    const isNewer = isProven && replaces(heard, roster.configuration);
+    const next = isNewer
+      ? withMovesOf(heard, roster.configuration)
+      : withMovesOf(roster.configuration, { ...heard, members });
     const own = next.members.find(({ id }) => id === roster.memberId);
     if (own === undefined) {
       // Until then, the next leader may undo the removal.

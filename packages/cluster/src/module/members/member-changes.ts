@@ -10,6 +10,7 @@ import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
 import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { isSecure } from '../../client-security.ts';
 import { addressOf, memberWith } from '../../config/cluster-members.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -227,6 +228,10 @@ export class MemberChanges {
     if (this.#peers.inbox.hasReferencePeer || memberFiles.record.historyId === NO_HISTORY) {
       return "a cluster with Java members can't change its members. Replace those, and then restart the others";
     }
+    // A change gives all members the list of the leader, and a member ends if that has another address for it.
+    if (config.membersCheck === 'ids') {
+      return "a cluster whose member lists may differ can't change its members: give all the same list, and unset aeron.cluster.members.check";
+    }
     return config.appointedLeaderId === NULL_VALUE
       ? undefined
       : "a cluster with an appointed leader can't change its members: unset aeron.cluster.appointed.leader.id";
@@ -241,12 +246,16 @@ export class MemberChanges {
     return difference && `the new member has ${difference}`;
   }
 
-  /** A member gets all data. Without keys, it can't show the credentials that an authenticator wants. */
+  /**
+   * A member gets all data. Without keys, it can't show the credentials that an authenticator wants. With keys, an ingress
+   * may still be open to senders that have none.
+   */
   #denial(identity: Identity): string | undefined {
-    const { authenticator, authorisationService } = this.#dependencies;
+    const { aeron, authenticator, authorisationService } = this.#dependencies;
     const isAllowed =
       identity.startsWith('member:') ||
-      (authenticator === ALLOW_ALL_AUTHENTICATOR &&
+      (!isSecure(aeron) &&
+        authenticator === ALLOW_ALL_AUTHENTICATOR &&
         authorisationService.isAuthorised(CLUSTER_SCHEMA.id, JOIN_TEMPLATE_ID, undefined, new Uint8Array(0)));
     return isAllowed ? undefined : 'the new member is not authorised to add itself. Run cluster-tool add-member first';
   }

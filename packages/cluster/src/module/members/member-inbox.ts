@@ -21,10 +21,11 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { type Duty, isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { MemberMessage, ReadMessage, SurveyMessage } from '../../consensus/messages.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import type { ClusterMessageFields } from '../../message-writer.ts';
 import { routeRequest } from '../../route-request.ts';
-import { type GateDependencies, hasStamp, PeerGate, stampedWallMs } from './peer-gate.ts';
+import { type GateDependencies, hasStamp, PeerGate, stampedHistoryId, stampedWallMs } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -60,6 +61,8 @@ export interface Origin {
   readonly memberId: number | undefined;
   /** The wall clock of the sender. The reference does not tell it. */
   readonly wallMs: number | undefined;
+  /** Whether the sender has a history id. The gate has compared it then. */
+  readonly hasHistory: boolean;
 }
 
 /** A message whose owner is left out is dropped. */
@@ -110,6 +113,7 @@ export class MemberInbox {
   readonly #gate: PeerGate;
   /** From the stamp of the current message. */
   #wallMs: number | undefined;
+  #hasHistory = false;
 
   constructor(subscription: Subscription, dependencies: GateDependencies, assembly: Ledger) {
     const handlers = Object.entries(ROUTES).map(([type, route]) => [
@@ -125,6 +129,7 @@ export class MemberInbox {
         return ControlledAction.CONTINUE;
       }
       this.#wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
+      this.#hasHistory = stampedHistoryId(buffer, offset, length) !== NO_HISTORY;
       try {
         routeRequest(router, buffer, offset, length, header);
       } catch (error) {
@@ -176,6 +181,6 @@ export class MemberInbox {
       Object.assign(message, { isFromReference: true });
     }
     const { correlationId: imageId, identity } = header.context as Image;
-    this.owners[owner]?.(message as never, { imageId, identity, memberId, wallMs });
+    this.owners[owner]?.(message as never, { imageId, identity, memberId, wallMs, hasHistory: this.#hasHistory });
   }
 }

@@ -296,7 +296,7 @@ export function stampedWallMs(buffer: AtomicBuffer, offset: number, length: numb
 }
 
 /** @returns `NO_HISTORY` if the message has no stamp. */
-function stampedHistoryId(buffer: AtomicBuffer, offset: number, length: number): number {
+export function stampedHistoryId(buffer: AtomicBuffer, offset: number, length: number): number {
   const at = offset + length - STAMP_LENGTH + OFFSETS.historyId;
   return hasStamp(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
 }

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides what a leader does with a request to change the members. See ADR 205. */
 import { isAeronError } from '@aeron/core/internal';
-import { addressOf, boundEndpoints, formatEndpoints, memberAt, memberWith } from '../../config/cluster-members.ts';
+import {
+  addressOf,
+  boundEndpoints,
+  type ClusterMember,
+  formatEndpoints,
+  memberAt,
+  memberWith,
+} from '../../config/cluster-members.ts';
 import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
 import { type ListedMember, type MemberConfiguration, memberLike, withMove } from '../../files/member-configuration.ts';
 import type { MemberRequest } from '../../member-request.ts';
@@ -62,13 +69,7 @@ function planGoal(
     return { type: 'change', configuration: { ...current, members }, text: `removes member ${id}` };
   }
   if (moved !== undefined) {
-    return formatEndpoints(moved) === member.endpoints
-      ? done(member)
-      : {
-          type: 'change',
-          configuration: withMove(current, { ...moved, id }),
-          text: `moves member ${id} to ${address}`,
-        };
+    return planMove(current, member, { ...moved, id }, address);
   }
   if (member.role === 'voter') {
     return done(member);
@@ -78,6 +79,26 @@ function planGoal(
   }
   const members = current.members.map((each) => (each === member ? { ...each, role: 'voter' as const } : each));
   return { type: 'change', configuration: { ...current, members }, text: `promotes member ${id}` };
+}
+
+function planMove(
+  current: MemberConfiguration,
+  member: ListedMember,
+  moved: ClusterMember,
+  address: string,
+): ChangePlan {
+  if (formatEndpoints(moved) === member.endpoints) {
+    return done(member);
+  }
+  // Such a member would not end. It would announce its own endpoints again, and so undo each change.
+  if (memberLike([member], moved) !== undefined) {
+    const facts = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
+    return {
+      type: 'invalid',
+      text: `the member keeps its consensus endpoint: ${facts}. Restart it with its new endpoints instead`,
+    };
+  }
+  return { type: 'change', configuration: withMove(current, moved), text: `moves member ${member.id} to ${address}` };
 }
 
 function planAddition(current: MemberConfiguration, address: string, role: MemberRole): ChangePlan {

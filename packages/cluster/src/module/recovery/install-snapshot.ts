@@ -96,7 +96,7 @@ export class Installer {
     this.#peers = peers;
     inbox.onOtherConfiguration = (memberId) => configurations.sendTo(memberId);
     inbox.owners = {
-      configurations: (message) => configurations.onMessage(message),
+      configurations: (message, origin) => configurations.onMessage(message, origin),
       rules: (message) => {
         if (message.type === 'CommitPosition' || message.type === 'NewLeadershipTerm') {
           this.#leadershipTermId = Math.max(this.#leadershipTermId, message.leadershipTermId);
