@@ -50,6 +50,7 @@ it(
       await client.client.requestSnapshot();
       await until(() => stage.counter(ours, 'snapshotCount') === 1, 'a snapshot');
       expect(await tool(ours, 'purge', '1')).toContain('kept log for member 0');
+      expect(await tool(ours, 'remove-member', '2')).toContain('with Java members');
       expect(await tool(java, 'errors')).not.toMatch(/schemaId|templateId/);
 
       await stage.kill(ours);
