@@ -28,6 +28,12 @@ import { ReplyCredit } from './reply-credit.ts';
 const AT_ONCE_NS = -1;
 /** Time between two requests that an address shows that it receives. */
 const PROBE_INTERVAL_NS = 200_000_000;
+/** While status messages only repeat themselves, their interval doubles up to this time for each image of the driver. See ADR 206. */
+const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
+const MAX_SM_INTERVAL_NS = 1_000_000_000;
+const SMS_PER_LIVENESS_TIMEOUT = 10;
+/** A setting that asks for short intervals keeps them within a factor of eight. */
+const MAX_DOUBLINGS = 3;
 
 /** @source aeron-driver/PublicationImage (what it sends) */
 export class ImageFeedback {
@@ -46,6 +52,8 @@ export class ImageFeedback {
   readonly #startPosition: number = 0;
   readonly #sentPosition = new Int64Cell();
   #lastSmChange: number;
+  /** How often the last status message has been repeated. */
+  #repeatCount = 0;
   #lastLossChange: number;
   #lastRttRequest: number;
   #nextProbeNs = AT_ONCE_NS;
@@ -192,8 +200,17 @@ export class ImageFeedback {
     state.putSentSmPosition(this.#sentPosition);
     this.lastWindowLength = statusMessage.receiverWindowLength;
     this.overRunThreshold = position + termLength / 2;
+    const isRepeated = change === this.#lastSmChange && !this.isSendingEos && this.#responseSessionId === undefined;
+    this.#repeatCount = isRepeated ? Math.min(this.#repeatCount + 1, MAX_DOUBLINGS) : 0;
     this.#lastSmChange = change;
-    this.smDeadlineNs = now.ns + receiver.config.statusMessageTimeoutNs;
+    const { statusMessageTimeoutNs, imageLivenessTimeoutNs } = receiver.config;
+    const stretchedNs = Math.min(
+      statusMessageTimeoutNs * (1 << this.#repeatCount),
+      receiver.counters.images.count * SM_INTERVAL_PER_STREAM_NS,
+      imageLivenessTimeoutNs / SMS_PER_LIVENESS_TIMEOUT,
+      MAX_SM_INTERVAL_NS,
+    );
+    this.smDeadlineNs = now.ns + Math.max(stretchedNs, statusMessageTimeoutNs);
     this.updateActiveTransportCount(now);
   }
 

@@ -101,6 +101,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#isDeactivated = false;
     this.feedback.credit.receivedLength = SETUP_BLOCK_LENGTH;
     this.feedback.credit.isAnswered = endpoint.transports.at(spec.transportIndex)?.secureSocket !== undefined;
+    receiver.counters.images.count++;
     state.onPacket(endpoint.now);
     connections.add(spec.transportIndex, spec.controlAddress, this.#lastPacketTimeNs).identity = spec.identity;
   }
@@ -261,6 +262,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Releases the log. Do not use the image afterwards. */
   release(): void {
+    this.#dependencies.receiver.counters.images.count--;
     this.duty.close();
     this.#dependencies.log.unmap();
   }

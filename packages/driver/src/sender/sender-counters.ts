@@ -28,6 +28,8 @@ export class SenderCounters {
   shortSendCount = 0;
   /** Bytes of data and heartbeats in the current pass. */
   passLength = 0;
+  /** The publications of this sender. */
+  publicationCount = 0;
   /** Retransmitted bytes since the start. Used to limit the retransmissions in one pass. */
   retransmittedLength = 0;
   readonly #shortSends: AtomicCounter;

@@ -58,6 +58,10 @@ const SETUP_INTERVAL_NS = 100_000_000;
 const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
 /** Idle time after which a heartbeat is sent. */
 const HEARTBEAT_INTERVAL_NS = 100_000_000;
+/** While a stream stays idle, that time doubles up to this one for each publication of the driver. See ADR 206. */
+const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
+const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
+const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
 /** How long the sender stops following the spies for a receiver that is about to join. */
 const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
 
@@ -124,6 +128,7 @@ export class SenderPublication {
   /** The requests for receipts that a round has served, or is serving. */
   #servedRequestCount = 0;
   #lastDataNs = 0;
+  #heartbeatIntervalNs = HEARTBEAT_INTERVAL_NS;
   #lastSetupNs: number;
   /** Time until the next SETUP that nobody has asked for. */
   #invitationIntervalNs = 0;
@@ -208,6 +213,7 @@ export class SenderPublication {
     this.#duty.watch(options.dataTopic);
     this.#wakes = options.wakes;
     this.#wakes.set(spec.stateIndex, this.#duty);
+    counters.publicationCount++;
   }
 
   /** @returns bytes of data and heartbeats sent. */
@@ -230,6 +236,7 @@ export class SenderPublication {
     let mustPoll = shortSendCount !== this.#counters.shortSendCount;
     if (hasSent) {
       this.#lastDataNs = now.ns;
+      this.#heartbeatIntervalNs = HEARTBEAT_INTERVAL_NS;
       this.#unreportedLength += bytesSent;
       if (this.#unreportedLength >= this.#reportStepLength) {
         this.#wakeConductor();
@@ -260,7 +267,7 @@ export class SenderPublication {
   #planVisit(now: CycleTime, hasSent: boolean, mustPoll: boolean): void {
     const duty = this.#duty;
     const isConnected = this.#hasInitialConnection;
-    const heartbeatNs = this.#lastDataNs + HEARTBEAT_INTERVAL_NS;
+    const heartbeatNs = this.#lastDataNs + this.#heartbeatIntervalNs;
     if (duty.hasUnarmed) {
       const isResting =
         (isConnected || this.#isForPeer) && !this.#isSetupElicited && !mustPoll && !this.spec.spiesSimulateConnection;
@@ -414,6 +421,7 @@ export class SenderPublication {
   /** Releases the log. @cold */
   release(): void {
     this.#receipts.isDeliveredAtClose = false; // nobody would answer
+    this.#counters.publicationCount--;
     this.#duty.close();
     this.#wakes.set(this.spec.stateIndex, undefined);
     this.#log.close();
@@ -499,7 +507,7 @@ export class SenderPublication {
 
   #checkHeartbeat(now: CycleTime): number {
     if (
-      now.ns - this.#lastDataNs <= HEARTBEAT_INTERVAL_NS ||
+      now.ns - this.#lastDataNs <= this.#heartbeatIntervalNs ||
       !(this.#hasInitialConnection || this.#followsSpies(now))
     ) {
       return 0;
@@ -511,9 +519,22 @@ export class SenderPublication {
       this.#counters.onShortSend();
     }
     this.#lastDataNs = now.ns;
+    this.#stretchHeartbeatInterval(flags);
     this.#wakeConductor(); // the publisher may have moved, although nothing could be sent
     this.#counters.heartbeatsSent.incrementRelease();
     return bytesSent;
+  }
+
+  /** A receiver that is yet to join, or to learn of the end, needs the heartbeats at their full rate. */
+  #stretchHeartbeatInterval(flags: number): void {
+    const mayStretch = this.#hasReceivers && flags === HeartbeatFlags.ALIVE && !this.spec.isMulticastSemantics;
+    const stretchedNs = Math.min(
+      2 * this.#heartbeatIntervalNs,
+      this.#counters.publicationCount * HEARTBEAT_INTERVAL_PER_STREAM_NS,
+      this.#connectionTimeoutNs / HEARTBEATS_PER_CONNECTION_TIMEOUT,
+      MAX_HEARTBEAT_INTERVAL_NS,
+    );
+    this.#heartbeatIntervalNs = Math.max(mayStretch ? stretchedNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
   }
 
   #heartbeatFlags(): number {
