@@ -40,6 +40,7 @@ export default defineConfig(
     'response-client': 'src/response-client.ts',
     'response-server': 'src/response-server.ts',
     'segment-inspector': 'src/segment-inspector.ts',
+    'sharded-bank': 'src/sharded-bank.ts',
     'streaming-exclusive-publisher': 'src/streaming-exclusive-publisher.ts',
     'streaming-publisher': 'src/streaming-publisher.ts',
   }),
