@@ -15,3 +15,9 @@ export function addConcurrentPublication(
     remove: (registrationId) => aeron.asyncRemovePublication(registrationId),
   });
 }
+
+/**
+ * A new leader asks for this many publications to clients at a time. The media driver serves commands in their order,
+ * so those of the election would otherwise wait behind a thousand others.
+ */
+export const EGRESS_ADDS_AT_ONCE = 16;

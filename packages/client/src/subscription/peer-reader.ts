@@ -155,6 +155,7 @@ export class PeerReader {
       this.#assembler.free(image);
     }
     const peers = new Map<string, Peer>();
+    const unread = new Set(this.#peers.flatMap((peer) => peer.images));
     for (const image of images) {
       const { identity } = image;
       const peer = peers.get(identity) ?? {
@@ -162,14 +163,16 @@ export class PeerReader {
         nextIndex: this.#peersByIdentity.get(identity)?.nextIndex ?? 0,
         restEnd: new Int64Cell(),
       };
-      peer.images.push(image);
+      if (unread.has(image) || !this.#listeners.has(image)) {
+        peer.images.push(image);
+      }
       peers.set(identity, peer);
     }
     this.#images = images;
     this.#sender = undefined;
     this.#sendingEnd.value = Number.NEGATIVE_INFINITY;
     this.#peersByIdentity = peers;
-    this.#peers = [...peers.values()];
+    this.#peers = [...peers.values()].filter((peer) => peer.images.length > 0);
     this.#listen(new Set(images));
   }
 

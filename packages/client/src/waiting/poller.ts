@@ -288,9 +288,14 @@ export class Interest {
   }
 
   remove(waiter: Waiter): void {
-    const index = this.#waiters.lastIndexOf(waiter);
+    const waiters = this.#waiters;
+    const index = waiters.lastIndexOf(waiter);
     if (index >= 0) {
-      this.#waiters.copyWithin(index, index + 1).pop();
+      // `copyWithin` is many times slower, which matters when hundreds of clients wait.
+      for (let i = index + 1; i < waiters.length; i++) {
+        waiters[i - 1] = waiters[i] as Waiter;
+      }
+      waiters.pop();
     }
   }
 

@@ -61,7 +61,12 @@ export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LE
 
 const SEND_ATTEMPTS = 3;
 const CALL_INTERVAL_NS = 250e6;
+/** If the session that calls is not polled for this time, another one takes its place. */
+const CALLER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
+
+/** For each Aeron client and list of members, the session that has last called all of them. */
+const callers = new WeakMap<Aeron, Map<string | undefined, AeronCluster>>();
 
 /**
  * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does
@@ -277,6 +282,9 @@ export class AeronCluster {
     const from = this.state;
     if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
       this.#ingress.poll();
+      if (this.#ingress.isQueued) {
+        this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
+      }
     } else if (from === 'AWAIT_NEW_LEADER') {
       this.#callAllMembers();
     }
@@ -391,13 +399,25 @@ export class AeronCluster {
    */
   #callAllMembers(): void {
     const nowNs = this.config.platform.clock.nanoTime();
-    if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined) {
+    if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined && this.#tryBeCaller(nowNs)) {
       this.#callAtNs = nowNs + CALL_INTERVAL_NS;
       this.#members ??= new IngressMembers(this.aeron, withEndpoints(this.config, this.#ingressEndpoints));
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
       this.#members.offerToAll(buffer, message.encodedLength);
     }
+  }
+
+  /** One session calls for all of its Aeron client. Hundreds would fill its media driver with their publications. */
+  #tryBeCaller(nowNs: number): boolean {
+    const byMembers = callers.get(this.aeron) ?? new Map<string | undefined, AeronCluster>();
+    const { ingressEndpoints } = this.config.settings;
+    const other = byMembers.get(ingressEndpoints) ?? this;
+    if (other !== this && other.#members !== undefined && nowNs < other.#callAtNs + CALLER_TIMEOUT_NS) {
+      return false;
+    }
+    callers.set(this.aeron, byMembers.set(ingressEndpoints, this));
+    return true;
   }
 
   #enter(state: AeronClusterState, deadlineNs: number): void {

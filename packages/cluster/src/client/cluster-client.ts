@@ -21,12 +21,13 @@ import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/c
 import type { ClusterMemberInfo, MemberRequest } from '../member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
 import { aeronOptions } from './aeron-cluster.ts';
-import { ClusterLink } from './cluster-link.ts';
+import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
   resolveClusterClientOptions,
 } from './config/cluster-client-options.ts';
+import { type ConnectTurn, connectTurnsOf } from './connect/connect-turns.ts';
 import { ClusterMessage } from './egress/egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import { type Envelope, PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
@@ -113,11 +114,16 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
-  private constructor(config: ClusterClientConfig, aeron: Aeron, keyOf: ClusterConnectOptions['keyOf']) {
+  private constructor(
+    config: ClusterClientConfig,
+    aeron: Aeron,
+    keyOf: ClusterConnectOptions['keyOf'],
+    { turn, takeTurn }: { readonly turn: ConnectTurn } & Pick<ClusterLinkListener, 'takeTurn'>,
+  ) {
     super();
     this.config = config;
     this.#aeron = aeron;
-    this.#link = new ClusterLink(() => this.#openAeron(), config, {
+    const listener: ClusterLinkListener = {
       onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
       onNewLeader: () => this.#onNewLeader(),
       onAdminResponse: (response) => this.#adminRequests.onResponse(response),
@@ -128,7 +134,18 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         this.#requests.onSessionLost(reason, isClosedByService);
         this.emit('sessionLost', reason);
       },
-    });
+      takeTurn: (signal) => {
+        const next = takeTurn(signal);
+        if (next instanceof Promise) {
+          next.then(
+            () => this.#pump.wake(),
+            () => undefined,
+          );
+        }
+        return next;
+      },
+    };
+    this.#link = new ClusterLink(() => this.#openAeron(), config, listener, turn);
     this.#requests = new PendingRequests({
       clock: config.platform.clock,
       keyOf,
@@ -162,7 +179,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Opens a session with the leader of a cluster.
+   * Opens a session with the leader of a cluster. The clients of one thread connect 16 at a time, and the others wait.
    *
    *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
@@ -173,17 +190,30 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   static async connect(options: ClusterConnectOptions = {}): Promise<ClusterClient> {
     const { signal, keyOf, connectTimeoutMs = 0, ...others } = options;
     const config = resolveClusterClientOptions(others);
-    const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
-    const client = new ClusterClient(config, aeron, keyOf);
     const { clock } = config.platform;
     const endNs = clock.nanoTime() + connectTimeoutMs * NS_PER_MS;
+    const isOverdue = (): boolean => clock.nanoTime() >= endNs;
+    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints}`;
+    const turns = connectTurnsOf(others.platform);
+    const turn = await turns.take(cluster, isOverdue, signal);
+    let client: ClusterClient;
+    try {
+      const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
+      client = new ClusterClient(config, aeron, keyOf, {
+        turn,
+        takeTurn: (closed) => turns.take(cluster, () => false, closed),
+      });
+    } catch (error) {
+      turn.end();
+      throw error;
+    }
     try {
       await client.#until(
         () => 'a session with the cluster',
         () => {
           const error = client.#connectError;
           client.#connectError = undefined;
-          if (error !== undefined && !(isAeronError(error, 'TIMEOUT') && clock.nanoTime() < endNs)) {
+          if (error !== undefined && (isOverdue() || !isAeronError(error, 'TIMEOUT'))) {
             throw error;
           }
           return client.session;

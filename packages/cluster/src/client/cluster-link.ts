@@ -11,6 +11,7 @@ import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
 import { AsyncConnect } from './connect/async-connect.ts';
+import type { ConnectTurn } from './connect/connect-turns.ts';
 import { withEndpoints } from './connect/ingress-members.ts';
 import type { EgressListener } from './egress/egress-listener.ts';
 import { inferLossCause, type SessionLossCause } from './session-loss.ts';
@@ -28,6 +29,8 @@ export interface ClusterLinkListener extends EgressListener {
   /** An attempt to connect has failed, or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
+  /** Asks for a turn to connect again. If the link has to wait for it, the listener then causes a poll. */
+  takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
 }
 
 export class ClusterLink {
@@ -36,6 +39,9 @@ export class ClusterLink {
   readonly #aeron: () => Aeron;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
+  readonly #closed = new AbortController();
+  /** It ends with the first result of an attempt to connect. */
+  #turn: ConnectTurn | undefined;
   #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
@@ -50,8 +56,12 @@ export class ClusterLink {
   #openedNs = 0;
   #backOffNs = 0;
 
-  /** @param aeron gives the client of the media driver for each attempt to connect. It may throw. */
-  constructor(aeron: () => Aeron, config: ClusterClientConfig, listener: ClusterLinkListener) {
+  /**
+   * @param aeron gives the client of the media driver for each attempt to connect. It may throw.
+   * @param turn for the first attempt.
+   */
+  constructor(aeron: () => Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
+    this.#turn = turn;
     this.#aeron = aeron;
     this.#config = config;
     this.#listener = {
@@ -108,6 +118,8 @@ export class ClusterLink {
   }
 
   async close(): Promise<void> {
+    this.#closed.abort();
+    this.#endTurn();
     this.#connecting?.close();
     await this.#session?.close();
   }
@@ -151,9 +163,42 @@ export class ClusterLink {
     }
   }
 
+  /** @returns whether the link may begin an attempt to connect. */
+  #tryTakeTurn(): boolean {
+    const turn = this.#turn ?? this.#listener.takeTurn(this.#closed.signal);
+    if (!(turn instanceof Promise)) {
+      this.#turn = turn;
+      return true;
+    }
+    this.#retryAtNs = Number.POSITIVE_INFINITY;
+    const onTurn = (given: ConnectTurn): void => {
+      this.#turn = given;
+      this.#retryAtNs = Number.NEGATIVE_INFINITY;
+      if (this.#closed.signal.aborted) {
+        this.#endTurn();
+      }
+    };
+    turn.then(onTurn, () => undefined); // it rejects only if the link is closed
+    return false;
+  }
+
+  #endTurn(leaderEndpoint?: string): void {
+    this.#turn?.end(leaderEndpoint);
+    this.#turn = undefined;
+  }
+
+  #onConnectError(error: Error): void {
+    this.#endTurn();
+    this.#listener.onConnectError(error);
+  }
+
   #connect(): number {
     const nowNs = this.#config.platform.clock.nanoTime();
-    if (nowNs < this.#retryAtNs) {
+    if (
+      nowNs < this.#retryAtNs ||
+      this.#closed.signal.aborted ||
+      (this.#connecting === undefined && !this.#tryTakeTurn())
+    ) {
       return 0;
     }
     const step = this.#connecting?.step;
@@ -164,12 +209,14 @@ export class ClusterLink {
           aeron,
           withEndpoints(this.#config, this.#ingressEndpoints),
           this.#lastSession,
+          this.#turn?.leaderEndpoint,
         );
-        this.#connecting.onTimeout = (error) => this.#listener.onConnectError(error);
+        this.#connecting.onTimeout = (error) => this.#onConnectError(error);
       }
       const opened = this.#connecting.poll();
       if (opened !== undefined) {
         this.#connecting = undefined;
+        this.#endTurn(opened.ingress.endpoint ?? '');
         const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
         this.#knownCause = undefined;
         this.#lastSession = opened;
@@ -181,7 +228,7 @@ export class ClusterLink {
     } catch (error) {
       this.#connecting = undefined;
       this.#retryAtNs = nowNs + RETRY_DELAY_NS;
-      this.#listener.onConnectError(toError(error));
+      this.#onConnectError(toError(error));
     }
     return step === this.#connecting?.step ? 0 : 1;
   }

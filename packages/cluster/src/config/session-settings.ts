@@ -16,9 +16,9 @@ export const sessionSettings = settingsTable(
   {
     maxConcurrentSessions: integer({
       property: 'aeron.cluster.max.sessions',
-      default: 100,
+      default: 1200,
       min: 1,
-      doc: "Most clients at a time. The reference's default is 10.",
+      doc: "Most clients at a time. The default leaves room for 1,000 behind one key or address. The reference's default is 10.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',

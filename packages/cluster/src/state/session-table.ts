@@ -61,6 +61,8 @@ export class SessionTable {
   #nextId = 1;
   /** The next id as all members know it. It ignores refused requests and uncommitted sessions. */
   #committedNextId = 1;
+  /** Saves a look at all sessions for each commit. */
+  #hasUncommitted = false;
 
   constructor(limits: ClientSessionLimits) {
     this.#limits = limits;
@@ -110,6 +112,7 @@ export class SessionTable {
     const { clusterSessionId } = session;
     this.#sessions.set(clusterSessionId, { ...session, closeReason: undefined, lastActivityMs: nowMs });
     this.#nextId = Math.max(this.#nextId, clusterSessionId + 1);
+    this.#hasUncommitted = true;
   }
 
   /** The entry that closes the session was appended, or read. */
@@ -183,9 +186,15 @@ export class SessionTable {
       }
       return !isCommitted;
     });
+    if (!this.#hasUncommitted) {
+      return;
+    }
+    this.#hasUncommitted = false;
     for (const session of this.#sessions.values()) {
       if (session.openedLogPosition <= commitPosition) {
         this.#commitId(session);
+      } else {
+        this.#hasUncommitted = true;
       }
     }
   }

@@ -155,7 +155,7 @@ export const LIMITS = {
   CONNECT_REQUESTS: {
     owner: 'module',
     what: 'connect requests',
-    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'twice the sessions, but at least 200,' },
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: '200, or twice this setting,' },
     periodMs: 4000,
     doc: 'Each answer needs a publication. So further requests of that peer are dropped if another peer has a session, or if they would be refused. Our client repeats its request. A request counts once for each 16 MiB of the term of its replies.',
   },

@@ -87,17 +87,21 @@ export class AsyncConnect {
   #overdueNs = Number.POSITIVE_INFINITY;
   #session: OpenedSession | undefined;
 
-  /** @param replaced the last session of this client, which the cluster may end at once. */
+  /**
+   * @param replaced the last session of this client, which the cluster may end at once.
+   * @param likelyLeader the ingress endpoint to ask before all others.
+   */
   constructor(
     aeron: Aeron,
     config: ClusterClientConfig,
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
+    likelyLeader?: string,
   ) {
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
     this.#reach(this.#step);
-    this.#members = new IngressMembers(aeron, config);
+    this.#members = new IngressMembers(aeron, config, likelyLeader);
     this.#task = this.#run();
   }
 

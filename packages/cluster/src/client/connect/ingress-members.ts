@@ -48,11 +48,20 @@ export class IngressMembers {
   /** The member that a follower has named. No other one is asked until `#redirectEndNs`. */
   #leader: Candidate | undefined;
   #redirectEndNs = Number.POSITIVE_INFINITY;
+  /** The members that get a publication only if the likely leader fails. */
+  #spareEndpoints: string[] = [];
 
-  constructor(aeron: Aeron, config: ClusterClientConfig) {
+  constructor(aeron: Aeron, config: ClusterClientConfig, likelyLeader = '') {
     this.#aeron = aeron;
     this.#config = config;
-    this.#candidates = [...(config.channels.endpoints?.values() ?? [undefined])].map((each) => this.#open(each));
+    const { endpoints } = config.channels;
+    if (likelyLeader === '') {
+      this.#candidates = [...(endpoints?.values() ?? [undefined])].map((each) => this.#open(each));
+    } else {
+      this.#candidates = [];
+      this.#spareEndpoints = [...(endpoints?.values() ?? [])];
+      this.#prefer(likelyLeader);
+    }
   }
 
   /** The time at which `next` has work that no wake-up announces. */
@@ -68,6 +77,11 @@ export class IngressMembers {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (nowNs >= this.#redirectEndNs) {
       this.#endRedirect();
+    }
+    if (this.#leader === undefined) {
+      for (const endpoint of this.#spareEndpoints.splice(0)) {
+        this.#include(endpoint);
+      }
     }
     const connected = this.#candidates.filter((candidate) => this.#poll(candidate, nowNs));
     const chosen = connected.find((candidate) => candidate === (this.#leader ?? candidate));
@@ -96,8 +110,7 @@ export class IngressMembers {
     const all = parseEndpoints(list);
     const endpoint = all.get(leaderMemberId);
     if (endpoint !== undefined) {
-      this.#leader = this.#include(endpoint);
-      this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
+      this.#prefer(endpoint);
       return;
     }
     for (const each of all.values()) {
@@ -133,6 +146,11 @@ export class IngressMembers {
       Object.assign(candidate, this.#open(candidate.ingress.endpoint));
     }
     return false;
+  }
+
+  #prefer(endpoint: string): void {
+    this.#leader = this.#include(endpoint);
+    this.#redirectEndNs = this.#config.platform.clock.nanoTime() + REDIRECT_TIMEOUT_NS;
   }
 
   #endRedirect(): void {

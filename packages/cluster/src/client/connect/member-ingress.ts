@@ -71,6 +71,11 @@ export class MemberIngress {
     return this.#unproven === undefined ? this.#publication : this.#prove(this.#unproven);
   }
 
+  /** Whether the media driver has not yet answered the first request for the publication. */
+  get isQueued(): boolean {
+    return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
+  }
+
   get isClosed(): boolean {
     return this.#retryAtNs === Number.POSITIVE_INFINITY;
   }

@@ -25,7 +25,7 @@ import { replacedSession } from '../../state/replaced-session.ts';
 import { sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type ClientDependencies, peerAllowance, sessionEvent } from './session-dependencies.ts';
+import { type ClientDependencies, requestAllowance, sessionEvent } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
@@ -57,7 +57,7 @@ export class ConnectingClients {
       shareOf(config.maxConcurrentSessions, config.peerMaxSessions),
     );
     this.#requests = new Ledger('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
-      each: peerAllowance(config),
+      each: requestAllowance(config),
     });
   }
 

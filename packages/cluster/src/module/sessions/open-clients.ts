@@ -11,6 +11,7 @@ import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
+import { EGRESS_ADDS_AT_ONCE } from '../../concurrent-publication.ts';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { openEventDetail } from '../../state/replaced-session.ts';
 import { mayBeOwner } from '../../state/session-owner.ts';
@@ -57,6 +58,8 @@ export class OpenClients {
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
   readonly #pendingEvents = new Map<number, OpenClient>();
+  /** Clients whose publication or counter the media driver has not added yet. */
+  readonly #unlinked = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
   #firstTermId: number | undefined;
@@ -67,13 +70,16 @@ export class OpenClients {
 
   /** Whether all session events were sent. */
   get isIdle(): boolean {
-    return this.#pendingEvents.size === 0 && this.#closeNotices.length === 0;
+    return (
+      this.#pendingEvents.size === 0 && this.#closeNotices.length === 0 && this.#unlinked.size <= EGRESS_ADDS_AT_ONCE
+    );
   }
 
   /** Takes over a client that has just got its session. */
   add({ sessionId, stream, principal, request }: ConnectingClient): void {
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
+    counter.start();
     this.#add(sessionId, { stream, principal, counter, clientInfo, imageId, pendingEvent: 'OPENED' });
   }
 
@@ -88,13 +94,14 @@ export class OpenClients {
     state.sessions.refresh(nowMs, isStartup);
     for (const { clusterSessionId, responseChannel, responseStreamId, encodedPrincipal: principal } of state.sessions) {
       if (!this.#clients.has(clusterSessionId)) {
-        const stream = new ResponseStream(this.#dependencies, responseChannel, responseStreamId);
+        const stream = new ResponseStream(this.#dependencies, responseChannel, responseStreamId, 'inherited');
         const pendingEvent: PendingEvent = isStartup ? undefined : 'NEW_LEADER';
         const counter = this.#newCounter(clusterSessionId, '', undefined);
         const client = { stream, principal, counter, imageId: undefined, pendingEvent };
         this.#add(clusterSessionId, client);
       }
     }
+    this.#link(nowMs * NS_PER_MS);
   }
 
   /** Binds the session to the image on which the client has sent. The session ends when that image does. */
@@ -150,10 +157,7 @@ export class OpenClients {
    */
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
-    for (const { counter, stream } of this.#clients.values()) {
-      stream.poll(nowNs);
-      counter.link(stream.publicationId);
-    }
+    this.#link(nowNs);
     this.sendPendingEvents();
     for (const response of this.#unsentResponses.splice(0)) {
       this.sendAdminResponse(response);
@@ -189,12 +193,33 @@ export class OpenClients {
     }
     this.#clients.clear();
     this.#pendingEvents.clear();
+    this.#unlinked.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
       stream.close();
     }
   }
 
+  /** Gets publications and counters from the media driver. A client can't know this leader before, so it does not time out. */
+  #link(nowNs: number): void {
+    let addingCount = 0;
+    for (const [clusterSessionId, { counter, stream }] of this.#unlinked) {
+      if (stream.publicationId === undefined) {
+        this.#dependencies.state.sessions.onActivity(clusterSessionId, nowNs / NS_PER_MS);
+      }
+      if (addingCount < EGRESS_ADDS_AT_ONCE) {
+        counter.start();
+        stream.poll(nowNs);
+        if (counter.link(stream.publicationId) || stream.hasFailed) {
+          this.#unlinked.delete(clusterSessionId);
+        } else {
+          addingCount++;
+        }
+      }
+    }
+  }
+
   #add(clusterSessionId: number, client: OpenClient): void {
+    this.#unlinked.set(clusterSessionId, client);
     this.#clients.set(clusterSessionId, client);
     if (client.pendingEvent !== undefined) {
       this.#pendingEvents.set(clusterSessionId, client);
@@ -253,6 +278,7 @@ export class OpenClients {
     }
     const client = this.#clients.get(clusterSessionId);
     this.#clients.delete(clusterSessionId);
+    this.#unlinked.delete(clusterSessionId);
     client?.counter.close();
     if (client !== undefined && closeReason !== 'CLIENT_ACTION') {
       this.#closeNotices.push({
@@ -296,9 +322,9 @@ interface SessionCounterFacts {
 /** The counter that shows an open session of a client, as long as this member leads. */
 class SessionCounter {
   readonly #aeron: Aeron;
-  readonly #registrationId: number;
+  readonly #add: () => number;
   readonly #clusterSessionId: number;
-  #isLinked = false;
+  #registrationId: number | undefined;
 
   constructor(aeron: Aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId }: SessionCounterFacts) {
     const key = AtomicBuffer.allocate(KEY_LENGTH);
@@ -308,23 +334,32 @@ class SessionCounter {
     const source = ingressSessionId === undefined ? '' : ` sessionId=${ingressSessionId}`;
     this.#aeron = aeron;
     this.#clusterSessionId = clusterSessionId;
-    this.#registrationId = aeron.asyncAddCounter(typeId, {
-      label: `${label} ${clientInfo}${source} - clusterId=${clusterId}`.slice(0, MAX_LABEL_LENGTH),
-      key,
-    });
+    this.#add = () =>
+      aeron.asyncAddCounter(typeId, {
+        label: `${label} ${clientInfo}${source} - clusterId=${clusterId}`.slice(0, MAX_LABEL_LENGTH),
+        key,
+      });
   }
 
-  /** Links the counter to the client's publication, as soon as both exist. */
-  link(publicationId: number | undefined): void {
-    const counter = this.#isLinked || publicationId === undefined ? null : this.#aeron.getCounter(this.#registrationId);
-    if (counter !== null && publicationId !== undefined) {
-      counter.set(this.#clusterSessionId);
-      counter.setReferenceId(publicationId);
-      this.#isLinked = true;
+  /** Asks the media driver for the counter. Idempotent. */
+  start(): void {
+    this.#registrationId ??= this.#add();
+  }
+
+  /** Links the counter to the client's publication. @returns false until both exist. */
+  link(publicationId: number | undefined): boolean {
+    if (publicationId === undefined || this.#registrationId === undefined) {
+      return false;
     }
+    const counter = this.#aeron.getCounter(this.#registrationId);
+    counter?.set(this.#clusterSessionId);
+    counter?.setReferenceId(publicationId);
+    return counter !== null;
   }
 
   close(): void {
-    this.#aeron.asyncRemoveCounter(this.#registrationId);
+    if (this.#registrationId !== undefined) {
+      this.#aeron.asyncRemoveCounter(this.#registrationId);
+    }
   }
 }

@@ -24,8 +24,11 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
  */
 const JOIN_DELAY_NS = 250_000_000;
 
-/** The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus channel. */
-type Requester = 'client' | { readonly identity: Identity } | 'member';
+/**
+ * The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus channel.
+ * The stream to a client that is `inherited` from an earlier leader is added only at its first poll.
+ */
+type Requester = 'client' | 'inherited' | { readonly identity: Identity } | 'member';
 
 /**
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
@@ -42,6 +45,7 @@ export class ResponseStream {
   /** The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log. */
   readonly channel: string;
   readonly #onError: ErrorHandler;
+  #add: (() => PendingResource<Publication>) | undefined;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #failure: Error | undefined;
@@ -65,10 +69,16 @@ export class ResponseStream {
       if (isRestricted && isRemote) {
         checkRemoteReplies(config, this.channel, streamId);
       }
-      const owner = requester === 'client' ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
+      const hasSession = requester === 'client' || requester === 'inherited';
+      const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
       const secured = requester === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
-      this.#pending = addConcurrentPublication(aeron, secured, streamId);
+      const add = () => addConcurrentPublication(aeron, secured, streamId);
+      if (requester === 'inherited') {
+        this.#add = add;
+      } else {
+        this.#pending = add();
+      }
     } catch (error) {
       this.#fail(error); // the channel is not a valid URI
     }
@@ -99,10 +109,13 @@ export class ResponseStream {
   }
 
   poll(nowNs: number): void {
-    if (this.#pending === undefined) {
-      return;
-    }
+    const add = this.#add;
+    this.#add = undefined;
     try {
+      this.#pending ??= add?.();
+      if (this.#pending === undefined) {
+        return;
+      }
       this.#publication = this.#pending.poll(nowNs);
       if (this.#publication !== undefined) {
         this.#joinedAtNs = this.#publication.isOriginal ? nowNs : nowNs + JOIN_DELAY_NS;
@@ -126,6 +139,7 @@ export class ResponseStream {
   }
 
   close(): void {
+    this.#add = undefined;
     this.#pending?.cancel();
     this.#pending = undefined;
     this.#publication?.close();

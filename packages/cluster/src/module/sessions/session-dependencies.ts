@@ -43,9 +43,14 @@ export function sessionEvent(
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have, and how many connect requests it may send at once. That is two for each session, because
+ * How many images one peer may have. That is two for each session, because
  * a client that has gone stays for some seconds beside its successor.
  */
 export function peerAllowance({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions ?? maxConcurrentSessions, MIN_PLANNED_SESSIONS);
+}
+
+/** How many connect requests one peer may send at once. Each costs the leader time, so only a setting for the peer raises it. */
+export function requestAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
+  return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
 }

@@ -12,7 +12,7 @@ import {
 import type { PendingResource } from '@aeron/client/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
-import { addConcurrentPublication } from '../../concurrent-publication.ts';
+import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../../concurrent-publication.ts';
 import { copyOf, viewOf } from '../../copy-of.ts';
 import type { AnswerHold } from '../../divergence/answer-hold.ts';
 import { newSessionHeader, offerWithHeader } from '../../session-header.ts';
@@ -106,6 +106,8 @@ export interface EgressDependencies {
   readonly onError: ErrorHandler;
   /** The sessions to poll. */
   readonly busy: Set<SessionEgress>;
+  /** The inherited sessions whose publication the media driver is adding. */
+  readonly adding: Set<SessionEgress>;
   /** Asks the consensus module for the end of a session. */
   readonly postClose: (clusterSessionId: number) => void;
 }
@@ -123,6 +125,7 @@ export class SessionEgress {
   readonly #dependencies: EgressDependencies;
   readonly #facts: ClientSessionFacts;
   readonly #header = newSessionHeader();
+  #isLeader = false;
   #pending: PendingResource<Publication> | undefined;
   #publication: Publication | undefined;
   #waiting: WaitingMessage[] = [];
@@ -136,20 +139,25 @@ export class SessionEgress {
     this.#header.clusterSessionId = facts.clusterSessionId;
   }
 
-  /** Opens the egress publication, because this member leads now. */
-  connect(): void {
-    const { responseChannel, responseStreamId } = this.#facts;
-    const { aeron } = this.#dependencies;
-    this.#pending ??= addConcurrentPublication(
-      aeron,
-      withSecurity(aeron, responseChannel, 'clients'),
-      responseStreamId,
-    );
+  /**
+   * Opens the egress publication, because this member leads now.
+   *
+   * @param isInherited such sessions come all at once, so they take turns. A new one never waits behind them.
+   */
+  connect(isInherited: boolean): void {
+    this.#isLeader = true;
+    if (isInherited) {
+      this.#tryAdd();
+    } else {
+      this.#pending ??= this.#add();
+    }
     this.#dependencies.busy.add(this);
   }
 
   /** Closes the egress publication, because this member no longer leads or the client has gone. */
   disconnect(): void {
+    this.#isLeader = false;
+    this.#dependencies.adding.delete(this);
     this.#pending?.cancel();
     this.#pending = undefined;
     this.#publication = undefined;
@@ -179,7 +187,7 @@ export class SessionEgress {
   }
 
   #deliver(message: Uint8Array, offset: number, length: number): void {
-    if (this.#pending === undefined) {
+    if (!this.#isLeader) {
       return;
     }
     const { leadershipTermId, time: timestamp } = this.#dependencies.state;
@@ -262,9 +270,28 @@ export class SessionEgress {
     return sent;
   }
 
+  #add(): PendingResource<Publication> {
+    const { responseChannel, responseStreamId } = this.#facts;
+    const { aeron } = this.#dependencies;
+    return addConcurrentPublication(aeron, withSecurity(aeron, responseChannel, 'clients'), responseStreamId);
+  }
+
+  #tryAdd(): void {
+    const { adding } = this.#dependencies;
+    if (this.#isLeader && this.#pending === undefined && adding.size < EGRESS_ADDS_AT_ONCE) {
+      this.#pending = this.#add();
+      adding.add(this);
+    }
+  }
+
   #open(nowNs: number): Publication | undefined {
     try {
-      return this.#pending?.poll(nowNs);
+      this.#tryAdd();
+      const publication = this.#pending?.poll(nowNs);
+      if (publication !== undefined) {
+        this.#dependencies.adding.delete(this);
+      }
+      return publication;
     } catch (error) {
       this.#giveUp(
         "a client can't be reached",

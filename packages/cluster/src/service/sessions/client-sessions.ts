@@ -19,10 +19,14 @@ export class ClientSessions {
   /** The sessions that have work. */
   readonly #busy = new Set<SessionEgress>();
 
-  constructor(link: ModuleLink, dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'claims' | 'hold'>) {
+  constructor(
+    link: ModuleLink,
+    dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'adding' | 'claims' | 'hold'>,
+  ) {
     this.#egressDependencies = {
       ...dependencies,
       busy: this.#busy,
+      adding: new Set(),
       claims: link.claims,
       hold: link.hold,
       postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
@@ -89,12 +93,12 @@ export class ClientSessions {
   }
 
   connect(clusterSessionId: number): void {
-    this.#entries.get(clusterSessionId)?.egress.connect();
+    this.#entries.get(clusterSessionId)?.egress.connect(false);
   }
 
   connectAll(): void {
     for (const { egress } of this.#entries.values()) {
-      egress.connect();
+      egress.connect(true);
     }
   }
 

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// Three members and 1,000 clients on real sockets. Only directories and addresses differ from the defaults.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Child } from '../support/child.ts';
+import { heldByLogs } from '../support/held-memory.ts';
+import { freeAddress, freePort } from '../support/ports.ts';
+
+const CLIENT_COUNT = 1000;
+const DRIVER_COUNT = 2;
+/** Longer than the session timeout. */
+const IDLE_MS = 11_000;
+const LIMIT_MS = 180_000;
+const MS_PER_TICK = 10;
+
+const children: Child[] = [];
+
+function start(program: string, args: readonly string[], env = process.env): Child {
+  children.push(new Child(join(__dirname, 'programs', program), args, { env }));
+  return children.at(-1) as Child;
+}
+
+/** @returns how long it took, ms. */
+async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
+  const startMs = Date.now();
+  while (!(await condition())) {
+    if (Date.now() > startMs + LIMIT_MS || children.some((child) => child.process.exitCode !== null)) {
+      throw new Error(`waited in vain for ${what}\n${children.map(({ stderr }) => stderr.slice(0, 2000)).join('\n')}`);
+    }
+    await sleep(100);
+  }
+  return Date.now() - startMs;
+}
+
+function processorMs({ pid }: Child): number {
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ').slice(11) ?? [];
+  return (Number(user) + Number(system)) * MS_PER_TICK;
+}
+
+(process.platform === 'linux' ? it : it.skip)(
+  '1,000 clients connect at once, stay while idle, and are all served after the leader is killed',
+  async () => {
+    const memory = mkdtempSync('/dev/shm/aeron-many-');
+    const data = mkdtempSync(join(tmpdir(), 'aeron-many-'));
+    try {
+      const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+      const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
+      const members = peers.map((self, id) => {
+        const properties = { 'aeron.dir': join(memory, `member-${id}`) };
+        const options = { self, peers, directory: join(data, `${id}`), health: healths[id], properties, step: 1 };
+        return start('typed-member.mjs', [JSON.stringify(options)]);
+      });
+      const stateOf = (id: number) =>
+        fetch(`http://${healths[id]}/ready`).then(
+          (answer) => answer.json() as Promise<{ isReady?: boolean; role?: string; leadershipTermId?: number }>,
+          () => undefined,
+        );
+      const states = () => Promise.all(peers.map((_, id) => stateOf(id)));
+      await until('the members', async () => (await states()).every((state) => state?.isReady));
+      const before = await states();
+      const leaderId = before.findIndex((state) => state?.role === 'LEADER');
+      const leader = members[leaderId] as Child;
+
+      const groups = Array.from({ length: DRIVER_COUNT }, (_, id) =>
+        start('many-clients.mjs', [`${CLIENT_COUNT / DRIVER_COUNT}`, ...peers], {
+          ...process.env,
+          AERON_DIR: join(memory, `clients-${id}`),
+        }),
+      );
+      const linesOf = ({ stdout }: Child): string[] => stdout.split('\n').slice(0, -1);
+      const callAll = (round: number): Promise<number> => {
+        for (const group of groups) {
+          group.process.stdin?.write('call\n');
+        }
+        return until(`round ${round}`, () => groups.every((group) => linesOf(group).length > round));
+      };
+      const connectMs = await until('the clients', () => groups.every((group) => linesOf(group).length > 0));
+      const callMs = await callAll(1);
+      const busyMs = processorMs(leader);
+      await sleep(IDLE_MS);
+      const idleCores = (processorMs(leader) - busyMs) / IDLE_MS;
+      const sharedMemory = heldByLogs(join(memory, `member-${leaderId}`)).reduce((sum, length) => sum + length, 0);
+      const after = await stateOf(leaderId);
+      await leader.kill();
+      const failoverMs = await callAll(2);
+
+      console.log(JSON.stringify({ connectMs, callMs, idleCores, sharedMemory, failoverMs }));
+      expect(after?.leadershipTermId).toBe(before[leaderId]?.leadershipTermId);
+      const results = groups.flatMap((group) => linesOf(group).flatMap((line) => JSON.parse(line) as number[]));
+      expect(results.sort((a, b) => a - b)).toEqual(Array.from({ length: 2 * CLIENT_COUNT }, (_, i) => i + 1));
+    } finally {
+      await Promise.all(children.map((child) => child.kill()));
+      rmSync(memory, { recursive: true, force: true });
+      rmSync(data, { recursive: true, force: true });
+    }
+  },
+  3 * LIMIT_MS,
+);

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Many typed clients on one media driver: many-clients.mjs COUNT PEER…
+// All connect at once. For each line on standard input, all make one call. It prints the results of each round.
+import { createInterface } from 'node:readline';
+import { Aeron } from '@aeron/client';
+import { connect, defineService } from '@aeron/cluster/typed';
+import { MediaDriver } from '@aeron/driver';
+import * as v from 'valibot';
+
+/** A new leader needs about 20 s of processor time for 1,000 clients, and shares the machine with them here. */
+const WAIT = { timeoutMs: 180_000 };
+
+const [count, ...peers] = process.argv.slice(2);
+const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
+const driver = await MediaDriver.launch({ dirDeleteOnShutdown: true });
+const aeron = await Aeron.connect({ aeronDirectoryName: driver.aeronDirectoryName });
+const clients = await Promise.all(Array.from({ length: Number(count) }, () => connect(counter, { peers, aeron })));
+console.log('[]');
+for await (const _ of createInterface({ input: process.stdin })) {
+  console.log(JSON.stringify(await Promise.all(clients.map((client) => client.add(undefined, WAIT)))));
+}
+await Promise.all(clients.map((client) => client.close()));
+await aeron.close();
+await driver.close();
