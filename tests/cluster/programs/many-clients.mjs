@@ -7,7 +7,7 @@ import { connect, defineService } from '@aeron/cluster/typed';
 import { MediaDriver } from '@aeron/driver';
 import * as v from 'valibot';
 
-/** A new leader needs about 20 s of processor time for 1,000 clients, and shares the machine with them here. */
+/** On two cores that members and clients share, the last of 1,000 clients waits about a minute for a new leader. */
 const WAIT = { timeoutMs: 180_000 };
 
 const [count, ...peers] = process.argv.slice(2);
