@@ -74,6 +74,26 @@ export class ChangingCluster implements AsyncDisposable {
     this.members.delete(oldest);
   }
 
+  /** Kills all members between two calls, and makes the newest one a new cluster. */
+  async forceNewest(): Promise<void> {
+    const self = [...this.members.keys()].at(-1) ?? '';
+    const directory = join(this.#directoryOf(self), 'cluster');
+    this.#isOver = true;
+    await this.#loops;
+    // With two voters, each has all that was answered.
+    await this.removeOldest();
+    await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
+    await Promise.all([...this.members.values()].map((each) => each.kill()));
+    this.members.clear();
+    const lines: string[] = [];
+    const status = await new ClusterTool(directory, { print: (line) => lines.push(line) }).run('force-new-cluster');
+    expect([status, lines.join('\n')]).toEqual([0, expect.stringContaining('may be lost')]);
+    await this.#start({ self });
+    this.#isOver = false;
+    this.#loops = this.#count();
+    this.#loops.catch(() => undefined); // `check` reports it
+  }
+
   /** Stops the load, and checks that no call has failed, and that the counts are linearizable. @returns the longest wait. */
   async check(): Promise<number> {
     const { length } = this.#calls;
@@ -107,7 +127,7 @@ export class ChangingCluster implements AsyncDisposable {
   }
 
   async #start(more: Partial<ServeOptions>): Promise<string> {
-    const self = await freeAddress();
+    const self = more.self ?? (await freeAddress());
     const directory = this.#directoryOf(self);
     const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, step: 1, ...more };
     const program = join(__dirname, '..', 'programs', 'typed-member.mjs');

@@ -29,6 +29,7 @@ import {
   encodeRecord,
   type MemberRecord,
   plausibleEntries,
+  randomId,
   readCopies,
   recoverRecord,
 } from './member-record.ts';
@@ -87,7 +88,7 @@ export class MemberFiles {
     for (const text of NAMES.flatMap((name) => replaceIfUnreadable(files, this.#pathOf(name)) ?? [])) {
       this.#onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
     }
-    this.#record = this.#recover(options, (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1);
+    this.#record = this.#recover(options, randomId(host));
     this.#commitPosition = this.#record.commitPosition;
     const path = this.#pathOf(RECORDING_LOG_NAME);
     this.#logFile = new MemoryFile(path, this.#record.recordingLog, () => this.#isChanging || this.change({}));

@@ -9,7 +9,7 @@
  */
 
 import { createChecksum } from '@aeron/archive/internal';
-import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import { AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
 import { isSeed, type Lack } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
 import type { MemberConfiguration } from './member-configuration.ts';
@@ -180,6 +180,11 @@ export function readCopies(files: Files, directory: string): (MemberRecord | und
   return COPY_NAMES.map((name) => `${directory}/${name}`)
     .filter((path) => files.kind(path) !== 'none')
     .map((path) => decodeRecord(files.read(path)));
+}
+
+/** For a disk or a history: 48 bits, and never 0. */
+export function randomId(host: Platform['host']): number {
+  return (host.randomInt32() >>> 0) * 2 ** 16 + (host.randomInt32() >>> 16) || 1;
 }
 
 /** Whether this implementation has used the directory. */

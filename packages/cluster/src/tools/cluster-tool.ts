@@ -66,8 +66,8 @@ export class ClusterTool {
     if (args.length < (row.usage?.match(/</g)?.length ?? 0)) {
       return fail(this.#call, `Usage: cluster-tool <cluster-dir> ${command} ${row.usage}`);
     }
-    if (this.#call.settings.isDryRun && command !== 'purge') {
-      return fail(this.#call, `only purge has a dry run: command=${command}`);
+    if (this.#call.settings.isDryRun && command !== 'purge' && command !== 'force-new-cluster') {
+      return fail(this.#call, `only purge and force-new-cluster have a dry run: command=${command}`);
     }
     return await row.run(this.#call, args);
   }

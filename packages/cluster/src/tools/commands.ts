@@ -10,6 +10,7 @@ import { verifyBackup } from './backup/verify-backup.ts';
 import { backupQuery } from './backup-query.ts';
 import { describe, printErrors } from './describe.ts';
 import { describeSnapshot } from './describe-snapshot.ts';
+import { forceNewCluster } from './force-new-cluster.ts';
 import { compare } from './history/compare.ts';
 import { inspect } from './history/inspect.ts';
 import { withNode } from './live-node.ts';
@@ -61,6 +62,10 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '<id-or-address>',
     doc: 'Removes a member, which then ends.',
     run: withMark(changeMembers('remove')),
+  },
+  'force-new-cluster': {
+    doc: 'After the loss of a majority: makes this stopped member the only one of a new cluster. It can lose answered calls.',
+    run: withMark(forceNewCluster),
   },
   'is-leader': {
     doc: 'Exits with 0 if the member leads, otherwise with 1.',

@@ -9,7 +9,7 @@ export const clusterToolSettings = settingsTable({
     default: '0',
     doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node.',
   }),
-  isDryRun: boolean({ default: false, doc: 'purge only prints what it would delete.' }),
+  isDryRun: boolean({ default: false, doc: 'purge and force-new-cluster only print what they would do.' }),
   follow: boolean({ default: false, doc: 'backup: go on copying until the tool is stopped.' }),
   catchupEndpoint: text({
     doc: 'backup: an address of this machine that the members can reach. Port 0 is any free one. Not needed for members on localhost.',

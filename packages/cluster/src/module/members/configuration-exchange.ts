@@ -6,7 +6,7 @@
  * that it has lost touch with. The receiver answers if it knows more.
  */
 import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
-import { AeronError, AgentTerminationError, toError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, replaceFile, toError } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../../config/cluster-members.ts';
 import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
@@ -107,6 +107,7 @@ export class ConfigurationExchange {
       if (message.isCommitted) {
         const fact = roster.memberId < heard.nextMemberId ? 'was removed from' : 'is not in';
         this.#end(next, `${fact} the cluster. To add it, start it with empty directories and aeron.cluster.join`);
+        this.#noteRemoval();
       }
     } else if (memberLike([own], config.member) === undefined) {
       const address = addressOf(memberWith(own));
@@ -146,6 +147,12 @@ export class ConfigurationExchange {
         this.#links.sendToStranger(named.consensusEndpoint, this.#message(false));
       }
     }
+  }
+
+  /** Tells a supervisor that it may delete the data. An exit status can't, because a shutdown is a clean end too. */
+  #noteRemoval(): void {
+    const { config, platform } = this.#dependencies;
+    replaceFile(platform.files, `${config.clusterDirectoryName}/removed.txt`, Buffer.from(`${this.ending?.reason}\n`));
   }
 
   #end(configuration: MemberConfiguration, text: string): void {

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+// In CI, sim/cluster-nodes/lost-majority proves the same.
+import { ChangingCluster, LIMIT_MS } from './support/changing-cluster.ts';
+
+jest.setTimeout(2 * LIMIT_MS);
+
+it('after the loss of the majority, a member goes on as a new cluster, and grows again', async () => {
+  await using cluster = new ChangingCluster();
+  await cluster.found();
+  await cluster.add(2);
+  await cluster.forceNewest();
+  await cluster.add(2);
+  await cluster.check();
+});
