@@ -72,6 +72,7 @@ const NIGHTLY_STEPS = [
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
+  ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],

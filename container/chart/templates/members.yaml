@@ -1,0 +1,120 @@
+{{- if and (not .Values.keys.secretName) (not .Values.keys.insecure) }}
+{{- fail "the members need keys: set keys.secretName, or keys.insecure=true on a network that you trust" }}
+{{- end }}
+{{- $host := printf "$(POD_NAME).%s" (include "aeron.domain" .) }}
+{{- $endpoints := list }}
+{{- range list 2 3 4 5 1 }}
+{{- $endpoints = append $endpoints (printf "%s:%d" $host (add $.Values.port .)) }}
+{{- end }}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "aeron.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ .Release.Name }}
+  # The template below must not depend on this number, or each change of it would restart all members.
+  replicas: {{ .Values.replicas }}
+  # After an outage, one member alone never becomes ready. Updates still go one by one.
+  podManagementPolicy: Parallel
+  minReadySeconds: 2
+  selector:
+    matchLabels: {{- include "aeron.labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "aeron.labels" . | nindent 8 }}
+      annotations:
+        checksum/pod: {{ .Files.Get "files/pod.mjs" | sha256sum | quote }}
+        {{- if .Values.scrape }}
+        prometheus.io/scrape: 'true'
+        prometheus.io/port: {{ .Values.healthPort | quote }}
+        {{- end }}
+    spec:
+      serviceAccountName: {{ .Release.Name }}
+      # Otherwise each service whose name begins with "aeron" adds AERON_* variables.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: {{ .Values.terminationSeconds }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      {{- with .Values.spreadBy }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: {{ . }}
+              labelSelector:
+                matchLabels: {{- include "aeron.labels" $ | nindent 18 }}
+      {{- end }}
+      containers:
+        - name: member
+          image: {{ .Values.image | quote }}
+          command: [node, /run/aeron-pod/pod.mjs]
+          args: {{ toJson .Values.command }}
+          env:
+            - name: POD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: POD_INDEX
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+            - { name: MEMBER_SELF, value: '{{ $host }}:{{ .Values.port }}' }
+            - { name: MEMBER_DIRECTORY, value: /var/lib/aeron-cluster/member }
+            - { name: MEMBER_HEALTH, value: '0.0.0.0:{{ .Values.healthPort }}' }
+            # The same for `aeron-cluster node`. Only the founder keeps this id.
+            - { name: AERON_CLUSTER_MEMBERS, value: '0,{{ join "," $endpoints }}' }
+            - { name: AERON_CLUSTER_DIR, value: $(MEMBER_DIRECTORY)/cluster }
+            - { name: AERON_ARCHIVE_DIR, value: $(MEMBER_DIRECTORY)/archive }
+            {{- if .Values.keys.secretName }}
+            - { name: AERON_SECURITY_KEY_FILE, value: /run/aeron-keys/$(POD_INDEX).key }
+            - { name: AERON_SECURITY_PEERS_FILE, value: /run/aeron-keys/peers.txt }
+            - { name: AERON_SECURITY_REQUIRED, value: 'true' }
+            {{- end }}
+            {{- range $name, $value := .Values.env }}
+            - { name: {{ $name }}, value: {{ (kindIs "string" $value) | ternary $value (toJson $value) | quote }} }
+            {{- end }}
+          ports:
+            - { name: health, containerPort: {{ .Values.healthPort }} }
+          resources: {{ toJson .Values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+          startupProbe:
+            httpGet: { path: /health, port: health }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: {{ div .Values.startupSeconds 2 }}
+          livenessProbe:
+            httpGet: { path: /health, port: health }
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /ready, port: health }
+            periodSeconds: 2
+            timeoutSeconds: 5
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/aeron-cluster }
+            - { name: shared-memory, mountPath: /dev/shm }
+            - { name: pod, mountPath: /run/aeron-pod, readOnly: true }
+            {{- if .Values.keys.secretName }}
+            - { name: keys, mountPath: /run/aeron-keys, readOnly: true }
+            {{- end }}
+      volumes:
+        - { name: shared-memory, emptyDir: { medium: Memory, sizeLimit: {{ .Values.sharedMemory }} } }
+        - { name: pod, configMap: { name: {{ .Release.Name }}-pod } }
+        {{- with .Values.keys.secretName }}
+        # The mode is 0400.
+        - { name: keys, secret: { secretName: {{ . | quote }}, defaultMode: 256 } }
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources: { requests: { storage: {{ .Values.storage.size }} } }

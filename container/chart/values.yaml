@@ -1,0 +1,45 @@
+# See docs/guides/cluster-kubernetes.md.
+
+# The number of members. Changing it adds or removes members. 0 stops the cluster and keeps its members.
+replicas: 3
+
+# It needs node and cluster-tool on its PATH.
+image: aeron-cluster:0.1.0
+imagePullSecrets: []
+
+# Starts one member. MEMBER_SELF, MEMBER_DIRECTORY and MEMBER_HEALTH are the options self, directory and health of `serve`.
+command: [aeron-cluster, node, '--health=$(MEMBER_HEALTH)', node_modules/aeron-samples/dist/echo-service.js]
+
+# Further variables, such as the settings of docs/reference/CONFIG.md.
+env: {}
+
+keys:
+  # A Secret with peers.txt, and with 0.key, 1.key and so on for the pods.
+  secretName: ''
+  # Without keys, whoever reaches a member can read and change all that the cluster has.
+  insecure: false
+
+# A member uses the five UDP ports above this one.
+port: 9000
+# /health, /ready and /metrics.
+healthPort: 9100
+# Whether the pods have the annotations by which Prometheus finds /metrics.
+scrape: true
+clusterDomain: cluster.local
+
+storage:
+  size: 10Gi
+  className: ''
+# It counts as memory of the pod only as far as it is used.
+sharedMemory: 2Gi
+# There is no CPU limit, because a throttled member misses heartbeats.
+resources:
+  requests: { cpu: '1', memory: 1Gi }
+# No two members get the same value of this label of the machines. With '', they may share a machine.
+spreadBy: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+# The time for loading the snapshots, or for joining the cluster, before the pod is restarted.
+startupSeconds: 600
+# The time for a leadership transfer or a removal, before the pod is killed.
+terminationSeconds: 90

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A real etcd, kube-apiserver and kube-controller-manager, in the network namespace of this process. */
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { openSync, readFileSync, writeFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+
+export const API_ADDRESS = '10.78.0.1';
+export const API_PORT = 6443;
+export const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'helm', 'kubectl'];
+const CONTROLLERS = 'statefulset,disruption,serviceaccount,root-ca-cert-publisher,garbagecollector,pvc-protection';
+const LIMIT_MS = 180_000;
+
+export async function until(what: string, condition: () => unknown): Promise<void> {
+  for (const endMs = Date.now() + LIMIT_MS; !(await condition()); await delay(250)) {
+    if (Date.now() > endMs) {
+      throw new Error(`waited in vain for ${what}`);
+    }
+  }
+}
+
+export class ControlPlane {
+  readonly #directory: string;
+  readonly #token = randomUUID();
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** The servers end with the process namespace of this run. */
+  async start(): Promise<void> {
+    const [key, certificate, tokens, config] = ['api.key', 'api.crt', 'tokens.csv', 'config'].map((name) =>
+      join(this.#directory, name),
+    ) as [string, string, string, string];
+    const subject = ['-subj', '/CN=api', '-addext', `subjectAltName=IP:${API_ADDRESS}`];
+    const output = ['-nodes', '-keyout', key, '-out', certificate];
+    execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', ...subject, ...output], { stdio: 'ignore' });
+    writeFileSync(tokens, `${this.#token},admin,1,system:masters\n`);
+    const cluster = { server: `https://${API_ADDRESS}:${API_PORT}`, 'certificate-authority': certificate };
+    const lists = {
+      clusters: [{ name: 'test', cluster }],
+      users: [{ name: 'test', user: { token: this.#token } }],
+      contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
+    };
+    const content = { apiVersion: 'v1', kind: 'Config', 'current-context': 'test', ...lists };
+    writeFileSync(config, JSON.stringify(content), { mode: 0o600 });
+    this.#serve('etcd', { 'data-dir': '/dev/shm/etcd' });
+    this.#serve('kube-apiserver', {
+      'etcd-servers': 'http://127.0.0.1:2379',
+      'advertise-address': API_ADDRESS,
+      'secure-port': API_PORT,
+      'tls-cert-file': certificate,
+      'tls-private-key-file': key,
+      'token-auth-file': tokens,
+      'authorization-mode': 'RBAC',
+      'service-account-issuer': 'https://test',
+      'service-account-key-file': key,
+      'service-account-signing-key-file': key,
+      'service-cluster-ip-range': '10.79.0.0/24',
+    });
+    await until('the API server', () => this.call('/api/v1/namespaces/default').catch(() => undefined));
+    this.#serve('kube-controller-manager', {
+      kubeconfig: config,
+      controllers: CONTROLLERS,
+      'root-ca-file': certificate,
+      'leader-elect': false,
+      'secure-port': 0,
+    });
+  }
+
+  /** Runs helm or kubectl. @returns its output. */
+  async run(program: string, ...args: string[]): Promise<string> {
+    const env = { ...process.env, HOME: this.#directory, KUBECONFIG: join(this.#directory, 'config') };
+    return (await promisify(execFile)(program, args, { env })).stdout;
+  }
+
+  call<Result>(path: string, method = 'GET', body?: unknown): Promise<Result> {
+    const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+    const text = body === undefined ? '' : JSON.stringify(body);
+    const headers = { authorization: `Bearer ${this.#token}`, 'content-type': type, 'content-length': text.length };
+    const ca = readFileSync(join(this.#directory, 'api.crt'));
+    return new Promise((resolve, reject) => {
+      const call = request({ host: API_ADDRESS, port: API_PORT, path, method, headers, ca }, async (response) => {
+        const answer = Buffer.concat(await response.toArray()).toString();
+        if ((response.statusCode ?? 0) < 300) {
+          resolve(JSON.parse(answer));
+        } else {
+          reject(new Error(`${method} ${path}: status=${response.statusCode} ${answer}`));
+        }
+      });
+      call.on('error', reject).end(text);
+    });
+  }
+
+  #serve(program: string, options: Readonly<Record<string, unknown>>): void {
+    const output = openSync(join(this.#directory, `${program}.log`), 'a');
+    const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
+    spawn(program, args, { stdio: ['ignore', output, output] });
+  }
+}

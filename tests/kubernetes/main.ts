@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Installs the Helm chart in a real control plane, and scales, updates and damages it while a client counts.
+ *
+ *     npm run script -- tests/kubernetes/main.ts
+ *
+ * It needs Linux and root. If the programs of Kubernetes are not on the PATH, it installs them with micromamba.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connect, defineService } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { createNetwork, timed } from '../chaos/machine.ts';
+import { ControlPlane, PROGRAMS, until } from './control-plane.ts';
+import { Kubelet, NAMESPACE, OBJECTS } from './kubelet.ts';
+
+const ROOT = join(import.meta.dirname, '..', '..');
+const PACKAGES = ['etcd', 'kubernetes-server=1.34', 'kubernetes-client=1.34', 'kubernetes-helm'];
+const SERVE = ['node', 'tests/kubernetes/member.mjs', 'serve'];
+const NODE = ['aeron-cluster', 'node', '--health=$(MEMBER_HEALTH)', 'tests/kubernetes/member.mjs'];
+const WAIT = { timeoutMs: 120_000 };
+
+const given = process.env['KUBERNETES_TEST_DIRECTORY'];
+if (given === undefined) {
+  runInNamespaces();
+} else {
+  await run(given);
+  process.exit();
+}
+
+function runInNamespaces(): void {
+  const tools = join(ROOT, '.build', 'kubernetes');
+  process.env['PATH'] += `:${join(tools, 'bin')}`;
+  const missingOf = (names: readonly string[]) => names.filter((name) => spawnSync('which', [name]).status !== 0);
+  const installer = missingOf(PROGRAMS).length > 0 ? ['micromamba'] : [];
+  const missing = missingOf(['unshare', 'ip', 'setpriv', 'openssl', ...installer]);
+  if (process.platform !== 'linux' || process.getuid?.() !== 0 || missing.length > 0) {
+    console.log(`The Kubernetes test is skipped. It needs Linux, root and some programs: missing=[${missing}]`);
+    return;
+  }
+  if (installer.length > 0) {
+    execFileSync('micromamba', ['create', '-y', '-q', '-p', tools, '-c', 'conda-forge', ...PACKAGES]);
+  }
+  const directory = mkdtempSync(join(tmpdir(), 'aeron-kubernetes-'));
+  const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const { status } = spawnSync('unshare', ['--net', '--mount', '--pid', '--mount-proc', '--kill-child', ...again], {
+    stdio: 'inherit',
+    // That configuration has no paths to the sources, so the client uses the built packages.
+    env: { ...process.env, KUBERNETES_TEST_DIRECTORY: directory, TSX_TSCONFIG_PATH: join(ROOT, 'tsconfig.base.json') },
+  });
+  if (status === 0) {
+    rmSync(directory, { recursive: true });
+    console.log('1 passed, 0 failed');
+  } else {
+    console.log(`The output of pods and servers is in ${directory}\n0 passed, 1 failed`);
+    process.exitCode = 1;
+  }
+}
+
+async function run(directory: string): Promise<void> {
+  const step = (text: string): void => console.log(timed(text));
+  chmodSync(directory, 0o755);
+  createNetwork();
+  const plane = new ControlPlane(directory);
+  const kubelet = new Kubelet(plane, directory);
+  const kubectl = (...args: string[]) => plane.run('kubectl', '--namespace', NAMESPACE, ...args);
+  const helm = (values: Readonly<Record<string, unknown>>) => {
+    const settings = Object.entries(values).map(([name, value]) => `--set-json=${name}=${JSON.stringify(value)}`);
+    const chart = join(ROOT, 'container', 'chart');
+    return plane.run('helm', 'upgrade', '--install', 'bank', chart, '-n', NAMESPACE, '--reuse-values', ...settings);
+  };
+  const keys = join(directory, 'keys');
+  const newKeys = (...args: string[]) =>
+    execFileSync(join(ROOT, 'node_modules', '.bin', 'aeron-key'), ['new', ...args, '--peers', 'peers.txt'], {
+      cwd: keys,
+    });
+  mkdirSync(keys);
+  newKeys('0.key', '1.key', '2.key', '3.key', '4.key');
+  newKeys('../client.key', '--client');
+  await plane.start();
+  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  await plane.call('/api/v1/namespaces', 'POST', { metadata: { name: NAMESPACE, labels } });
+  await kubectl('create', 'secret', 'generic', 'bank-keys', `--from-file=${keys}`);
+  void kubelet.run();
+
+  step('installs three members that use serve');
+  await assert.rejects(helm({}), /the members need keys/);
+  await helm({ 'keys.secretName': 'bank-keys', command: SERVE });
+  await until('pod 0', () => kubelet.pods.get('bank-0')?.isReady);
+  const client = await connect(
+    defineService({ version: 1 }).command('add', v.void(), () => 0),
+    {
+      peers: [`bank-0.bank.${NAMESPACE}.svc.cluster.local:9000`],
+      securityKeyFile: join(directory, 'client.key'),
+      securityPeersFile: join(keys, 'peers.txt'),
+      connectTimeoutMs: WAIT.timeoutMs,
+      errorHandler: () => undefined, // the names of pods come and go
+    },
+  );
+  let count = 0;
+  let longestMs = 0;
+  void (async () => {
+    for (; ; await delay(100)) {
+      const startMs = performance.now();
+      assert.equal(await client.add(undefined, WAIT), ++count);
+      longestMs = Math.max(longestMs, Math.round(performance.now() - startMs));
+    }
+  })();
+  const members = () => client.cluster.members(WAIT);
+  const settle = async (replicas: number): Promise<void> => {
+    const pods = Array.from({ length: replicas }, (_, index) => `bank-${index}`);
+    await until(`${replicas} voters with ready pods`, async () => {
+      const voters = (await members()).map(({ address, isInStep, role }) =>
+        isInStep && role === 'voter' ? address.split('.')[0] : '',
+      );
+      const areReady = kubelet.pods.size === replicas && pods.every((name) => kubelet.pods.get(name)?.isReady);
+      return areReady && voters.sort().join() === pods.join();
+    });
+    const before = count;
+    await until('another answer', () => count > before);
+    step(`  done: count=${count} longestWaitMs=${longestMs}`);
+    longestMs = 0;
+  };
+  const uids = () => [0, 1, 2].map((index) => kubelet.pods.get(`bank-${index}`)?.pod.metadata.uid);
+  const linesWith = (text: string): string[] => kubelet.lines.filter((line) => line.includes(text));
+  await settle(3);
+  const metrics = await fetch(`http://${kubelet.pods.get('bank-1')?.address}:9100/metrics`);
+  assert.match(await metrics.text(), /^aeron_/m);
+
+  step('grows to five, and shrinks to one while a surplus pod is dead');
+  const [firstUid] = uids();
+  await helm({ replicas: 5 });
+  await settle(5);
+  await kubelet.crash('bank-4');
+  await helm({ replicas: 1 });
+  await settle(1);
+  assert.equal(uids()[0], firstUid, 'scaling has restarted pod 0');
+
+  step('grows to three, with the old volumes');
+  await kubectl('scale', 'statefulset', 'bank', '--replicas=3');
+  await settle(3);
+  assert.equal(linesWith('deletes the data of its removed member').length, 2);
+
+  step('rolls out aeron-cluster node');
+  const old = uids();
+  const start = kubelet.lines.length;
+  await helm({ replicas: 3, command: NODE });
+  await until('new pods', () => uids().every((uid) => uid !== undefined && !old.includes(uid)));
+  await settle(3);
+  const rollout = kubelet.lines.slice(start).join('\n');
+  assert.match(rollout, /transfers leadership/);
+  assert.doesNotMatch(rollout, /the leader was silent/);
+
+  step('evicts pod 0, and loses its volume');
+  const evict = (name: string) =>
+    plane.call(`${OBJECTS}/pods/${name}/eviction`, 'POST', {
+      apiVersion: 'policy/v1',
+      kind: 'Eviction',
+      metadata: { name },
+    });
+  const evicted = uids()[0];
+  await plane.call(`${OBJECTS}/persistentvolumeclaims/data-bank-0`, 'DELETE');
+  await until('the eviction', () => evict('bank-0').catch(() => undefined));
+  await assert.rejects(evict('bank-1'), /disruption budget/);
+  await until('a new pod', () => ![undefined, evicted].includes(uids()[0]));
+  await settle(3);
+  assert.equal(linesWith('has an empty volume').length, 1);
+
+  assert.equal(linesWith('founds the cluster').length, 1);
+  assert.equal(new Set(linesWith('historyId=').map((line) => line.split('=').at(-1))).size, 1);
+  assert.deepEqual(kubelet.incidents, []);
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Renders the Helm chart. tests/kubernetes/main.ts runs it. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+
+const ROOT = join(__dirname, '..', '..');
+const CHART = join(ROOT, 'container', 'chart');
+const INSTALL_LIMIT_MS = 60_000;
+
+function findHelm(): string | undefined {
+  const prefix = join(ROOT, '.build', 'helm');
+  const find = () => ['helm', join(prefix, 'bin', 'helm')].find((path) => spawnSync(path, ['version']).status === 0);
+  if (find() === undefined) {
+    const args = ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', 'kubernetes-helm'];
+    spawnSync('micromamba', args, { timeout: INSTALL_LIMIT_MS });
+  }
+  return find();
+}
+
+const helm = findHelm();
+
+function render(...settings: string[]) {
+  const args = ['template', 'bank', CHART, '--kube-version=1.34.0', ...settings.map((each) => `--set=${each}`)];
+  const text = execFileSync(`${helm}`, args, { encoding: 'utf8', stdio: 'pipe' });
+  const objects = parseAllDocuments(text).map((document) => document.toJS());
+  return (kind: string) => objects.find((each) => each?.kind === kind);
+}
+
+(helm === undefined ? describe.skip : describe)('the chart, if Helm is there or micromamba can install it', () => {
+  it('demands keys, has the same pods for all replicas, and sets the variables that its programs read', () => {
+    expect(() => render()).toThrow('the members need keys');
+    const three = render('keys.secretName=keys');
+    const { replicas, template } = render('keys.secretName=keys', 'replicas=5')('StatefulSet').spec;
+    expect([replicas, template]).toEqual([5, three('StatefulSet').spec.template]);
+
+    const program = readFileSync(join(CHART, 'files', 'pod.mjs'), 'utf8');
+    expect(three('ConfigMap').data['pod.mjs'].trim()).toBe(program.trim());
+    const names: string[] = template.spec.containers[0].env.map(({ name }: { name: string }) => name);
+    expect(names).toEqual(expect.arrayContaining([...(program.match(/(?<=env\.)(POD|MEMBER)_\w+/g) ?? [])]));
+    const settings = readFileSync(join(ROOT, 'docs', 'reference', 'CONFIG.md'), 'utf8');
+    expect(names.filter((name) => name.startsWith('AERON_') && !settings.includes(`\`${name}\``))).toEqual([]);
+  });
+});
