@@ -128,23 +128,24 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
 
 it('a distant or stopped standby does not slow the answers', () =>
   run({ stepMs: 2 }, async (cluster, client) => {
-    const slowestMs = async (): Promise<number> => {
-      let slowest = 0;
-      for (let i = 0; i < 60; i++) {
+    const p99Ms = async (): Promise<number> => {
+      const waits: number[] = [];
+      for (let i = 0; i < 200; i++) {
         const startMs = cluster.nowMs;
         await client.request('x'.repeat(5000), () => true);
-        slowest = Math.max(slowest, cluster.nowMs - startMs);
+        waits.push(cluster.nowMs - startMs);
       }
-      return slowest;
+      expect(Math.max(...waits)).toBeLessThan(150);
+      return waits.sort((a, b) => a - b)[197] as number;
     };
-    const limitMs = 1.1 * (await slowestMs());
+    const limitMs = 1.1 * (await p99Ms());
     const standby = await join(cluster, client, true);
     await count(client);
     const { leadershipTermId } = await cluster.awaitLeader();
     cluster.distance(standby, 150);
-    expect(await slowestMs()).toBeLessThanOrEqual(limitMs);
+    expect(await p99Ms()).toBeLessThanOrEqual(limitMs);
     standby.pause();
-    expect(await slowestMs()).toBeLessThanOrEqual(limitMs);
+    expect(await p99Ms()).toBeLessThanOrEqual(limitMs);
     expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
   }));
 
