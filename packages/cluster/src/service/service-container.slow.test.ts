@@ -421,6 +421,7 @@ describe('a service container', () => {
     const container = await launch(service);
     await module.awaitAck(0);
     await module.openLog();
+    await module.awaitAck(1); // a module appends nothing before its services have joined
     const logPosition = module.message(1, 'one');
     module.send('ServiceTerminationPosition', { logPosition, ackRequired: true });
     module.commit();
