@@ -65,10 +65,7 @@ const NIGHTLY_STEPS = [
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
   ['search', 'npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0'],
-  [
-    'search-members',
-    'npm run script -- tests/sim/consensus/search/main.ts pairs,4,0,vll pairs,3,1,vvl',
-  ],
+  ['search-members', 'npm run script -- tests/sim/consensus/search/main.ts pairs,4,0,vll pairs,3,1,vvl'],
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout table for changes of the members. The reference does not have these messages and skips them. See ADR 204. */
-import { ascii, boolean32, group, i32, i64, message } from '../../sbe-rows.ts';
+import { ascii, boolean32, chosen64, group, i32, i64, message } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 
 const SENDER = i32.about('The sender.');
@@ -32,7 +32,7 @@ export const memberRequest = message(
   1011,
   'MemberRequest',
   {
-    correlationId: i64.at(0),
+    correlationId: chosen64.at(0),
     leadershipTermId: LEADERSHIP_TERM_ID.at(8),
     clusterSessionId: i64.at(16).about('-1 unless a client sends it.'),
     memberId: i32.at(24).about('The member that passes it on to the leader, or -1.'),
@@ -48,7 +48,7 @@ export const memberResponse = message(
   1012,
   'MemberResponse',
   {
-    correlationId: i64.at(0),
+    correlationId: chosen64.at(0),
     memberId: SENDER.at(8),
     code: i32.at(12).about('0: done, 1: ask again, 2: refused.'),
     text: ascii,

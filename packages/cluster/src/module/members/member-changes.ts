@@ -134,7 +134,7 @@ export class MemberChanges {
   onMessage(message: ChangeMessage): void {
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
-      this.#onAnswer(correlationId, { code: ANSWER_CODES[message.code] ?? 'REFUSED', text: message.text });
+      this.#onAnswer(Number(correlationId), { code: ANSWER_CODES[message.code] ?? 'REFUSED', text: message.text });
     } else {
       this.#peers.links.send(memberId, this.#response(correlationId, this.decide(requestOf(message))));
     }
@@ -260,7 +260,7 @@ export class MemberChanges {
     return isAllowed ? undefined : 'the new member is not authorised to add itself. Run cluster-tool add-member first';
   }
 
-  #response(correlationId: number, { code, text }: MemberAnswer): ChangeMessage {
+  #response(correlationId: number | bigint, { code, text }: MemberAnswer): ChangeMessage {
     const { memberId } = this.#dependencies.roster;
     return { type: 'MemberResponse', correlationId, memberId, code: ANSWER_CODES.indexOf(code), text };
   }

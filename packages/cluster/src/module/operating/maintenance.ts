@@ -204,7 +204,7 @@ export class Operator {
         this.#started(outcome.reject)?.purge({ isDryRun, snapshotCount: snapshotCount || undefined }, outcome);
       },
       MemberRequest: (message) => {
-        const { resolve, reject } = answer(link, message.correlationId, (text: string) => text);
+        const { resolve, reject } = answer(link, Number(message.correlationId), (text: string) => text);
         const onEnd = ({ code, text }: MemberAnswer) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
         try {
           void (this.#started(reject) && this.#member()?.changes.run(requestOf(message.toObject()), onEnd));

@@ -4,8 +4,10 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
   describeMessage,
+  getExactInt64,
   NO_BUFFER,
   putAsciiData,
+  putInt64Data,
   type SbeFlyweight,
   tooShort,
   tooShortFor,
@@ -21,7 +23,7 @@ const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of MemberRequest as a plain object. */
 export interface MemberRequestFields {
-  readonly correlationId: number;
+  readonly correlationId: number | bigint;
   readonly leadershipTermId: number;
   readonly clusterSessionId: number;
   readonly memberId: number;
@@ -66,12 +68,12 @@ export class MemberRequestFlyweight implements SbeFlyweight {
     return this;
   }
 
-  get correlationId(): number {
-    return this.buffer.getInt64Unaligned(this.offset);
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset);
   }
 
-  set correlationId(value: number) {
-    this.buffer.putInt64Unaligned(this.offset, value);
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset, value);
   }
 
   /** Leadership term. Each election starts a new one. */
