@@ -38,6 +38,8 @@ const common = {
   rootDir,
   transform,
   sandboxInjectedGlobals,
+  // Another run may delete these folders while this one lists its files.
+  modulePathIgnorePatterns: ['<rootDir>/tests/\\.docs-', '<rootDir>/\\.build/', '<rootDir>/docs/api/'],
   // With these two, test files share the modules of the packages.
   runtime: '<rootDir>/tools/jest/runtime.cjs',
   testEnvironment: '<rootDir>/tools/jest/environment.cjs',
