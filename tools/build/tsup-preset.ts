@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The build options of all packages: ESM and CommonJS with shared chunks. A package's `devDependencies` are bundled. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
+import { transform } from 'esbuild';
 import type { Options } from 'tsup';
 import { writeBundledLicences } from './bundled-licences.ts';
 import { compactCommonJs } from './compact-commonjs.ts';
@@ -45,7 +47,7 @@ export function packageBuild(entry: Record<string, string>): Options {
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
-    plugins: [constants, compaction],
+    plugins: [constants, docstrings, compaction],
     esbuildPlugins: [licences],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
@@ -55,6 +57,24 @@ const constants: NonNullable<Options['plugins']>[number] = {
   name: 'constants',
   renderChunk(code, { path }) {
     return /\.c?js$/.test(path) ? { code: withConstants(code) } : undefined;
+  },
+};
+
+/** esbuild keeps the docstrings of class members, which the declarations have too. */
+const DOCSTRING_OF_MEMBER = /^ +\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
+
+const docstrings: NonNullable<Options['plugins']>[number] = {
+  name: 'docstrings',
+  async renderChunk(code, { path }) {
+    if (!path.endsWith('.js')) {
+      return undefined;
+    }
+    const shorter = code.replace(DOCSTRING_OF_MEMBER, '');
+    // A template literal may contain text that looks like a docstring.
+    const [before, after] = await Promise.all(
+      [code, shorter].map((each) => transform(each, { minifyWhitespace: true })),
+    );
+    return before?.code === after?.code ? { code: shorter } : undefined;
   },
 };
 
