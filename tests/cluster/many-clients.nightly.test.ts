@@ -8,6 +8,7 @@ import { Child } from '../support/child.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freeAddress, freePort } from '../support/ports.ts';
 
+const ALL_FROM_ONE_ADDRESS = { 'aeron.cluster.peer.max.sessions': '1200' };
 const CLIENT_COUNT = 1000;
 const DRIVER_COUNT = 2;
 /** Longer than the session timeout. */
@@ -48,7 +49,7 @@ function processorMs({ pid }: Child): number {
       const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
       const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
       const members = peers.map((self, id) => {
-        const properties = { 'aeron.dir': join(memory, `member-${id}`) };
+        const properties = { 'aeron.dir': join(memory, `member-${id}`), ...ALL_FROM_ONE_ADDRESS };
         const options = { self, peers, directory: join(data, `${id}`), health: healths[id], properties, step: 1 };
         return start('typed-member.mjs', [JSON.stringify(options)]);
       });

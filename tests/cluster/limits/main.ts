@@ -58,7 +58,10 @@ function echo(client: ClusterClient, bytes: Buffer): Promise<unknown> {
 /** All sessions survive the leader. They share one stream in each direction, or each has its own. */
 async function sessions(isShared: boolean): Promise<void> {
   // A client that gets a late answer asks again, and has two sessions for a moment.
-  const properties = { 'aeron.cluster.max.sessions': String(2 * SESSION_COUNT) };
+  const properties = {
+    'aeron.cluster.max.sessions': String(2 * SESSION_COUNT),
+    'aeron.cluster.peer.max.sessions': String(2 * SESSION_COUNT),
+  };
   // The heartbeats of all streams come in bursts.
   const environment = { AERON_SOCKET_SO_RCVBUF: '4m' };
   await using nodes = await ClusterNodes.start({ service, properties, environment });

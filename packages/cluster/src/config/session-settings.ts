@@ -18,12 +18,12 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.max.sessions',
       default: 1200,
       min: 1,
-      doc: "Most clients at a time. The default leaves room for 1,000 behind one key or address. The reference's default is 10.",
+      doc: "Most clients at a time. The reference's default is 10.",
     }),
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but all for 127.0.0.1 and ::1.',
+      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but at most 90. For 127.0.0.1 and ::1, only its 200 images limit it.',
     }),
     peerMaxAssemblyLength: size({
       property: 'aeron.cluster.peer.max.assembly.length',

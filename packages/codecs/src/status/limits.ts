@@ -47,7 +47,7 @@ export const LIMITS = {
   INGRESS_IMAGES: {
     owner: 'driver',
     what: 'images of one subscription',
-    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, twice the sessions, but at least 200' },
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, 200, or twice this setting,' },
     doc: 'The stream is refused in the same way. An image counts once for each 16 MiB of its term. Only subscriptions with `peer-images` have this limit, and a cluster sets that for its ingress.',
   },
   MEMORY: {
@@ -148,7 +148,7 @@ export const LIMITS = {
   SESSIONS: {
     owner: 'module',
     what: 'cluster sessions',
-    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: SHARE },
+    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'nine tenths of all, but at most 90,' },
     all: { setting: 'aeron.cluster.max.sessions' },
     doc: 'The client is refused with `concurrent session limit`. Clients that are being authenticated count, too.',
   },

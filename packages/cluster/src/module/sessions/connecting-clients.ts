@@ -14,7 +14,6 @@ import {
   type Identity,
   Ledger,
   majorVersion,
-  shareOf,
   streamWeight,
   uriParameter,
 } from '@aeron/codecs/internal';
@@ -25,7 +24,7 @@ import { replacedSession } from '../../state/replaced-session.ts';
 import { sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type ClientDependencies, requestAllowance, sessionEvent } from './session-dependencies.ts';
+import { type ClientDependencies, peerAllowance, sessionEvent, sessionShare } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
@@ -51,13 +50,9 @@ export class ConnectingClients {
     this.#dependencies = dependencies;
     this.#onOpened = onOpened;
     const { config, counters } = dependencies;
-    this.#sessions = new Ledger(
-      'SESSIONS',
-      counters.limits.SESSIONS,
-      shareOf(config.maxConcurrentSessions, config.peerMaxSessions),
-    );
+    this.#sessions = new Ledger('SESSIONS', counters.limits.SESSIONS, sessionShare(config));
     this.#requests = new Ledger('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
-      each: requestAllowance(config),
+      each: peerAllowance(config),
     });
   }
 

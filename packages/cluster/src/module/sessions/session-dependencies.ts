@@ -3,6 +3,7 @@
 
 import type { Authenticator, AuthorisationService } from '@aeron/client';
 import type { PeerWarner } from '@aeron/client/internal';
+import { type LedgerBounds, shareOf } from '@aeron/codecs/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ClusterMessageFields } from '../../message-writer.ts';
@@ -43,14 +44,14 @@ export function sessionEvent(
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have. That is two for each session, because
+ * How many images one peer may have, and how many connect requests it may send at once. That is two for each session, because
  * a client that has gone stays for some seconds beside its successor.
  */
-export function peerAllowance({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): number {
-  return 2 * Math.max(peerMaxSessions ?? maxConcurrentSessions, MIN_PLANNED_SESSIONS);
+export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
+  return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
 }
 
-/** How many connect requests one peer may send at once. Each costs the leader time, so only a setting for the peer raises it. */
-export function requestAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
-  return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
+/** The sessions of one peer. Each costs the leader time, so only a setting for the peer raises them above a hundred. */
+export function sessionShare({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): LedgerBounds {
+  return shareOf(Math.min(maxConcurrentSessions, MIN_PLANNED_SESSIONS), peerMaxSessions);
 }
