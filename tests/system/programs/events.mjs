@@ -11,7 +11,8 @@ const MESSAGES = 300;
 
 const aeron = await Aeron.connect({ aeronDirectoryName: directory });
 const control = `aeron:udp?control=localhost:${controlPort}|control-mode=dynamic`;
-const channel = `${control}|fc=min|term-length=64k`;
+// On a busy machine the image may time out before it says that it leaves. Flow control must then drop it within the linger time.
+const channel = `${control}|fc=min,t:1s|term-length=64k`;
 const subscription = await aeron.addSubscription(`${control}|endpoint=localhost:${port}`, STREAM);
 const publication = await aeron.addExclusivePublication(channel, STREAM);
 

@@ -3,6 +3,7 @@
 import { DATA_HEADER_RESERVED_VALUE_OFFSET, endOfStreamPosition, FrameType } from '@aeron/codecs/internal';
 import { REST_DUE } from '@aeron/core/internal';
 import type { UdpChannel } from '../media/udp-channel.ts';
+import { IN_CHANGE, SharedImageState } from '../shared-state/shared-image-state.ts';
 import {
   dataFrame,
   ENDPOINT_ID,
@@ -146,6 +147,17 @@ describe('an endpoint', () => {
     harness.open();
     harness.run(2 * MS);
     expect(harness.take('endpoint-opened')).toHaveLength(1);
+  });
+
+  it('tells the sender that it leaves, even if the conductor is changing the status message', () => {
+    const harness = ReceiverHarness.connected();
+    const sentCount = harness.counter('STATUS_MESSAGES_SENT');
+    const read = jest.spyOn(SharedImageState.prototype, 'readStatusMessage').mockReturnValue(IN_CHANGE);
+    harness.removeInterest();
+    harness.command({ kind: 'close-receive-endpoint', endpointId: ENDPOINT_ID });
+    harness.run(1 * MS);
+    read.mockRestore();
+    expect(harness.counter('STATUS_MESSAGES_SENT')).toBe(sentCount + 1);
   });
 
   it('releases everything when the agent ends', () => {

@@ -88,6 +88,9 @@ export class ReceiverImages {
 
   /** Removes the images of an endpoint that is about to close. */
   onEndpointClosing(endpoint: ReceiveChannelEndpoint): void {
+    for (const image of this.#images.filter((each) => each.endpoint === endpoint)) {
+      image.feedback.flushEos();
+    }
     this.#releaseIf((image) => image.endpoint === endpoint);
   }
 
