@@ -13,6 +13,7 @@ export * from './security/fail-closed.ts';
 export { EventLoopPace } from './streams/event-loop-pace.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';
 export { PeerReader } from './subscription/peer-reader.ts';
+export { CounterWatch } from './waiting/counter-watch.ts';
 export { DeadlineTimer } from './waiting/deadline-timer.ts';
 export { type PendingCall, PendingCalls } from './waiting/pending-calls.ts';
 export { hasInvokedAgents, Pump, pollUntil, RETRY_SOON, untilConnected, type WaitLimits } from './waiting/pump.ts';

@@ -4,10 +4,7 @@
  * awaited. A turn only polls what was signalled, what is busy, and what has a producer that wakes nobody.
  */
 import {
-  type CountersReader,
-  counterTopic,
   type Duty,
-  NULL_COUNTER_ID,
   type Platform,
   Sleeper,
   type Topic,
@@ -47,8 +44,6 @@ export class Poller {
   #isCollecting = false;
   #hasYielded = false;
   #holdCount = 0;
-  #counterId = NULL_COUNTER_ID;
-  #counterWatch: Watch | undefined;
 
   constructor(ports: PollerPorts, file?: WakeFile) {
     const { scheduler } = ports;
@@ -89,18 +84,6 @@ export class Poller {
         ofAgent.close();
       },
     };
-  }
-
-  /** Makes a counter wake the agent that runs the client, instead of the last one. Idempotent. */
-  watchCounter(counters: CountersReader, counterId: number = NULL_COUNTER_ID): void {
-    if (counterId !== this.#counterId) {
-      this.#counterId = counterId;
-      this.#counterWatch?.close();
-      this.#counterWatch =
-        counterId === NULL_COUNTER_ID
-          ? undefined
-          : this.#watchForAgent(counterTopic(this.file, counters, counterId), 'standing');
-    }
   }
 
   /** For an interest whose duty has changed. */
@@ -167,7 +150,6 @@ export class Poller {
     this.ports.scheduler.cancel(this.#fallbackTimer);
     this.#sleeper.fireAll();
     this.#sleeper.close();
-    this.#counterWatch?.close();
     this.anything.notify();
     this.file?.close();
   }

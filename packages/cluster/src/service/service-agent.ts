@@ -71,7 +71,7 @@ export class ServiceAgent implements Agent {
     try {
       this.#life.workCount = 0;
       // A thread that rests ticks when its timer has fired.
-      const isTickDue = nowNs >= this.#nextTickNs && (duty.timerIndex < 0 || !this.#isResting);
+      const isTickDue = nowNs >= this.#nextTickNs && (duty.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
@@ -98,7 +98,7 @@ export class ServiceAgent implements Agent {
 
   onClose(): void {
     this.#task.return(undefined as never);
-    this.#life.snapshots.close();
+    this.#life.close();
     this.#life.terminate();
     const { sessions, link, requests, aeron } = this.#dependencies;
     if (!aeron.isClosed) {

@@ -16,7 +16,7 @@
 import { openReplay } from '@aeron/archive/internal';
 import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID } from '@aeron/client';
-import { addSubscription } from '@aeron/client/internal';
+import { addSubscription, CounterWatch } from '@aeron/client/internal';
 import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
@@ -56,6 +56,7 @@ export class ServiceLife {
   readonly #dependencies: ServiceDependencies;
   /** Recording of the log in the archive of this member; -1 until the service has read a live log. */
   #logRecordingId = -1;
+  #commitWatch: CounterWatch | undefined;
   #isStandby = false;
   #hasTerminated = false;
 
@@ -74,7 +75,8 @@ export class ServiceLife {
     const recovery = readRecoveryFacts(counters, yield* until('AWAIT_CONSENSUS_MODULE', find('RECOVERY_STATE')));
     const counterId = yield* until('AWAIT_CONSENSUS_MODULE', find('COMMIT_POSITION'));
     this.commitPosition = new ReadableCounter(counters, counterId);
-    aeron.poller.watchCounter(counters, counterId);
+    this.#commitWatch = new CounterWatch(aeron, aeron.poller.anything.duty);
+    this.#commitWatch.follow(counterId);
     requests.attach();
     yield* this.#recover(recovery);
     this.hasStarted = true;
@@ -334,6 +336,11 @@ export class ServiceLife {
       const facts = `logPosition=${state.logPosition} terminationPosition=${termination.logPosition}`;
       throw new AgentTerminationError(`the cluster has ended this member: ${facts}`, { isExpected });
     }
+  }
+
+  close(): void {
+    this.#commitWatch?.close();
+    this.snapshots.close();
   }
 
   /** Tells the service, once, that the node ends. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
-import { counterTopic, type Watch } from '@aeron/core/internal';
+import { CounterWatch } from '@aeron/client/internal';
 import { ArchiveError } from '../../errors/archive-error.ts';
 import type { Session } from '../conductor/sessions.ts';
 import type { ConductorDependencies } from '../conductor-dependencies.ts';
@@ -56,12 +56,11 @@ class RecordingWaits implements Session {
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
   readonly #stopListening: () => void;
+  readonly #counterWatch: CounterWatch;
   #waits: Wait[] = [];
   #lowestPosition = Number.POSITIVE_INFINITY;
   /** A sync has been requested up to here. */
   #requestedPosition = -1;
-  #counterId: number | undefined;
-  #counterWatch: Watch | undefined;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings, recordingId: number, onClosed: () => void) {
     this.#dependencies = dependencies;
@@ -69,6 +68,7 @@ class RecordingWaits implements Session {
     this.#recordingId = recordingId;
     this.#onClosed = onClosed;
     this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
+    this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.duty);
     this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.duty?.wake());
   }
 
@@ -99,7 +99,7 @@ class RecordingWaits implements Session {
 
   #poll(nowNs: number): number {
     const active = this.#recordings.find(this.#recordingId);
-    this.#watchCounter(active?.positionCounter?.id);
+    this.#counterWatch.follow(active?.positionCounter?.id);
     const recorded = active?.position ?? knownRecording(this.#dependencies.catalog, this.#recordingId).stopPosition;
     const needsSync = recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
     if (needsSync) {
@@ -123,7 +123,7 @@ class RecordingWaits implements Session {
   }
 
   close(): void {
-    this.#counterWatch?.close();
+    this.#counterWatch.close();
     this.#stopListening();
     this.#onClosed();
   }
@@ -141,17 +141,5 @@ class RecordingWaits implements Session {
       }
     }
     return waits.length - this.#waits.length;
-  }
-
-  #watchCounter(counterId: number | undefined): void {
-    if (counterId !== this.#counterId) {
-      const { aeron, sessions } = this.#dependencies;
-      this.#counterId = counterId;
-      this.#counterWatch?.close();
-      this.#counterWatch =
-        counterId === undefined
-          ? undefined
-          : sessions.duty?.watch(counterTopic(aeron.poller.file, aeron.countersReader, counterId));
-    }
   }
 }

@@ -2,8 +2,9 @@
 /** Watches the recorded and the polled position of the log, and its failures. Publishes the commit position. */
 
 import type { Image } from '@aeron/client';
+import { CounterWatch } from '@aeron/client/internal';
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { counterTopic, type Duty, NS_PER_MS, NULL_COUNTER_ID, type Topic, type Watch } from '@aeron/core/internal';
+import { type Duty, NS_PER_MS, NULL_COUNTER_ID, type Topic } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
@@ -13,9 +14,7 @@ const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
 
 export class LogWatch {
   readonly #dependencies: LogDependencies;
-  readonly #duty: Duty;
-  #counterId: number | undefined;
-  #counterWatch: Watch | undefined;
+  readonly #counterWatch: CounterWatch;
   #recordedPosition = -1;
   #polledPosition: number;
   #publishedPosition = 0;
@@ -29,7 +28,7 @@ export class LogWatch {
    * @param duty calls `poll`. The recorded position wakes it.
    */
   constructor(dependencies: LogDependencies, polledPosition: number, duty: Duty) {
-    this.#duty = duty;
+    this.#counterWatch = new CounterWatch(dependencies.aeron, duty);
     this.#dependencies = dependencies;
     this.#polledPosition = polledPosition;
   }
@@ -37,8 +36,8 @@ export class LogWatch {
   /** @returns the positions if one has changed. */
   poll(): LogProgress | undefined {
     const { reader, recording } = this.#dependencies;
-    if (recording.counterId !== this.#counterId) {
-      this.#watchCounter(recording.counterId);
+    if (recording.counterId !== this.#counterWatch.counterId) {
+      this.#counterWatch.follow(recording.counterId);
     }
     const recordedPosition = recording.position;
     const polledPosition = Math.max(this.#polledPosition, reader.image?.position ?? 0);
@@ -104,17 +103,7 @@ export class LogWatch {
   }
 
   close(): void {
-    this.#counterWatch?.close();
-  }
-
-  #watchCounter(counterId: number | undefined): void {
-    const { poller, countersReader } = this.#dependencies.aeron;
-    this.#counterId = counterId;
-    this.#counterWatch?.close();
-    this.#counterWatch =
-      counterId === undefined || counterId === NULL_COUNTER_ID
-        ? undefined
-        : this.#duty.watch(counterTopic(poller.file, countersReader, counterId));
+    this.#counterWatch.close();
   }
 
   /** Heartbeats keep such an image alive for ever. The leader's archive has what its log buffer no longer has. */
