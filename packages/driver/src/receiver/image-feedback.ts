@@ -144,14 +144,7 @@ export class ImageFeedback {
     }
   }
 
-  /** Called before the socket closes. The last visit sends no status message if the conductor was just changing it. @cold */
-  flushEos(): void {
-    if (this.isSendingEos && this.smDeadlineNs === AT_ONCE_NS) {
-      this.sendReceipt();
-    }
-  }
-
-  /** Called when the driver closes, so that the sender does not wait for this receiver. @cold */
+  /** Called before the socket closes, so that the sender does not wait for this receiver. @cold */
   sendLastStatusMessage(): void {
     this.isSendingEos = true;
     this.sendReceipt();

@@ -89,7 +89,7 @@ export class ReceiverImages {
   /** Removes the images of an endpoint that is about to close. */
   onEndpointClosing(endpoint: ReceiveChannelEndpoint): void {
     for (const image of this.#images.filter((each) => each.endpoint === endpoint)) {
-      image.feedback.flushEos();
+      image.feedback.sendLastStatusMessage();
     }
     this.#releaseIf((image) => image.endpoint === endpoint);
   }
