@@ -83,7 +83,6 @@ export class Recorder implements Agent {
   readonly #recordings = new Map<number, Recording>();
   /** The duties of those that wait for a sync. */
   readonly #syncing: Duty[] = [];
-  readonly #commandDuty: Duty;
   readonly #watchDuty: Duty;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
@@ -109,9 +108,10 @@ export class Recorder implements Agent {
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
-    this.#commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
+    const commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
     this.#watchDuty = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
-    queues.commands.wakes(this.#commandDuty);
+    queues.commands.wakes(commandDuty);
+    queues.replies.retriesIn(commandDuty);
     this.#stopListening = dependencies.files.onSyncEnd(() => {
       while (this.#syncing.length > 0) {
         this.#syncing.pop()?.wake();
@@ -145,17 +145,7 @@ export class Recorder implements Agent {
   #takeCommands(): number {
     const { commands, replies } = this.#queues;
     replies.flush();
-    if (replies.hasUnsent) {
-      this.#commandDuty.poll();
-    }
     return commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
-  }
-
-  #reply(reply: RecorderReply): void {
-    this.#queues.replies.send(reply);
-    if (this.#queues.replies.hasUnsent) {
-      this.#commandDuty.poll();
-    }
   }
 
   #execute(command: RecorderCommand): void {
@@ -187,7 +177,7 @@ export class Recorder implements Agent {
       }
       const failure = failureOf(error);
       this.#warnIfFull(failure);
-      this.#reply({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
+      this.#queues.replies.send({ type: 'recordingStopped', recordingId, position: joinPosition, error: failure });
     }
   }
 
@@ -198,7 +188,7 @@ export class Recorder implements Agent {
     const syncCount = recording.isOver ? 0 : this.#pollSync(sync, nowNs);
     let workCount = length + syncCount;
     recording.session?.publishPosition(nowNs);
-    if (sync.isStopped && sync.isDone) {
+    if (sync.isDone) {
       if (recording.session !== undefined) {
         this.#end(recording.session);
         workCount++;
@@ -295,7 +285,7 @@ export class Recorder implements Agent {
       this.#discardTail(session);
     }
     const reply = { type: 'recordingStopped', recordingId, position } as const;
-    this.#reply(error === undefined ? reply : { ...reply, error });
+    this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 
   /** Finds or creates it, and makes it due. @param position a lower bound of the written position. */
@@ -329,7 +319,7 @@ export class Recorder implements Agent {
   }
 
   #reportDurable({ recording: { recordingId, revision }, durablePosition: position }: RecordingSync): void {
-    this.#reply({ type: 'recordingDurable', recordingId, position, revision });
+    this.#queues.replies.send({ type: 'recordingDurable', recordingId, position, revision });
   }
 
   /**
@@ -348,7 +338,7 @@ export class Recorder implements Agent {
       recording.session = undefined;
       this.#forget(recording);
     }
-    this.#reply({ type: 'syncFailed', recordingId });
+    this.#queues.replies.send({ type: 'syncFailed', recordingId });
     if (session === undefined) {
       this.#onError(toError(error));
     } else {
@@ -413,7 +403,7 @@ export class Recorder implements Agent {
   }
 
   #warn(warning: RecordingWarning): void {
-    this.#reply({ type: 'recordingWarning', warning });
+    this.#queues.replies.send({ type: 'recordingWarning', warning });
   }
 
   /** Reports an error of this step instead of ending the duty cycle. */

@@ -10,7 +10,6 @@ import {
   type AgentInbox,
   type AgentOutbox,
   AtomicBuffer,
-  type Duty,
   type ErrorHandler,
   Schedule,
   toError,
@@ -42,7 +41,6 @@ export interface ReplayerQueues {
 export class Replayer implements Agent {
   readonly roleName = 'archive-replayer';
   readonly schedule: Schedule;
-  readonly #commandDuty: Duty;
   readonly #dependencies: ReplayDependencies;
   readonly #queues: ReplayerQueues;
   readonly #onError: ErrorHandler;
@@ -60,8 +58,9 @@ export class Replayer implements Agent {
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
-    this.#commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
-    queues.commands.wakes(this.#commandDuty);
+    const commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
+    queues.commands.wakes(commandDuty);
+    queues.replies.retriesIn(commandDuty);
   }
 
   get hasSessions(): boolean {
@@ -81,15 +80,7 @@ export class Replayer implements Agent {
   #takeCommands(): number {
     const { commands, replies } = this.#queues;
     replies.flush();
-    if (replies.hasUnsent) {
-      this.#commandDuty.poll();
-    }
     return commands.drain(this.#onCommand, COMMANDS_PER_CYCLE);
-  }
-
-  #reply(reply: ReplayerReply): void {
-    this.#queues.replies.send(reply);
-    this.#commandDuty.wake(); // in case the queue is full
   }
 
   #execute(command: ReplayerCommand): void {
@@ -118,7 +109,7 @@ export class Replayer implements Agent {
     } catch (error) {
       duty.close();
       const failure = { code: 'GENERIC', message: toError(error).message } as const;
-      this.#reply({
+      this.#queues.replies.send({
         type: 'replayEnded',
         replaySessionId,
         position,
@@ -133,13 +124,13 @@ export class Replayer implements Agent {
       const { state } = session;
       const workCount = session.doWork();
       if (state === 'OPENING' && session.state === 'CONNECTING') {
-        this.#reply({ type: 'replayStarted', replaySessionId: session.replaySessionId });
+        this.#queues.replies.send({ type: 'replayStarted', replaySessionId: session.replaySessionId });
       }
       if (session.state === 'ENDED') {
         this.#end(session, session.failure);
       } else if (session.state !== 'REPLAYING') {
         session.duty.poll();
-      } else if (session.duty.timerIndex < 0) {
+      } else if (session.duty.deadlineNs === Number.POSITIVE_INFINITY) {
         session.duty.wakeAt(nowNs + 1, IDLE_VISIT_INTERVAL_NS);
       }
       this.#dependencies.fileIo?.publish();
@@ -160,6 +151,6 @@ export class Replayer implements Agent {
       this.#onError(toError(closeError));
     }
     const reply = { type: 'replayEnded', replaySessionId, position, isComplete } as const;
-    this.#reply(error === undefined ? reply : { ...reply, error });
+    this.#queues.replies.send(error === undefined ? reply : { ...reply, error });
   }
 }

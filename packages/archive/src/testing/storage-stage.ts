@@ -79,12 +79,12 @@ export class StorageStage {
     };
     this.#recorder = new Recorder(
       { files, mapper, clock, counters, config, hasThreadToItself: () => this.isRecorderAlone },
-      { commands: this.#toRecorder, replies: new AgentOutbox(this.#fromRecorder, () => undefined) },
+      { commands: this.#toRecorder, replies: new AgentOutbox(this.#fromRecorder) },
       onError,
     );
     this.#replayer = new Replayer(
       { files, mapper, clock, counters, config },
-      { commands: this.#toReplayer, replies: new AgentOutbox(this.#fromReplayer, () => undefined) },
+      { commands: this.#toReplayer, replies: new AgentOutbox(this.#fromReplayer) },
       onError,
     );
   }

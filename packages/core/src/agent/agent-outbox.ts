@@ -7,16 +7,18 @@
  * `isApplyingBackPressure`, or it uses `offer` for commands that others can trigger.
  */
 import type { AgentProxy } from './agent-queue.ts';
+import type { Duty } from './schedule.ts';
 
 /** @source aeron-driver/SenderProxy, aeron-driver/ReceiverProxy, aeron-driver/DriverConductorProxy */
 export class AgentOutbox<Command> {
   readonly #proxy: AgentProxy<Command>;
-  readonly #onFailedOffer: () => void;
+  readonly #onFailedOffer: (() => void) | undefined;
   /** Oldest first. */
   readonly #unsent: Command[] = [];
+  #duty: Duty | undefined = undefined;
 
   /** @param onFailedOffer called for each offer to a full queue, to count it. */
-  constructor(proxy: AgentProxy<Command>, onFailedOffer: () => void) {
+  constructor(proxy: AgentProxy<Command>, onFailedOffer?: () => void) {
     this.#proxy = proxy;
     this.#onFailedOffer = onFailedOffer;
   }
@@ -26,9 +28,9 @@ export class AgentOutbox<Command> {
     return this.#unsent.length > 0 || this.#proxy.isFull;
   }
 
-  /** Whether commands are waiting for room in the queue. */
-  get hasUnsent(): boolean {
-    return this.#unsent.length > 0;
+  /** Names the duty that calls `flush`. It polls after each failed offer, because nothing signals room in the queue. */
+  retriesIn(duty: Duty): void {
+    this.#duty = duty;
   }
 
   /** Sends the command now or, if there is no room, later. */
@@ -62,7 +64,8 @@ export class AgentOutbox<Command> {
     if (this.#proxy.offer(command)) {
       return true;
     }
-    this.#onFailedOffer();
+    this.#onFailedOffer?.();
+    this.#duty?.poll();
     return false;
   }
 }

@@ -22,10 +22,8 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
 
   /** @param role of the sending agent, for error messages. @param duty that flushes the outbox. */
   constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, duty: Duty) {
-    super(conductor, () => {
-      failedOffers.increment();
-      duty.poll();
-    });
+    super(conductor, () => void failedOffers.increment());
+    this.retriesIn(duty);
     this.#role = role;
   }
 

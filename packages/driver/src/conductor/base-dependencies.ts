@@ -90,6 +90,8 @@ export class BaseDependencies {
     this.timerSlackNs = timerSlackNs(config);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
+    this.sender.retriesIn(this.duty);
+    this.receiver.retriesIn(this.duty);
     this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
     this.logMemories = new LogMemories(this.budgets.pageLength, () => this.duty.wake());
     this.natives = new NativeResourceProxy(

@@ -146,10 +146,8 @@ export class DriverConductor implements Agent {
   }
 
   #planVisit(now: CycleTime): void {
-    const { duty, clients, resources, natives, sender, receiver, logMemories, timerSlackNs, nextTickNs, isTickEarly } =
-      this.#dependencies;
-    const hasUnsent = sender.hasUnsent || receiver.hasUnsent || natives.hasUnsent;
-    if (this.isBusy || hasUnsent || logMemories.isWorking || resources.toDriver.size > 0) {
+    const { duty, clients, resources, logMemories, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
+    if (this.isBusy || logMemories.isWorking || resources.toDriver.size > 0) {
       duty.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;

@@ -63,13 +63,14 @@ export class NativeResourceAgent implements Agent {
   /** @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit). */
   constructor(dependencies: NativeResourceDependencies, freeLimit: number, roleName: string) {
     this.#dependencies = dependencies;
-    this.#answers = new AgentOutbox(dependencies.answers, () => undefined);
+    this.#answers = new AgentOutbox(dependencies.answers);
     this.#freeLimit = freeLimit;
     this.roleName = roleName;
     this.schedule = dependencies.schedule;
     const needsWakeUps = dependencies.channels.resolver.hasOwnWork !== false;
     this.duty = this.schedule.add({ doWork: (now) => this.#serve(now) }, { needsWakeUps });
     dependencies.commands.wakes(this.duty);
+    this.#answers.retriesIn(this.duty);
   }
 
   onStart(): void {
@@ -86,7 +87,7 @@ export class NativeResourceAgent implements Agent {
     this.#answers.flush();
     const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     const workCount = commandCount + channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
-    if (this.#toFree.length > 0 || this.#resolutions.length > 0 || this.#answers.hasUnsent) {
+    if (this.#toFree.length > 0 || this.#resolutions.length > 0) {
       this.duty.poll();
     }
     if ((onDutyCycle !== undefined || this.duty.needsWakeUps) && now.ns + NS_PER_MS < this.duty.deadlineNs) {

@@ -72,13 +72,10 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  get hasUnsent(): boolean {
-    return this.#outbox.hasUnsent;
-  }
-
-  /** Makes each answer wake this duty. */
+  /** Makes each answer wake this duty. It also retries the commands that found the queue full. */
   wakes(duty: Duty): void {
     this.#answers.wakes(duty);
+    this.#outbox.retriesIn(duty);
   }
 
   /** Sends waiting commands and reads answers. @returns the number of answers. */

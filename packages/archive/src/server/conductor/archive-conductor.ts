@@ -49,7 +49,7 @@ export class ArchiveConductor implements Agent {
     queues: Pick<AgentQueues<ArchiveQueueContents>, 'inbox'>,
     threadUse: ThreadUse | undefined,
   ) {
-    const { config, counters, aeron, platform, sessions } = archive.dependencies;
+    const { config, counters, aeron, platform, sessions, recorder, replayer } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
     this.#tickSlackNs = longestParkNs(config, aeron.poller.file !== undefined);
@@ -66,6 +66,8 @@ export class ArchiveConductor implements Agent {
     controlSessions.wakes(duty);
     this.#recorderReplies.wakes(duty);
     this.#replayerReplies.wakes(duty);
+    recorder.retriesIn(duty);
+    replayer.retriesIn(duty);
   }
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */
@@ -90,7 +92,7 @@ export class ArchiveConductor implements Agent {
     workCount += sessions.doWork(nowNs);
     this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
     this.isIdle = workCount === 0 && this.#ownsThread;
-    if (sessions.areDormant && !recorder.hasUnsent && !replayer.hasUnsent) {
+    if (sessions.areDormant) {
       this.#duty.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);
     } else {
       this.#duty.poll();

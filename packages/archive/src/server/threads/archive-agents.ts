@@ -4,7 +4,6 @@
 import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
 import {
   AgentOutbox,
-  type AgentProxy,
   type AgentQueues,
   announcedCounterTopic,
   CompositeAgent,
@@ -55,57 +54,27 @@ export interface AgentDependencies {
 }
 
 /** @param hasThreadToItself whether nothing else in its thread is urgent. */
-export function createRecorder(
-  { platform, config, counters, fileIoCounterIds, queues, wakeFile, tracker, onError }: AgentDependencies,
-  hasThreadToItself: () => boolean,
-): Agent {
-  const { files, mapper, clock } = platform;
-  const ends = { commands: queues.inbox('to-recorder'), replies: outbox(queues.proxy('from-recorder')) };
-  const fileIo = new FileIoCounters(counters, fileIoCounterIds.recorder);
-  return new Recorder(
-    {
-      files,
-      mapper,
-      clock,
-      counters,
-      fileIo,
-      config,
-      hasThreadToItself,
-      wakeFile,
-      schedule: new Schedule(platform, { ...(tracker && { tracker }) }),
-    },
-    ends,
-    onError,
-  );
+export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Agent {
+  const { queues, onError } = dependencies;
+  const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };
+  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasThreadToItself }, ends, onError);
 }
 
-export function createReplayer({
-  platform,
-  config,
-  counters,
-  fileIoCounterIds,
-  queues,
-  wakeFile,
-  tracker,
-  onError,
-}: AgentDependencies): Replayer {
+export function createReplayer(dependencies: AgentDependencies): Replayer {
+  const { queues, onError } = dependencies;
+  const ends = { commands: queues.inbox('to-replayer'), replies: new AgentOutbox(queues.proxy('from-replayer')) };
+  return new Replayer(storageDependencies(dependencies, 'replayer'), ends, onError);
+}
+
+/** What the recorder and the replayer both need. */
+function storageDependencies(
+  { platform, config, counters, fileIoCounterIds, wakeFile, tracker }: AgentDependencies,
+  agent: 'recorder' | 'replayer',
+) {
   const { files, mapper, clock } = platform;
-  const ends = { commands: queues.inbox('to-replayer'), replies: outbox(queues.proxy('from-replayer')) };
-  const fileIo = new FileIoCounters(counters, fileIoCounterIds.replayer);
-  return new Replayer(
-    {
-      files,
-      mapper,
-      clock,
-      counters,
-      fileIo,
-      config,
-      wakeFile,
-      schedule: new Schedule(platform, { ...(tracker && { tracker }) }),
-    },
-    ends,
-    onError,
-  );
+  const fileIo = new FileIoCounters(counters, fileIoCounterIds[agent]);
+  const schedule = new Schedule(platform, { ...(tracker && { tracker }) });
+  return { files, mapper, clock, counters, fileIo, config, wakeFile, schedule };
 }
 
 /** All agents as one, for the modes with a single thread. */
@@ -137,9 +106,4 @@ export function threadQueues(
     return counterId === undefined ? NO_TOPIC : announcedCounterTopic(wakeFile, counters, counterId);
   };
   return new RingQueues<ArchiveQueueContents>(memory, topicOf);
-}
-
-/** A command that finds the queue full waits for room. The archive has no counter for this. */
-export function outbox<Command>(proxy: AgentProxy<Command>): AgentOutbox<Command> {
-  return new AgentOutbox(proxy, () => undefined);
 }

@@ -10,6 +10,7 @@ import type { Aeron } from '@aeron/client';
 import { failClosed, peerWarner } from '@aeron/client/internal';
 import { archiveEvents, findEvents, Ledger, ServedDirectory } from '@aeron/codecs/internal';
 import {
+  AgentOutbox,
   type AgentQueues,
   AgentThreads,
   createRingQueueMemory,
@@ -40,13 +41,7 @@ import { hasRetention, Retention } from '../segments/retention.ts';
 import { createOperations } from '../server-operations.ts';
 import { addServerCounters } from '../status/server-counters.ts';
 import { agentThreadPlans } from './agent-thread.ts';
-import {
-  ARCHIVE_QUEUE_NAMES,
-  type ArchiveQueueContents,
-  createSharedAgent,
-  outbox,
-  threadQueues,
-} from './archive-agents.ts';
+import { ARCHIVE_QUEUE_NAMES, type ArchiveQueueContents, createSharedAgent, threadQueues } from './archive-agents.ts';
 import type { ArchiveSetup } from './archive-setup.ts';
 import { addControlSubscriptions, addRecordingEvents, connectToDriver } from './connect-to-driver.ts';
 
@@ -173,7 +168,7 @@ function newDependencies(
     sessions.add(recordingEvents);
   }
   let nextSessionId = platform.host.randomInt32() & INT32_MAX;
-  const recorder = outbox(queues.proxy('to-recorder'));
+  const recorder = new AgentOutbox(queues.proxy('to-recorder'));
   return Object.freeze({
     config,
     platform,
@@ -187,7 +182,7 @@ function newDependencies(
     nameWeakSettings: storage.nameWeakSettings,
     durability: new Durability({ ...storage, recorder }),
     recorder,
-    replayer: outbox(queues.proxy('to-replayer')),
+    replayer: new AgentOutbox(queues.proxy('to-replayer')),
     authenticator,
     authorisationService: failClosed(authorisationService, onError),
     sessions,
