@@ -62,6 +62,7 @@ export type {
   SessionCloseReason,
   SnapshotContents,
   SnapshotMessages,
+  StandbyQuery,
 } from './service/clustered-service.ts';
 export type {
   ContainerConfig,

@@ -5,11 +5,18 @@
  *
  * @packageDocumentation
  */
-export { type ConnectOptions, connect, type KeyFileOptions } from './launcher/connect.ts';
+export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
 export type { EventOptions } from './typed/client/event-reader.ts';
-export type { CallFunctions, ClientBase, ServiceClient, ServiceEvent } from './typed/client/service-client.ts';
+export type {
+  CallFunctions,
+  ClientBase,
+  ServiceClient,
+  ServiceEvent,
+  StandbyClient,
+} from './typed/client/service-client.ts';
+export type { Aged, StandbyOptions } from './typed/client/standby-client.ts';
 export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/schema.ts';
 export {
   type Argument,

@@ -193,6 +193,9 @@ export class AeronCluster {
   /** Offers `length` bytes of `message`, from `offset` on. */
   offer(message: MessageRange, offset: number, length: number): number;
   offer(message: MessageBytes | MessageParts, offset?: number, length?: number): number {
+    if (this.config.settings.readsStandby) {
+      throw onlyQueries();
+    }
     return this.#offer((publication) => offerWithHeader(this.#header, publication, message, offset, length));
   }
 
@@ -217,6 +220,9 @@ export class AeronCluster {
    * @returns as `offer`.
    */
   tryClaim(length: number, claim: BufferClaim): number {
+    if (this.config.settings.readsStandby) {
+      throw onlyQueries();
+    }
     return this.#offer((publication) => {
       const result = publication.tryClaim(SESSION_HEADER_LENGTH + length, claim);
       if (result > 0) {
@@ -244,6 +250,9 @@ export class AeronCluster {
    * @returns whether the request was sent.
    */
   sendAdminRequestToTakeASnapshot(correlationId: number | bigint): boolean {
+    if (this.config.settings.readsStandby) {
+      throw onlyQueries();
+    }
     const { leadershipTermId, clusterSessionId } = this;
     const message = new AdminRequestFlyweight().wrapAndApplyHeader(buffer, 0);
     const requestType = AdminRequestType.SNAPSHOT;
@@ -254,6 +263,9 @@ export class AeronCluster {
 
   /** @internal The answer comes to `onAdminResponse`. @returns whether the request was sent. */
   sendMemberRequest(request: MemberRequest, correlationId: number): boolean {
+    if (this.config.settings.readsStandby) {
+      throw onlyQueries();
+    }
     const { leadershipTermId, clusterSessionId } = this;
     checkLength(request.target + request.address);
     const writer = new MessageWriter();
@@ -387,6 +399,10 @@ export class AeronCluster {
   }
 
   #awaitNewLeader(): void {
+    if (this.config.settings.readsStandby) {
+      this.#end('the connection to the standby is lost'); // no other member knows the session
+      return;
+    }
     const nowNs = this.config.platform.clock.nanoTime();
     this.#ingress.close();
     this.#callAtNs = nowNs + CALL_INTERVAL_NS;
@@ -448,6 +464,10 @@ export class AeronCluster {
 const buffer = AtomicBuffer.allocate(128);
 const queryHeader = newSessionHeader();
 const NO_PAYLOAD = new Uint8Array(0);
+
+function onlyQueries(): AeronError {
+  return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readsStandby=true');
+}
 
 /** Options of the Aeron client that a cluster client connects for itself. */
 export function aeronOptions(

@@ -151,7 +151,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       keyOf,
       onError: config.errorHandler,
       offer: (message, isQuery) => this.#link.offer(message, isQuery),
-      leaderSeenNs: () => this.#link.leaderSeenNs,
+      // The queries of a reader may wait for long, and can't end one leader after the other.
+      leaderSeenNs: () => (config.settings.readsStandby ? Number.NEGATIVE_INFINITY : this.#link.leaderSeenNs),
       obstacle: () => this.#obstacle(),
     });
     this.#adminRequests = new AdminRequests({
@@ -193,7 +194,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const { clock } = config.platform;
     const endNs = clock.nanoTime() + connectTimeoutMs * NS_PER_MS;
     const isOverdue = (): boolean => clock.nanoTime() >= endNs;
-    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints}`;
+    const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readsStandby}`;
     const turns = connectTurnsOf(others.platform);
     const turn = await turns.take(cluster, isOverdue, signal);
     let client: ClusterClient;
@@ -603,6 +604,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   #onConnectError(error: Error): void {
     this.#connectError = error;
+    if (isAeronError(error, 'CLUSTER_NOT_STANDBY')) {
+      this.#requests.failAll(error); // it was promoted, so waiting would not help
+    }
     if (this.#hadSession) {
       this.emit('connectError', error);
     }

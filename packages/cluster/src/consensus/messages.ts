@@ -195,6 +195,16 @@ export interface ReadMessage {
   readonly memberId: number;
 }
 
+/** "How much of the log must a query see now?" A standby asks the leader, to learn the age of its state. */
+export interface ReadPositionRequest extends Omit<ReadMessage, 'type'> {
+  readonly type: 'ReadPositionRequest';
+}
+
+export interface ReadPosition extends Omit<ReadMessage, 'type'> {
+  readonly type: 'ReadPosition';
+  readonly logPosition: number;
+}
+
 export type SurveyMessage = DiskQuery | DiskReport;
 
 /** The messages that elect leaders and replicate the log. */

@@ -10,7 +10,7 @@ import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
 import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
-import { openClient, type ServiceClient } from '../typed/client/service-client.ts';
+import { openClient, type ServiceClient, type StandbyClient } from '../typed/client/service-client.ts';
 import type { Shape } from '../typed/definition/shape.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
@@ -27,7 +27,7 @@ export interface KeyFileOptions {
 }
 
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
-export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
+export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
   KeyFileOptions & {
     /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `['localhost:9000']`. */
     readonly peers?: readonly string[] | undefined;
@@ -35,6 +35,23 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
     readonly connectTimeoutMs?: number | undefined;
   };
 
+/** The options of {@link connect} for a client that reads at a standby. */
+export type StandbyConnectOptions = Omit<ConnectOptions, 'peers' | 'ingressEndpoints'> & {
+  /** The address of the standby, as given to `serve`. */
+  readonly standby: string;
+};
+
+/**
+ * Connects to a standby of a typed service, for queries and events. Each answer tells how old it may be.
+ *
+ *     await using reader = await connect(ledger, { standby: 'd:9000' });
+ *
+ * @throws AeronError CLUSTER_NOT_STANDBY if that member votes; otherwise as without `standby`.
+ */
+export function connect<S extends Shape>(
+  service: Definition<S>,
+  options: StandbyConnectOptions,
+): Promise<StandbyClient<S>>;
 /**
  * Connects to a typed service. It launches a media driver of its own, unless `aeron` or `aeronDirectoryName` is given.
  *
@@ -43,11 +60,16 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf'> &
  * @throws ConfigurationError; what `ClusterClient.connect` throws; CallError TIMEOUT if no version of the service
  * begins.
  */
-export async function connect<S extends Shape>(
-  service: Definition<S>,
-  options: ConnectOptions = {},
-): Promise<ServiceClient<S>> {
-  const { peers = [DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...rest } = options;
+export function connect<S extends Shape>(service: Definition<S>, options?: ConnectOptions): Promise<ServiceClient<S>>;
+export async function connect(
+  service: Definition,
+  { standby, ...options }: ConnectOptions & { readonly standby?: string } = {},
+): Promise<unknown> {
+  const others = options.peers ?? options.ingressEndpoints;
+  if (standby !== undefined && others !== undefined) {
+    throw new ConfigurationError(`a client has either a standby or peers: standby=${standby} peers=${others}`);
+  }
+  const { peers = [standby ?? DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...rest } = options;
   const { securityKeyFile, securityPeersFile, ...given } = rest;
   const ingressEndpoints = given.ingressEndpoints ?? formatIngressEndpoints(membersOf(peers));
   const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
@@ -75,6 +97,7 @@ export async function connect<S extends Shape>(
     ...given,
     ingressEndpoints,
     egressChannel,
+    readsStandby: standby !== undefined,
     ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
   };
   return openClient(service.rules, {

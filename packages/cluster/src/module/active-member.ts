@@ -175,7 +175,11 @@ export class ActiveMember {
     const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
     this.#queries = new Queries(sessionDependencies, settings, { links: this.#links, serviceLink, hasReferencePeer });
     this.changes = new MemberChanges(sessionDependencies, started, this.maintenance);
-    this.#clients = new ClientSide(sessionDependencies, this.#queries, this.changes, trySnapshot);
+    this.#clients = new ClientSide(
+      sessionDependencies,
+      { queries: this.#queries, changes: this.changes, links: this.#links, serviceLink },
+      trySnapshot,
+    );
     this.#snapshotProgress = new SnapshotProgress(shared);
     this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
     this.#divergence = new DivergenceGuard(shared, {
@@ -200,7 +204,8 @@ export class ActiveMember {
         survey.onMessage(message);
         submit(message);
       },
-      reads: (message) => this.#queries.rules.onMessage(message),
+      reads: (message) => this.#queries.onMessage(message),
+      readers: (message) => this.#clients.readers.onReadPosition(message),
       survey: (message) =>
         message.type === 'DiskQuery'
           ? survey.report(message, this.#logDependencies, hasReferencePeer())
@@ -393,6 +398,10 @@ export class ActiveMember {
     if (this.view.isAppending) {
       this.#clients.pollSessions(nowNs);
     }
+    const { readers } = this.#clients;
+    if (readers.isServing || readers.isBusy) {
+      readers.poll(nowNs);
+    }
     this.#logDependencies.extension?.slowWork(nowNs);
     const hasSnapshotAdvanced = this.view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
     const isStorageLow = this.#reserve.isReached;
@@ -476,7 +485,7 @@ export class ActiveMember {
 
   #rollBack(commitPosition: number): void {
     this.#toggle.deactivate();
-    this.#clients.close();
+    this.#clients.leaveTerm();
     this.#dependencies.state.rollBack(commitPosition);
   }
 }

@@ -42,6 +42,7 @@ import { ServiceAgent } from './service-agent.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import { ServiceFailures } from './service-failures.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
+import { StandbyReaders } from './standby-readers.ts';
 
 /**
  * Response streams of the archive: each cluster has 100, and those of its services follow that of the consensus module.
@@ -138,12 +139,15 @@ async function assemble(
   const skipPositions = config.skipPositions.map(Number);
   const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
   const callbacks = new ServiceCallbacks({ tap, failures, progress, state, holdAnswers });
-  const sessions = new ClientSessions(link, {
-    aeron,
+  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueLength, onError };
+  const sessions = new ClientSessions(link, egress);
+  const readers = new StandbyReaders({
+    service,
+    callbacks,
     state,
-    tap,
-    maxWaitingLength: config.egressQueueLength,
-    onError,
+    sessions: new ClientSessions(link, egress),
+    clock: platform.clock,
+    isRespondingService: config.isRespondingService,
   });
   const entries = new LogEntries({ service, link, callbacks, state, tap, sessions, config, onError });
   const dependencies = {
@@ -157,8 +161,9 @@ async function assemble(
     tap,
     state,
     sessions,
+    readers,
     link,
-    requests: new ModuleRequests(subscription, link, platform.clock, { service, callbacks, sessions, state }),
+    requests: new ModuleRequests(subscription, link, platform.clock, { service, callbacks, sessions, readers, state }),
     entries,
     reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
     readiness: new Readiness(counters.problems, plan.notice),

@@ -10,6 +10,7 @@ export const HANDLES_ENTRY = {
   onTimerEvent: true,
   onNewLeadershipTerm: true,
   onQuery: false,
+  onStandbyQuery: false,
   onTakeSnapshot: false,
   onRoleChange: false,
   onTerminate: false,

@@ -43,6 +43,19 @@ export interface BackgroundSnapshot {
   readonly inBackground: SnapshotContents;
 }
 
+/** The query of a client that reads at a standby. */
+export interface StandbyQuery {
+  /** A client can send any bytes. */
+  readonly data: Uint8Array;
+  /**
+   * The state has all that the cluster had committed this long before the query arrived. Up to 0 means that it lacks
+   * nothing that the client can have seen elsewhere. It is Infinity only if the query may not wait.
+   */
+  readonly ageMs: number;
+  /** False if the client has too many queries that wait. Then this is the last call for its oldest one. */
+  readonly mayWait: boolean;
+}
+
 /**
  * A replicated service. All members call it with the same entries of the log in the same order, so it must be
  * deterministic: it must not use clocks, random numbers, files or the network, and must not wait. `Cluster` has a time
@@ -92,6 +105,13 @@ export interface ClusteredService {
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
+  /**
+   * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
+   * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.
+   *
+   * @returns `wait` to get the query again when the state or its age has changed.
+   */
+  onStandbyQuery?(session: ClientSession, query: StandbyQuery): 'wait' | undefined;
   /**
    * Called in place of `onSessionMessage` for a message that the operator has had skipped, because the service hung on
    * it. The service can refuse it here, and remember to refuse its copies. See `aeron.cluster.service.skip.positions`.

@@ -12,6 +12,7 @@ import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import { LONGEST_POLL_NS } from './log/log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import { answerQuery, type QueryDependencies } from './service-queries.ts';
+import type { StandbyReaders } from './standby-readers.ts';
 
 const FRAGMENT_LIMIT = 50;
 
@@ -32,8 +33,13 @@ export class ModuleRequests {
   #endNs: number | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(subscription: Subscription, link: ModuleLink, clock: Clock, dependencies: QueryDependencies) {
-    const { state } = dependencies;
+  constructor(
+    subscription: Subscription,
+    link: ModuleLink,
+    clock: Clock,
+    dependencies: QueryDependencies & { readonly readers: StandbyReaders },
+  ) {
+    const { readers, state } = dependencies;
     this.#subscription = subscription;
     this.#clock = clock;
     let action: ControlledAction;
@@ -41,6 +47,12 @@ export class ModuleRequests {
       SessionQuery: (query) => {
         action =
           this.#hasTime() && answerQuery(dependencies, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+      },
+      SessionOpenEvent: (event) => readers.onOpen(event),
+      SessionCloseEvent: ({ clusterSessionId }) => readers.onClose(clusterSessionId),
+      StandbyMark: (mark) => readers.onMark(mark.toObject()),
+      ReaderQuery: (query) => {
+        action = this.#hasTime() && readers.onQuery(query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {

@@ -50,9 +50,9 @@ export class ServiceAgent implements Agent {
 
   /** Whether all further work comes from the consensus module. */
   get #isWaiting(): boolean {
-    const { service, sessions, link } = this.#dependencies;
+    const { service, sessions, readers, link } = this.#dependencies;
     const isReading = this.#stepName === 'READ_LOG' && !this.#life.snapshots.isWriting && !this.#life.isBehind;
-    return isReading && link.isFlushed && !sessions.isBusy && service.doBackgroundWork === undefined;
+    return isReading && link.isFlushed && !sessions.isBusy && !readers.isBusy && service.doBackgroundWork === undefined;
   }
 
   /** A service may use promises to load and to write snapshots. */
@@ -66,7 +66,7 @@ export class ServiceAgent implements Agent {
   }
 
   #step(nowNs: number): number {
-    const { aeron, callbacks, link, sessions, tap } = this.#dependencies;
+    const { aeron, callbacks, link, readers, sessions, tap } = this.#dependencies;
     const duty = this.#duty;
     try {
       this.#life.workCount = 0;
@@ -76,6 +76,7 @@ export class ServiceAgent implements Agent {
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
       let workCount = inputCount + this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
+      workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
       workCount += this.#doBackgroundWork(nowNs);
       if (!callbacks.isWithinEntry) {
         tap.digests?.poll(nowNs);
@@ -100,9 +101,10 @@ export class ServiceAgent implements Agent {
     this.#task.return(undefined as never);
     this.#life.close();
     this.#life.terminate();
-    const { sessions, link, requests, aeron } = this.#dependencies;
+    const { sessions, readers, link, requests, aeron } = this.#dependencies;
     if (!aeron.isClosed) {
       sessions.disconnectAll();
+      readers.close();
       link.close();
       requests.close();
     }

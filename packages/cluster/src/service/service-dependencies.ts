@@ -14,6 +14,7 @@ import type { ModuleRequests } from './module-requests.ts';
 import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ClientSessions } from './sessions/client-sessions.ts';
+import type { StandbyReaders } from './standby-readers.ts';
 
 export interface ServiceDependencies {
   readonly aeron: Aeron;
@@ -26,6 +27,7 @@ export interface ServiceDependencies {
   readonly tap: ServiceTap;
   readonly state: LogState;
   readonly sessions: ClientSessions;
+  readonly readers: StandbyReaders;
   readonly link: ModuleLink;
   readonly requests: ModuleRequests;
   readonly entries: LogEntries;

@@ -111,8 +111,10 @@ export class ServiceLife {
       failure = toError(error);
     }
     link.postPosition(logPosition);
-    if (this.#dependencies.service.onQuery !== undefined) {
-      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId });
+    const { service } = this.#dependencies;
+    if (service.onQuery !== undefined) {
+      const servesReaders = service.onStandbyQuery !== undefined;
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, servesReaders });
     }
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {

@@ -46,6 +46,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'A replicated service has thrown the `cause`. Its changes up to there stay, and it goes on with the next entry.',
   },
+  CLUSTER_NOT_STANDBY: {
+    category: 'ERROR',
+    doc: 'A client with `readsStandby` has reached a member that is no standby, or whose service has no `onStandbyQuery`.',
+  },
   CLUSTER_SESSION_LOST: {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout table for queries. The reference does not have these messages and skips them. See ADR 125. */
-import { i32, i64, message, varBytes } from '../../sbe-rows.ts';
+/** Layout table for queries. The reference does not have these messages and skips them. See ADR 125 and ADR 208. */
+import { boolean32, i32, i64, message, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
 
 const HEARTBEAT = {
@@ -21,7 +21,7 @@ export const acceptQueries = message(
   cluster,
   1142,
   'AcceptQueries',
-  { serviceId: i32.at(0) },
+  { serviceId: i32.at(0), servesReaders: boolean32.at(4).about('It can answer the readers of a standby, too.') },
   { doc: 'A service can answer queries outside the log. It says so before its first acknowledgement.' },
 );
 
@@ -35,4 +35,37 @@ export const sessionQuery = message(
     payload: varBytes,
   },
   { doc: 'From the leading module to its services: a query that has passed the read barrier.' },
+);
+
+export const readPositionRequest = message(cluster, 1144, 'ReadPositionRequest', HEARTBEAT, {
+  doc: 'A standby asks the leader how much of the log a query would have to see now. It chooses the round.',
+});
+
+export const readPosition = message(
+  cluster,
+  1145,
+  'ReadPosition',
+  { ...HEARTBEAT, logPosition: i64.at(20).about('It is committed, and has passed the read barrier.') },
+  { doc: 'Answers a ReadPositionRequest, and repeats its round.' },
+);
+
+export const standbyMark = message(
+  cluster,
+  1146,
+  'StandbyMark',
+  { logPosition: i64.at(0), timeMs: i64.at(8).about('By the monotonic clock of the module.') },
+  { doc: 'From the module of a standby to its services: all that was committed at this time is before this position.' },
+);
+
+export const readerQuery = message(
+  cluster,
+  1147,
+  'ReaderQuery',
+  {
+    clusterSessionId: i64.at(0),
+    timeMs: i64.at(8).about('The arrival of the query, by the clock of StandbyMark.'),
+    isLast: boolean32.at(16).about('A long query comes in pieces, with no other query between them.'),
+    payload: varBytes,
+  },
+  { doc: 'From the module of a standby to its services: the query of a reader.' },
 );

@@ -49,6 +49,10 @@ export const clusterClientSettings = settingsTable(
         'Stream id of messages from the cluster. Unset: 102 if the client has a port of its own, and otherwise a random id. ' +
         'Clients that share a channel and a stream id all wait for the slowest of them.',
     }),
+    readsStandby: boolean({
+      default: false,
+      doc: 'Whether the client has its session with the standby that `ingressEndpoints` names. Then it can only send queries.',
+    }),
     isIngressExclusive: boolean({
       default: true,
       doc: 'Whether the client has a publication of its own to the cluster. False: it shares one with other clients of the same Aeron client.',

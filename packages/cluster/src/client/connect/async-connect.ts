@@ -24,6 +24,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import { withSecurity } from '../../client-security.ts';
+import { isReaderId } from '../../state/reader-session.ts';
 import type { SessionName } from '../../state/replaced-session.ts';
 import { newSessionSecret } from '../../state/session-owner.ts';
 import { loopbackAdvice } from '../config/cluster-channels.ts';
@@ -172,6 +173,12 @@ export class AsyncConnect {
         continue; // CLOSED comes from a member that takes part in an election
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
+      // A leader of the reference knows no readers, and opens an ordinary session.
+      const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
+      if (isFromVoter && this.#config.settings.readsStandby) {
+        const text = 'the member is no standby, or its service has no onStandbyQuery';
+        throw new AeronError('CLUSTER_NOT_STANDBY', `${text}: ingress=${member.ingress.channel}`);
+      }
       switch (event.code) {
         case 'OK':
           this.#members.close(member.ingress);

@@ -4,6 +4,7 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { asReader } from '../../state/reader-session.ts';
 import { type SessionName, withReplacedSession } from '../../state/replaced-session.ts';
 import type { ClusterClientConfig } from '../config/cluster-client-options.ts';
 
@@ -26,9 +27,10 @@ export function offerConnectRequest(
   config: ClusterClientConfig,
   { correlationId, responseChannel, replaced }: ConnectFacts,
 ): number {
-  const { clientName } = config.settings;
+  const { clientName, readsStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
-  const info = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
+  const facts = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
+  const info = readsStandby ? asReader(facts) : facts;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(
     responseChannel.length,

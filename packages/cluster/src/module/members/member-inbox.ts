@@ -20,7 +20,13 @@ import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { type Duty, isAeronError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import type { MemberMessage, ReadMessage, SurveyMessage } from '../../consensus/messages.ts';
+import type {
+  MemberMessage,
+  ReadMessage,
+  ReadPosition,
+  ReadPositionRequest,
+  SurveyMessage,
+} from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import type { ClusterMessageFields } from '../../message-writer.ts';
@@ -42,7 +48,8 @@ export type ChangeMessage =
 
 interface OwnedMessages {
   readonly rules: MemberMessage;
-  readonly reads: ReadMessage;
+  readonly reads: ReadMessage | ReadPositionRequest;
+  readonly readers: ReadPosition;
   readonly survey: SurveyMessage;
   readonly digests: DigestMessage;
   readonly configurations: ConfigurationMessage;
@@ -88,6 +95,8 @@ const ROUTES: Readonly<Record<Message['type'], Route>> = {
   TerminationAck: { owner: 'rules', sender: 'memberId' },
   ReadHeartbeat: { owner: 'reads', sender: 'memberId' },
   ReadHeartbeatAck: { owner: 'reads', sender: 'memberId' },
+  ReadPositionRequest: { owner: 'reads', sender: 'memberId' },
+  ReadPosition: { owner: 'readers', sender: 'memberId' },
   DiskQuery: { owner: 'survey', sender: 'memberId' },
   DiskReport: { owner: 'survey', sender: 'memberId' },
   ServiceDigest: { owner: 'digests', sender: 'memberId' },

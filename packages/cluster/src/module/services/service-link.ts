@@ -17,10 +17,17 @@ import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer, Duty } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Role } from '../../consensus/states.ts';
+import { copyOf } from '../../copy-of.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
 import { SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import { isReaderId } from '../../state/reader-session.ts';
 
 const FRAGMENT_LIMIT = 25;
+/**
+ * It fits a message at the shortest term length. Readers leave about as much of the stream free, because a standby must
+ * be able to join the log of the next leader.
+ */
+const PIECE_LENGTH = 4096;
 
 export type ServiceRequestHandlers = Pick<
   SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
@@ -45,6 +52,8 @@ export type ToolRequestHandlers = Pick<
 >;
 
 export class ServiceLink {
+  /** A service has given up a reader of this standby. */
+  onCloseReader: ((clusterSessionId: number) => void) | undefined;
   readonly #publication: ExclusivePublication;
   readonly #subscription: Subscription;
   readonly #writer = new MessageWriter();
@@ -52,6 +61,7 @@ export class ServiceLink {
   /** Messages that the services must get, in order. */
   readonly #unsent: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
+  readonly #readerServiceIds = new Set<number>();
 
   private constructor(publication: ExclusivePublication, subscription: Subscription) {
     this.#publication = publication;
@@ -75,7 +85,19 @@ export class ServiceLink {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
       CLUSTER_SCHEMA,
       {
-        ...asControlled({ ...handlers, AcceptQueries: ({ serviceId }) => void this.#queryServiceIds.add(serviceId) }),
+        ...asControlled({
+          ...handlers,
+          AcceptQueries: ({ serviceId, servesReaders }) => {
+            this.#queryServiceIds.add(serviceId);
+            if (servesReaders) {
+              this.#readerServiceIds.add(serviceId);
+            }
+          },
+          CloseSession: (request) =>
+            isReaderId(request.clusterSessionId)
+              ? this.onCloseReader?.(request.clusterSessionId)
+              : handlers.CloseSession?.(request),
+        }),
         SessionMessageHeader: (header, { end }) => {
           // The lower half of the session id: services write their id as an int64.
           const serviceId = header.clusterSessionId;
@@ -108,6 +130,36 @@ export class ServiceLink {
   /** Posted messages go first. @returns false if the services do not take the query now. */
   sendQuery(query: SessionQueryFields): boolean {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
+  }
+
+  /** As `acceptsQueries`, for `onStandbyQuery`. */
+  acceptsReaders(serviceCount: number): boolean {
+    return serviceCount > 0 && this.#readerServiceIds.size === serviceCount;
+  }
+
+  /** Like `send`, but posted messages go first, and some room stays free. */
+  sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
+    return this.#hasRoomForReader && this.send(name, fields);
+  }
+
+  get #hasRoomForReader(): boolean {
+    return this.isFlushed && this.#publication.availableWindow >= 2 * PIECE_LENGTH;
+  }
+
+  /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in pieces. */
+  sendReaderQuery(clusterSessionId: number, timeMs: number, payload: Uint8Array): boolean {
+    if (payload.length <= PIECE_LENGTH) {
+      return this.sendForReader('ReaderQuery', { clusterSessionId, timeMs, isLast: true, payload });
+    }
+    if (!this.#hasRoomForReader) {
+      return false;
+    }
+    for (let start = 0; start < payload.length; start += PIECE_LENGTH) {
+      const piece = copyOf(payload, start, PIECE_LENGTH);
+      const isLast = start + PIECE_LENGTH >= payload.length;
+      this.post('ReaderQuery', { clusterSessionId, timeMs, isLast, payload: piece });
+    }
+    return true;
   }
 
   /** Whether all posted messages were sent. */

@@ -9,32 +9,36 @@ import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
+import { type ReaderLinks, Readers } from './readers.ts';
 import type { SessionDependencies } from './session-dependencies.ts';
+
+interface ClientTargets extends ReaderLinks {
+  readonly queries: Queries;
+  readonly changes: MemberChanges;
+}
 
 export class ClientSide {
   readonly ingress: Ingress;
   readonly connecting: ConnectingClients;
+  readonly readers: Readers;
   readonly #open: OpenClients;
+  readonly #requests: ClientRequests;
 
   /** @param trySnapshot see `ClientRequests`. */
-  constructor(shared: SessionDependencies, queries: Queries, changes: MemberChanges, trySnapshot: () => boolean) {
+  constructor(shared: SessionDependencies, { queries, changes, ...links }: ClientTargets, trySnapshot: () => boolean) {
     const warnings = new Ledger('MODULE_WARNINGS', shared.counters.limits.MODULE_WARNINGS);
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
-    this.ingress = new Ingress(
-      dependencies,
-      new ClientRequests(
-        dependencies,
-        { connecting: this.connecting, open: this.#open, queries, changes },
-        trySnapshot,
-      ),
-    );
+    this.readers = new Readers(dependencies, links);
+    const targets = { connecting: this.connecting, open: this.#open, readers: this.readers, queries, changes };
+    this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
+    this.ingress = new Ingress(dependencies, this.#requests);
   }
 
   /** Whether no client is connecting, or waits for a session event. */
   get isIdle(): boolean {
-    return this.connecting.isIdle && this.#open.isIdle;
+    return this.connecting.isIdle && this.#open.isIdle && !this.readers.isBusy;
   }
 
   /** Opens ingress after an election. A follower only redirects clients to the leader. */
@@ -51,7 +55,11 @@ export class ClientSide {
     if (isLeader) {
       this.#open.beginToLead(nowNs / NS_PER_MS, isStartup);
     }
-    this.ingress.open(isLeader);
+    this.#requests.isBetweenTerms = false;
+    if (isLeader || !this.readers.isServing) {
+      this.ingress.open(isLeader);
+    }
+    this.readers.onElectionCompleted();
   }
 
   /** Call it every few milliseconds, on a leader that may append to the log. */
@@ -69,10 +77,19 @@ export class ClientSide {
     return this.#open.get(clusterSessionId)?.stream.sendBytes(bytes) ?? false;
   }
 
-  close(): void {
+  /** The term has ended. A standby keeps its ingress for its readers. */
+  leaveTerm(): void {
+    this.#requests.isBetweenTerms = true;
     this.connecting.clear();
     this.#open.clear();
-    // Close ingress last: that reports its images as lost, which would end their sessions when this member leads again.
-    this.ingress.close();
+    if (!this.readers.isServing) {
+      // Close ingress last: that reports its images as lost, which would end their sessions when this member leads again.
+      this.ingress.close();
+    }
+  }
+
+  close(): void {
+    this.readers.close();
+    this.leaveTerm();
   }
 }

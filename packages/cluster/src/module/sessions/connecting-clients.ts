@@ -20,11 +20,12 @@ import {
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { isReaderInfo } from '../../state/reader-session.ts';
 import { replacedSession } from '../../state/replaced-session.ts';
 import { sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type ClientDependencies, peerAllowance, sessionEvent, sessionShare } from './session-dependencies.ts';
+import { type HostDependencies, peerAllowance, sessionEvent, sessionShare } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */
@@ -39,14 +40,14 @@ const SESSION_LIMIT: Refusal = { code: EventCode.ERROR, detail: 'concurrent sess
 const MAX_PRINCIPAL_LENGTH = 4096;
 
 export class ConnectingClients {
-  readonly #dependencies: ClientDependencies;
+  readonly #dependencies: HostDependencies;
   /** Takes a client whose session is open. */
   readonly #onOpened: (client: ConnectingClient) => void;
   readonly #sessions: Ledger;
   readonly #requests: Ledger;
   #clients: ConnectingClient[] = [];
 
-  constructor(dependencies: ClientDependencies, onOpened: (client: ConnectingClient) => void) {
+  constructor(dependencies: HostDependencies, onOpened: (client: ConnectingClient) => void) {
     this.#dependencies = dependencies;
     this.#onOpened = onOpened;
     const { config, counters } = dependencies;
@@ -270,11 +271,11 @@ export class ConnectingClients {
   }
 
   #refusal(
-    { version, identity }: { readonly version: number; readonly identity: Identity },
+    { version, identity, clientInfo }: Pick<ConnectRequest, 'clientInfo' | 'identity'> & { readonly version: number },
     replacedId: number,
   ): Refusal | undefined {
-    const { roster, state, view } = this.#dependencies;
-    if (view.role !== 'LEADER') {
+    const { roster, state, view, isForReaders = false } = this.#dependencies;
+    if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders) {
       return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(roster.votingMembers) };
     }
     if (majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {

@@ -31,6 +31,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { type MemberReport, requestOf } from '../../member-request.ts';
 import { routeRequest } from '../../route-request.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../session-header.ts';
+import { isReaderId, isReaderInfo } from '../../state/reader-session.ts';
 import { mayContinue } from '../../state/session-owner.ts';
 import { isForeignMessage } from '../extension/consensus-module-extension.ts';
 import type { MemberChanges } from '../members/member-changes.ts';
@@ -38,6 +39,7 @@ import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
+import type { Readers } from './readers.ts';
 import { type ClientDependencies, peerAllowance } from './session-dependencies.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
@@ -107,6 +109,10 @@ export class Ingress {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
+    if (this.#requests.isHeldUp) {
+      this.#requests.isHeldUp = false;
+      this.duty?.poll();
+    }
     return count;
   }
 
@@ -167,14 +173,20 @@ function ingressChannels(config: ConsensusModuleConfig, isLeader: boolean): read
 interface RequestTargets {
   readonly connecting: ConnectingClients;
   readonly open: OpenClients;
+  readonly readers: Readers;
   readonly queries: Queries;
   readonly changes: MemberChanges;
 }
 
 /** Handles each message from a client. */
 export class ClientRequests {
+  /** Only a standby reads its ingress then. It knows no leader to which it could redirect a client. */
+  isBetweenTerms = false;
+  /** The services had no room for the query of a reader. No wake-up tells when they have. */
+  isHeldUp = false;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
+  readonly #readers: Readers;
   readonly #queries: Queries;
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header, void>;
   readonly #header = new SessionMessageHeaderFlyweight();
@@ -183,12 +195,13 @@ export class ClientRequests {
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
     dependencies: ClientDependencies,
-    { changes, connecting, open, queries }: RequestTargets,
+    { changes, connecting, open, queries, readers }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
     this.#dependencies = dependencies;
     this.#open = open;
+    this.#readers = readers;
     this.#queries = queries;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
@@ -200,24 +213,34 @@ export class ClientRequests {
           sourceIdentity,
           identity,
         } = header.context as Image;
-        connecting.onConnectRequest(
+        const isReader = readers.isServing && isReaderInfo(request.clientInfo);
+        if (!isReader && this.isBetweenTerms) {
+          return;
+        }
+        readers.isBusy ||= isReader;
+        (isReader ? readers.connecting : connecting).onConnectRequest(
           { ...request, imageId, ingressSessionId, sourceIdentity, identity },
           encodedCredentials,
           nowMs(),
         );
       },
       SessionCloseRequest: ({ leadershipTermId, clusterSessionId }, header) => {
-        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+        if (isReaderId(clusterSessionId)) {
+          readers.onCloseRequest(clusterSessionId, header.context as Image);
+        } else if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           dependencies.state.sessions.close(clusterSessionId, 'CLIENT_ACTION');
         }
       },
       SessionKeepAlive: ({ leadershipTermId, clusterSessionId }, header) => {
-        if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
+        if (isReaderId(clusterSessionId)) {
+          readers.onActivity(clusterSessionId, header.context as Image);
+        } else if (this.#isOpen(leadershipTermId, clusterSessionId, header)) {
           dependencies.state.sessions.onActivity(clusterSessionId, nowMs());
         }
       },
       ChallengeResponse: (message, header) => {
-        connecting.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
+        const asked = isReaderId(message.clusterSessionId) ? readers.connecting : connecting;
+        asked.onChallengeResponse(message, message.toObject().encodedCredentials, imageIdOf(header));
         // An open session shows its secret to a new leader in this message.
         this.#tryBind(message.clusterSessionId, header.context as Image, message.correlationId);
       },
@@ -251,6 +274,7 @@ export class ClientRequests {
 
   onIngressLost(imageId: number): void {
     this.#open.onIngressLost(imageId);
+    this.#readers.open.onIngressLost(imageId);
   }
 
   /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
@@ -258,7 +282,10 @@ export class ClientRequests {
     const { clusterClock, platform, publisher, state, view } = this.#dependencies;
     const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
     if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
-      return ControlledAction.CONTINUE;
+      const payload = buffer.bytes.subarray(offset + SESSION_HEADER_LENGTH, offset + length);
+      const isTaken = this.#readers.onSessionMessage(clusterSessionId, timestamp, payload, header.context as Image);
+      this.isHeldUp ||= !isTaken;
+      return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
     if (!view.isAppending) {
       return ControlledAction.ABORT;

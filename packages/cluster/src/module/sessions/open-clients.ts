@@ -20,7 +20,7 @@ import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../member-events.ts';
 import type { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type SessionDependencies, sessionEvent } from './session-dependencies.ts';
+import { type HostDependencies, sessionEvent } from './session-dependencies.ts';
 
 /** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;
@@ -54,7 +54,7 @@ interface CloseNotice {
 }
 
 export class OpenClients {
-  readonly #dependencies: SessionDependencies;
+  readonly #dependencies: HostDependencies;
   readonly #clients = new Map<number, OpenClient>();
   /** Clients with an unsent session event. */
   readonly #pendingEvents = new Map<number, OpenClient>();
@@ -64,7 +64,7 @@ export class OpenClients {
   readonly #unsentResponses: AdminResponseFields[] = [];
   #firstTermId: number | undefined;
 
-  constructor(dependencies: SessionDependencies) {
+  constructor(dependencies: HostDependencies) {
     this.#dependencies = dependencies;
   }
 

@@ -3,6 +3,7 @@
 import { SessionQueryFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
+import type { ReadMessage, ReadPositionRequest } from '../../consensus/messages.ts';
 import { type Read, ReadRules } from '../../consensus/read-barrier.ts';
 import { copyOf } from '../../copy-of.ts';
 import type { MemberLinks } from '../members/member-links.ts';
@@ -10,10 +11,10 @@ import type { ServiceLink } from '../services/service-link.ts';
 import type { SessionDependencies } from './session-dependencies.ts';
 
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
+const NO_PAYLOAD = new Uint8Array(0);
 
-interface WaitingQuery extends Read {
-  readonly clusterSessionId: number;
-}
+/** The request of a standby waits like a query. */
+type WaitingQuery = Read & ({ readonly clusterSessionId: number } | { readonly request: ReadPositionRequest });
 
 interface QueryLinks {
   readonly links: MemberLinks;
@@ -52,22 +53,41 @@ export class Queries {
     return true;
   }
 
+  /** A standby asks again soon, so a request that does not fit now is dropped. */
+  onMessage(message: ReadMessage | ReadPositionRequest): void {
+    const { publisher, view } = this.#dependencies;
+    if (message.type !== 'ReadPositionRequest') {
+      this.rules.onMessage(message);
+    } else if (view.role === 'LEADER' && view.electionState === 'CLOSED' && this.rules.hasRoom) {
+      this.rules.add({ request: message, logPosition: publisher.endPosition, payload: NO_PAYLOAD });
+    }
+  }
+
   /** Call it after the services were told the commit position. @returns the work count. */
   poll(nowNs: number): number {
     return this.rules.isIdle ? 0 : this.rules.poll(nowNs / NS_PER_MS, this.#release, this.#divert);
   }
 
-  readonly #release = (query: WaitingQuery): boolean => this.#links.serviceLink.sendQuery(query);
+  readonly #release = (query: WaitingQuery): boolean => {
+    if (!('request' in query)) {
+      return this.#links.serviceLink.sendQuery(query);
+    }
+    const { request, logPosition } = query;
+    const { memberId } = this.#dependencies.roster;
+    this.#links.links.send(request.memberId, { ...request, type: 'ReadPosition', memberId, logPosition });
+    return true;
+  };
 
   /** The quorum may depend on a member of the reference that has appeared, and it acknowledges no heartbeat. */
-  readonly #divert = ({ clusterSessionId, payload }: WaitingQuery): boolean => {
+  readonly #divert = (query: WaitingQuery): boolean => {
     const { clusterClock, publisher, state, view } = this.#dependencies;
     if (!this.#links.hasReferencePeer()) {
       return false;
     }
-    if (!state.sessions.isOpen(clusterSessionId)) {
+    if ('request' in query || !state.sessions.isOpen(query.clusterSessionId)) {
       return true;
     }
+    const { clusterSessionId, payload } = query;
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
     return view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined;
   };

@@ -24,11 +24,19 @@ export interface ClientDependencies extends SessionDependencies {
   readonly warn: PeerWarner;
 }
 
+/** The same, for the parts that open and close sessions. A standby gives them stand-ins for its readers. */
+export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
+  readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
+  readonly state: Pick<ReplicatedState, 'sessions'>;
+  readonly publisher: Pick<LogPublisher, 'appendSessionClose' | 'appendSessionOpen'>;
+  readonly isForReaders?: boolean;
+}
+
 type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
 
 /** Builds a SessionEvent, with the fields that all of them share. */
 export function sessionEvent(
-  { config, view }: Pick<SessionDependencies, 'config' | 'view'>,
+  { config, view }: Pick<HostDependencies, 'config' | 'view'>,
   fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
 ): SessionEventFields {
   return {

@@ -2,7 +2,8 @@
 /** Simulates a typed service: clients call it, faults come and go, and an upgrade rolls through the members. */
 import type { SeededRandom } from '@aeron/core/testing';
 import type { ClusterConnectOptions } from '../../client/cluster-client.ts';
-import { openClient, type ServiceClient } from '../../typed/client/service-client.ts';
+import { formatIngressEndpoints, memberAt } from '../../config/cluster-members.ts';
+import { openClient, type ServiceClient, type StandbyClient } from '../../typed/client/service-client.ts';
 import type { ReadonlyTables, Shape } from '../../typed/definition/shape.ts';
 import type { MemberCredentials } from '../../typed/service/announcer.ts';
 import { createTypedService } from '../../typed/service/typed-service.ts';
@@ -45,6 +46,8 @@ export interface ServiceSimulation<S extends Shape> {
   readonly cluster: SimulatedCluster;
   /** Connects a client, by default with the credentials of the members. It need not be closed. */
   connect(options?: ClusterConnectOptions): Promise<ServiceClient<S>>;
+  /** Like `connect`, for a client that reads at a standby. See `cluster.addNode`. */
+  connectStandby(node: SimulatedNode, options?: ClusterConnectOptions): Promise<StandbyClient<S>>;
   /** Kills a member, and starts it with this release. */
   deploy(node: SimulatedNode, release: Definition): void;
 }
@@ -88,13 +91,19 @@ export function simulateService<S extends Shape>(
         signal: undefined,
         eventBatchLength: EVENT_BATCH_LENGTH,
       });
+    const connectStandby = ({ address }: SimulatedNode, given?: ClusterConnectOptions): Promise<StandbyClient<S>> =>
+      connect({
+        ingressEndpoints: formatIngressEndpoints([memberAt(0, address)]),
+        readsStandby: true,
+        ...given,
+      }) as Promise<never>;
     const deploy = (node: SimulatedNode, release: Definition): void => {
       cluster.note(`node${node.id} gets the code of version ${release.rules.version}`);
       releases.set(String(node.id), release);
       node.kill();
       node.start();
     };
-    return Promise.race([violated, script({ cluster, connect, deploy })]);
+    return Promise.race([violated, script({ cluster, connect, connectStandby, deploy })]);
   });
 }
 

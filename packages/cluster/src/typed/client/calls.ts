@@ -69,7 +69,7 @@ interface Caller {
 
 export class Calls {
   readonly #client: ClusterClient;
-  readonly #nowMs: () => number;
+  readonly nowMs: () => number;
   #nextId = 0;
   /** No command with a lower id waits for its answer. */
   #oldestPendingId = 0;
@@ -77,7 +77,7 @@ export class Calls {
   #isRegistering = false;
 
   constructor(client: ClusterClient, nowMs: () => number) {
-    this.#nowMs = nowMs;
+    this.nowMs = nowMs;
     this.#client = client;
     client.useEnvelope(ENVELOPE);
   }
@@ -111,8 +111,8 @@ export class Calls {
     const sentName = tracedName(name);
     const fieldsLength = sentName === name ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
     const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
-    const deadlineMs = this.#nowMs() + timeoutMs;
-    const remainingMs = (): number => Math.max(0, deadlineMs - this.#nowMs());
+    const deadlineMs = this.nowMs() + timeoutMs;
+    const remainingMs = (): number => Math.max(0, deadlineMs - this.nowMs());
     for (let attempt = 1; ; attempt++) {
       const isFirst = attempt === 1 && this.#caller !== undefined;
       const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
@@ -160,7 +160,7 @@ export class Calls {
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(request));
-    const isQuery = request[0] === QUERY || request[0] === STATUS;
+    const isQuery = request[0] === QUERY || request[0] === STATUS || this.#client.config.settings.readsStandby;
     const mayApply = request[0] === ACTIVATE || request[0] === DROP_CONSUMER;
     const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
     const answered = this.#client.addRequest<Answer | Buffer>(bytes, id, limits);
@@ -190,7 +190,7 @@ function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   }
 }
 
-function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {
+export function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {
   if (code !== null) {
     // The service stores a refusal without its text, so the answer to a copy has none.
     throw new CallError(code, `${what}: ${value || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
@@ -199,7 +199,12 @@ function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome:
 }
 
 function unanswered(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
-  const known: Record<string, string> = { TIMEOUT: 'TIMEOUT', CLOSED: 'CLOSED', CLUSTER_SESSION_LOST: 'SESSION_LOST' };
+  const known: Record<string, string> = {
+    TIMEOUT: 'TIMEOUT',
+    CLOSED: 'CLOSED',
+    CLUSTER_SESSION_LOST: 'SESSION_LOST',
+    CLUSTER_NOT_STANDBY: 'NOT_STANDBY',
+  };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
   const outcome = mayApply ? 'unknown' : 'not-applied';
   return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });

@@ -59,13 +59,13 @@ interface SharedRead {
 }
 
 export class EventReader {
-  readonly #calls: Calls;
+  readonly #calls: Pick<Calls, 'ask'>;
   readonly #names: ReadonlyMap<string, unknown>;
   readonly #batchLength: number;
   /** Keyed by place and filter. */
   readonly #reads = new Map<string, SharedRead>();
 
-  constructor(calls: Calls, names: ReadonlyMap<string, unknown>, batchLength: number) {
+  constructor(calls: Pick<Calls, 'ask'>, names: ReadonlyMap<string, unknown>, batchLength: number) {
     this.#names = names;
     this.#calls = calls;
     this.#batchLength = batchLength;

@@ -7,6 +7,7 @@ import type { Shape } from '../definition/shape.ts';
 import { ACTIVATE, DROP_CONSUMER, endingWith, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
+import { type Aged, type StandbyOptions, standbyMembers } from './standby-client.ts';
 
 /** The functions for commands or queries. Each rejects with a `CallError`. */
 export type CallFunctions<Handlers, Options> = {
@@ -66,6 +67,23 @@ export type ServiceClient<S extends Shape> = ClientBase<S> &
   CallFunctions<S['commands'], CommandOptions> &
   CallFunctions<S['queries'], CallOptions>;
 
+/** A client that reads at a standby. It has the queries of the service, and these members. */
+export type StandbyClient<S extends Shape> = Pick<ClientBase<S>, 'close' | 'cluster' | typeof Symbol.asyncDispose> & {
+  /** As at the leader, and with the same checkpoints, but without `name`. `now` is the newest event of the standby. */
+  events<Name extends keyof S['events'] = keyof S['events']>(
+    options?: Omit<EventOptions<Name>, 'name'>,
+  ): AsyncGenerator<ServiceEvent<Pick<S['events'], Name>>, void>;
+  /** The status, as far as the standby has applied the log. */
+  status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
+} & CallFunctions<
+    {
+      [Name in keyof S['queries']]: S['queries'][Name] extends [infer Input, infer Result]
+        ? [Input, Aged<Result>]
+        : never;
+    },
+    StandbyOptions
+  >;
+
 export interface ClientPlan {
   readonly open: (options: Pick<ClusterConnectOptions, 'connectTimeoutMs' | 'signal'>) => Promise<ClusterClient>;
   readonly nowMs: () => number;
@@ -76,6 +94,7 @@ export interface ClientPlan {
   readonly onClose?: () => Promise<void> | undefined;
 }
 
+/** @returns a `StandbyClient` instead if the session is with a standby. */
 export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan): Promise<ServiceClient<S>> {
   const { signal, nowMs } = plan;
   const deadlineMs = nowMs() + plan.timeoutMs;
@@ -89,7 +108,8 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     const cluster = opened;
     const calls = new Calls(cluster, nowMs);
     const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);
-    await calls.register(() => ({ signal, timeoutMs }));
+    const { readsStandby } = cluster.config.settings;
+    await (readsStandby || calls.register(() => ({ signal, timeoutMs })));
     const reader = new EventReader(calls, rules.events, plan.eventBatchLength);
     const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
       Array.from(rules[kind], ([name, { schema }]) => [
@@ -106,6 +126,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
         calls.ask((id) => endingWith([DROP_CONSUMER, id, name], options?.caller), 'dropConsumer', options),
       activate: (version: number, options?: CallOptions) =>
         calls.ask((id) => [ACTIVATE, id, version], 'activate', options),
+      ...(readsStandby && standbyMembers(rules, calls, cluster, plan.eventBatchLength)),
       close,
       [Symbol.asyncDispose]: close,
     };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves the consumers of events. Each gets only what its filter and the permissions let through. */
+import type { StandbyQuery } from '../../service/clustered-service.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { Shares, workOfBytes } from '../state/budgets.ts';
 import { MAX_SKIPPED_EVENTS, type StoredEvent } from '../state/event-log.ts';
@@ -9,6 +10,7 @@ import {
   type Cursor,
   type DropConsumer,
   type EventBatch,
+  endingWith,
   MAX_FILTER_COUNT,
   type Outcome,
   type ReadEvents,
@@ -75,6 +77,23 @@ export class EventRequests {
       replies.answer(session, (reads.shift() as WaitingRead).id, failure('LIMIT_REACHED', problem));
     }
     waitingReads.set(session.id, reads);
+  }
+
+  /** A read at a standby changes nothing, and the container keeps it. @returns undefined while it waits. */
+  onStandbyRead(session: ClientSession, read: ReadEvents, { ageMs, mayWait }: StandbyQuery): Outcome | undefined {
+    const [, , position, maxLength, names, fingerprint] = read;
+    const { events, scalars } = this.#dependencies.state;
+    // A checkpoint can come from the leader. Only a state that is newer than the request proves it wrong.
+    const isAhead = position !== null && position > events.nextPosition && ageMs > 0;
+    const refused = isAhead ? undefined : events.checkHistory(position, fingerprint);
+    if (isAhead || (refused === undefined && position === events.nextPosition)) {
+      const place = endingWith([position], fingerprint);
+      return mayWait ? undefined : [null, [[], place, place] satisfies EventBatch];
+    }
+    const { resultHash } = scalars;
+    const outcome = refused ?? this.#read(session, position, maxLength, names);
+    scalars.resultHash = resultHash; // the other members do not see this read
+    return outcome;
   }
 
   /** Call it at the end of each entry. Beyond the budget a read ends without events, so it costs its client a message. */

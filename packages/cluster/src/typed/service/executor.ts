@@ -133,7 +133,7 @@ export class Executor {
     return success(undefined);
   }
 
-  /** Only the leader runs it, so it may use the clock. */
+  /** Only one member runs it, so it may use the clock. */
   query(name: string, input: unknown, caller: string): Execution {
     const handler = this.rules.queries.get(name);
     if (handler === undefined) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 import type { Cluster } from '../../service/cluster.ts';
+import type { StandbyQuery } from '../../service/clustered-service.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
 import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
+import { encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   type Activate,
@@ -52,6 +54,8 @@ const SKIPPED = refusal(
   'the service hung on the message with this call, so an operator had it skipped',
 );
 const EXHAUSTED = refusal('LIMIT_REACHED', 'the commands before it in the same message have done too much work');
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and events without the name of a consumer');
+const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
 const copier = new FrozenCopier();
 
 /** A command, a query or a timer, as it was received. */
@@ -129,17 +133,35 @@ export class Requests {
 
   /** Only the leader runs it, also if it has come through the log. It must change nothing. */
   onQuery(session: ClientSession, message: unknown): void {
-    const replies = this.#replies;
-    if (isRequest(message) && message[0] === QUERY) {
-      const call = callOf('queries', message[2], identityOf(session), message[3]);
-      const { executor } = this.#dependencies;
-      const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
-      replies.answer(session, message[1], replies.track(execution, call.name).outcome);
-    } else {
-      const isStatus = isRequest(message) && message[0] === STATUS;
-      replies.answer(session, idOf(message), isStatus ? [null, this.#status()] : INVALID.outcome);
+    this.#replies.answer(session, idOf(message), this.#query(session, message));
+    this.#replies.flush();
+  }
+
+  /** It must change nothing. The outcome of a read is sent as a result that begins with the age. */
+  onStandbyQuery(session: ClientSession, message: unknown, query: StandbyQuery): 'wait' | undefined {
+    let outcome: Outcome | undefined = isRequest(message) ? READ_ONLY : INVALID.outcome;
+    if (query.ageMs === Number.POSITIVE_INFINITY) {
+      outcome = STARTING;
+    } else if (isRequest(message) && [QUERY, STATUS, READ_EVENTS].includes(message[0])) {
+      const read =
+        message[0] === READ_EVENTS
+          ? this.#events.onStandbyRead(session, message, query)
+          : this.#query(session, message);
+      outcome = read && [null, [query.ageMs, ...read]];
     }
-    replies.flush();
+    void (outcome && session.send(encode([idOf(message), ...outcome])));
+    this.#replies.flush();
+    return outcome === undefined ? 'wait' : undefined;
+  }
+
+  #query(session: ClientSession, message: unknown): Outcome {
+    if (!isRequest(message) || message[0] !== QUERY) {
+      return isRequest(message) && message[0] === STATUS ? [null, this.#status()] : INVALID.outcome;
+    }
+    const call = callOf('queries', message[2], identityOf(session), message[3]);
+    const { executor } = this.#dependencies;
+    const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
+    return this.#replies.track(execution, call.name).outcome;
   }
 
   onTimer(timerId: number): void {

@@ -92,6 +92,8 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     onSkippedMessage: (session, buffer, offset, length) =>
       session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
+    onStandbyQuery: (session, query) =>
+      requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => state.onSessionClose(session.id),
     onNewLeadershipTerm: () => void (state.scalars.version === 0 && offerFirstVersion(cluster, rules)),

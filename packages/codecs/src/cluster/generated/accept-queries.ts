@@ -4,13 +4,14 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1142;
-const BLOCK_LENGTH = 4;
+const BLOCK_LENGTH = 8;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The fields of AcceptQueries as a plain object. */
 export interface AcceptQueriesFields {
   readonly serviceId: number;
+  readonly servesReaders: boolean;
 }
 
 /**
@@ -56,9 +57,18 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
+  /** It can answer the readers of a standby, too. */
+  get servesReaders(): boolean {
+    return this.buffer.getInt32(this.offset + 4) === 1;
+  }
+
+  set servesReaders(value: boolean) {
+    this.buffer.putInt32(this.offset + 4, value ? 1 : 0);
+  }
+
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 12;
+    return 16;
   }
 
   get encodedLength(): number {
@@ -67,7 +77,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 4;
+    const required = 8;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -79,12 +89,14 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
   toObject(): AcceptQueriesFields {
     return {
       serviceId: this.serviceId,
+      servesReaders: this.servesReaders,
     };
   }
 
   /** Sets all fields in the order of the schema. */
   set(values: AcceptQueriesFields): this {
     this.serviceId = values.serviceId;
+    this.servesReaders = values.servesReaders;
     return this;
   }
 

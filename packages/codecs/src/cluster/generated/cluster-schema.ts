@@ -47,6 +47,9 @@ import { PendingMessageTrackerFlyweight } from './pending-message-tracker.ts';
 import { PurgeRequestFlyweight } from './purge-request.ts';
 import { ReadHeartbeatAckFlyweight } from './read-heartbeat-ack.ts';
 import { ReadHeartbeatFlyweight } from './read-heartbeat.ts';
+import { ReadPositionRequestFlyweight } from './read-position-request.ts';
+import { ReadPositionFlyweight } from './read-position.ts';
+import { ReaderQueryFlyweight } from './reader-query.ts';
 import { ReleaseAnswersFlyweight } from './release-answers.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
@@ -69,6 +72,7 @@ import { SnapshotMarkerFlyweight } from './snapshot-marker.ts';
 import { SnapshotProgressFlyweight } from './snapshot-progress.ts';
 import { SnapshotRecordingQueryFlyweight } from './snapshot-recording-query.ts';
 import { SnapshotRecordingsFlyweight } from './snapshot-recordings.ts';
+import { StandbyMarkFlyweight } from './standby-mark.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
 import { StopCatchupFlyweight } from './stop-catchup.ts';
 import { TerminationAckFlyweight } from './termination-ack.ts';
@@ -167,5 +171,9 @@ export const CLUSTER_SCHEMA = {
     ReadHeartbeatAck: { templateId: 1141, sinceVersion: 0, Flyweight: ReadHeartbeatAckFlyweight },
     AcceptQueries: { templateId: 1142, sinceVersion: 0, Flyweight: AcceptQueriesFlyweight },
     SessionQuery: { templateId: 1143, sinceVersion: 0, Flyweight: SessionQueryFlyweight },
+    ReadPositionRequest: { templateId: 1144, sinceVersion: 0, Flyweight: ReadPositionRequestFlyweight },
+    ReadPosition: { templateId: 1145, sinceVersion: 0, Flyweight: ReadPositionFlyweight },
+    StandbyMark: { templateId: 1146, sinceVersion: 0, Flyweight: StandbyMarkFlyweight },
+    ReaderQuery: { templateId: 1147, sinceVersion: 0, Flyweight: ReaderQueryFlyweight },
   },
 } as const satisfies SbeSchema;

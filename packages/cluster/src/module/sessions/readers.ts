@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The clients that read at a standby. See ADR 208.
+ *
+ * A standby treats them as a leader treats its clients, with the same code. But it has a table of its own for their
+ * sessions, and the stream to its services takes the place of the log. So they outlast elections, and cost the cluster
+ * nothing.
+ */
+import type { Image } from '@aeron/client';
+import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
+import type { ReadPosition } from '../../consensus/messages.ts';
+import { QUERY_MARK } from '../../session-header.ts';
+import { firstReaderId } from '../../state/reader-session.ts';
+import { SessionTable } from '../../state/session-table.ts';
+import type { MemberLinks } from '../members/member-links.ts';
+import type { ServiceLink } from '../services/service-link.ts';
+import { ConnectingClients } from './connecting-clients.ts';
+import { OpenClients } from './open-clients.ts';
+import type { ClientDependencies, HostDependencies } from './session-dependencies.ts';
+
+/** Requests for a position that may be on their way. That covers a round trip of as many heartbeat intervals. */
+const MAX_OPEN_ROUNDS = 64;
+
+export interface ReaderLinks {
+  readonly links: MemberLinks;
+  readonly serviceLink: ServiceLink;
+}
+
+export class Readers {
+  /** Whether this member is a standby whose services answer readers. */
+  isServing = false;
+  /** Whether a reader is connecting, waits for a session event, or has yet to be closed after a promotion. */
+  isBusy = false;
+  readonly connecting: ConnectingClients;
+  readonly open: OpenClients;
+  readonly #dependencies: ClientDependencies;
+  readonly #links: ReaderLinks;
+  readonly #sessions: SessionTable;
+  /** The times at which the open rounds were sent. */
+  readonly #sentAtMs = new Map<number, number>();
+  /** It begins at random, so that a late answer to an earlier process fits no round. */
+  #round = 0;
+  #askAtNs = Number.NEGATIVE_INFINITY;
+  /** The first position that a leader has named. It is beyond all that readers have seen before a restart. */
+  #firstPosition = Number.POSITIVE_INFINITY;
+
+  constructor(dependencies: ClientDependencies, links: ReaderLinks) {
+    const { maxConcurrentSessions, sessionTimeoutNs } = dependencies.config;
+    this.#dependencies = dependencies;
+    this.#links = links;
+    this.#sessions = new SessionTable({ maxConcurrentSessions, sessionTimeoutMs: sessionTimeoutNs / NS_PER_MS });
+    const host = this.#hostDependencies();
+    this.open = new OpenClients(host);
+    this.connecting = new ConnectingClients(host, (client) => this.open.add(client));
+    links.serviceLink.onCloseReader = (id) => void this.#sessions.close(id, 'SERVICE_ACTION');
+  }
+
+  /** Call it after each election. A change of the role ends a term. */
+  onElectionCompleted(): void {
+    if (!this.isServing && this.#mayServe) {
+      const { host } = this.#dependencies.platform;
+      this.#sessions.load({ nextSessionId: firstReaderId(host), sessions: [] }, 0);
+      this.#round = firstReaderId(host);
+      this.open.onElectionCompleted();
+      this.isServing = true;
+    }
+  }
+
+  /** Call it every few milliseconds, while the member serves readers or is busy with them. */
+  poll(nowNs: number): void {
+    if (this.isServing && !this.#mayServe) {
+      this.isServing = false;
+      this.connecting.clear();
+      for (const { clusterSessionId } of this.#sessions) {
+        this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
+      }
+    }
+    this.#askLeader(nowNs);
+    this.connecting.poll(nowNs);
+    this.open.poll(nowNs);
+    this.#sessions.onCommit(0);
+    this.isBusy = !(this.connecting.isIdle && this.open.isIdle && (this.isServing || this.#sessions.size === 0));
+  }
+
+  /** A mark that the services have no room for is dropped. Until the next one, they take their state to be older. */
+  onReadPosition({ round, logPosition }: ReadPosition): void {
+    const timeMs = this.#sentAtMs.get(round);
+    if (timeMs !== undefined && this.#links.serviceLink.send('StandbyMark', { logPosition, timeMs })) {
+      this.#firstPosition = Math.min(this.#firstPosition, logPosition);
+    }
+  }
+
+  /** @returns false if the services have no room for the query now. */
+  onSessionMessage(clusterSessionId: number, timestamp: number, payload: Uint8Array, image: Image): boolean {
+    const { platform, warn } = this.#dependencies;
+    if (!this.onActivity(clusterSessionId, image)) {
+      return true;
+    }
+    if (timestamp === QUERY_MARK) {
+      const timeMs = Math.ceil(elapsedNs(platform.clock) / NS_PER_MS);
+      return this.#links.serviceLink.sendReaderQuery(clusterSessionId, timeMs, payload);
+    }
+    const text = `a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
+    warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
+    this.#sessions.close(clusterSessionId, 'SERVICE_ACTION');
+    return true;
+  }
+
+  /** @returns whether the session is open, and belongs to the publication that has sent on this image. */
+  onActivity(clusterSessionId: number, image: Image): boolean {
+    const nowMs = this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
+    if (!this.#sessions.isOpen(clusterSessionId)) {
+      this.open.onClosedSessionUsed(clusterSessionId, image.identity, nowMs);
+      return false;
+    }
+    const isOwn = this.open.get(clusterSessionId)?.imageId === image.correlationId;
+    if (isOwn) {
+      this.#sessions.onActivity(clusterSessionId, nowMs);
+    }
+    return isOwn;
+  }
+
+  onCloseRequest(clusterSessionId: number, image: Image): void {
+    if (this.onActivity(clusterSessionId, image)) {
+      this.#sessions.close(clusterSessionId, 'CLIENT_ACTION');
+    }
+  }
+
+  close(): void {
+    this.isServing = false;
+    this.connecting.clear();
+    this.open.clear();
+  }
+
+  get #mayServe(): boolean {
+    const { config, roster } = this.#dependencies;
+    return (
+      roster.configuration.members.some(({ id, role }) => id === roster.memberId && role === 'standby') &&
+      this.#links.serviceLink.acceptsReaders(config.serviceCount)
+    );
+  }
+
+  /** It asks without readers too, so that the first one finds a low age. */
+  #askLeader(nowNs: number): void {
+    const { config, platform, roster, view } = this.#dependencies;
+    const { leaderMemberId, leadershipTermId } = view;
+    if (this.isServing && nowNs >= this.#askAtNs && leaderMemberId >= 0) {
+      const round = ++this.#round;
+      this.#askAtNs = nowNs + config.leaderHeartbeatIntervalNs;
+      // The clock of the timeouts stands still while the process is paused.
+      this.#sentAtMs.set(round, Math.floor(elapsedNs(platform.clock) / NS_PER_MS)).delete(round - MAX_OPEN_ROUNDS);
+      const { memberId } = roster;
+      this.#links.links.send(leaderMemberId, { type: 'ReadPositionRequest', leadershipTermId, round, memberId });
+    }
+  }
+
+  #hostDependencies(): HostDependencies {
+    const { roster, view } = this.#dependencies;
+    const { serviceLink } = this.#links;
+    const mayOpen = (): boolean => this.#firstPosition <= view.commitPosition;
+    return {
+      ...this.#dependencies,
+      isForReaders: true,
+      state: { sessions: this.#sessions },
+      view: {
+        role: 'LEADER',
+        leaderMemberId: roster.memberId,
+        commitPosition: 0,
+        get leadershipTermId() {
+          return view.leadershipTermId;
+        },
+        get isAppending() {
+          return mayOpen();
+        },
+      },
+      // At position 0, an entry counts as committed at once.
+      publisher: {
+        appendSessionOpen: (fields) => (serviceLink.sendForReader('SessionOpenEvent', fields) ? 0 : undefined),
+        appendSessionClose: (fields) => (serviceLink.sendForReader('SessionCloseEvent', fields) ? 0 : undefined),
+      },
+    };
+  }
+}

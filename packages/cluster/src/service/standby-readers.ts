@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Gives the queries of readers to the service of a standby, with the age of its state. See ADR 208.
+ *
+ * A query that has to wait is kept here. In the stream it would hold up the module's request to join the next log.
+ */
+import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/cluster';
+import type { Clock } from '@aeron/core/internal';
+import { LONGEST_POLL_NS } from './log/log-entries.ts';
+import type { QueryDependencies } from './service-queries.ts';
+import type { ClientSession } from './sessions/client-session.ts';
+
+/** A service that is further behind than this many marks leaves out the newer ones. */
+const MAX_MARK_COUNT = 256;
+/** For the queries of one reader that wait. It allows 64 short ones. */
+const MAX_WAITING_LENGTH = 256 * 1024;
+const MIN_QUERY_LENGTH = 4096;
+
+/** All that was committed at the time is before the position. */
+interface Mark {
+  readonly logPosition: number;
+  readonly timeMs: number;
+}
+
+interface Query {
+  readonly data: Uint8Array;
+  readonly timeMs: number;
+}
+
+interface Reader {
+  readonly session: ClientSession;
+  readonly waiting: Set<Query>;
+  waitingLength: number;
+}
+
+/** `sessions` has only the readers. */
+interface ReaderDependencies extends QueryDependencies {
+  readonly clock: Clock;
+  readonly isRespondingService: boolean;
+}
+
+export class StandbyReaders {
+  hasReaders = false;
+  /** Whether `poll` has work that no wake-up announces. */
+  isBusy = false;
+  readonly #dependencies: ReaderDependencies;
+  readonly #readers = new Map<number, Reader>();
+  /** The marks that the service has not reached yet. */
+  readonly #marks: Mark[] = [];
+  /** The time of the last mark that it has reached. All times are those of the module's clock. */
+  #currentAtMs = Number.NEGATIVE_INFINITY;
+  #pieces: Uint8Array[] = [];
+  /** Asks the waiting queries again, one in each step. */
+  #sweep: Iterator<void> | undefined;
+  #sweptPosition = 0;
+  #sweptAtMs = 0;
+
+  constructor(dependencies: ReaderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  onOpen(event: SessionOpenEventFlyweight): void {
+    const { sessions, isRespondingService } = this.#dependencies;
+    const session = sessions.add(event.toObject());
+    this.#readers.set(session.id, { session, waiting: new Set(), waitingLength: 0 });
+    this.hasReaders = true;
+    if (isRespondingService) {
+      sessions.connect(session.id);
+    }
+  }
+
+  onClose(clusterSessionId: number): void {
+    this.#dependencies.sessions.remove(clusterSessionId);
+    this.#readers.get(clusterSessionId)?.waiting.clear();
+    this.#readers.delete(clusterSessionId);
+    this.hasReaders = this.#readers.size > 0;
+    this.isBusy &&= this.hasReaders;
+  }
+
+  onMark(mark: Mark): void {
+    if (this.#marks.length < MAX_MARK_COUNT) {
+      this.#marks.push(mark);
+    }
+    this.#passMarks();
+  }
+
+  /** @returns false if the query must be delivered again. */
+  onQuery({ clusterSessionId, timeMs, isLast, payload }: ReaderQueryFlyweight): boolean {
+    if (this.#dependencies.callbacks.isWithinEntry) {
+      return false;
+    }
+    this.#pieces.push(payload.slice());
+    if (!isLast) {
+      return true;
+    }
+    const query = { data: Buffer.concat(this.#pieces), timeMs };
+    const reader = this.#readers.get(clusterSessionId);
+    this.#pieces = [];
+    if (reader !== undefined) {
+      reader.waiting.add(query);
+      reader.waitingLength += lengthOf(query);
+      this.#ask(reader, query, true);
+      for (const oldest of reader.waitingLength > MAX_WAITING_LENGTH ? reader.waiting : []) {
+        if (reader.waitingLength > MAX_WAITING_LENGTH) {
+          this.#ask(reader, oldest, false);
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Call it after the log was read, while there are readers. @returns the work count. */
+  poll(nowNs: number): number {
+    const { callbacks, clock, sessions, state } = this.#dependencies;
+    this.#passMarks();
+    if (this.#sweep === undefined && this.#hasNews) {
+      this.#sweptPosition = state.logPosition;
+      this.#sweptAtMs = this.#currentAtMs;
+      this.#sweep = this.#askAll();
+    }
+    let askCount = 0;
+    const endNs = clock.nanoTime() + LONGEST_POLL_NS;
+    while (this.#sweep !== undefined && !callbacks.isWithinEntry && clock.nanoTime() < endNs) {
+      this.#sweep = this.#sweep.next().done ? undefined : this.#sweep;
+      askCount += this.#sweep === undefined ? 0 : 1;
+    }
+    const sentCount = sessions.poll(nowNs);
+    this.isBusy = this.#sweep !== undefined || this.#hasNews || sessions.isBusy;
+    return askCount + sentCount;
+  }
+
+  close(): void {
+    this.#dependencies.sessions.disconnectAll();
+  }
+
+  get #hasNews(): boolean {
+    return this.#sweptPosition !== this.#dependencies.state.logPosition || this.#sweptAtMs !== this.#currentAtMs;
+  }
+
+  #passMarks(): void {
+    const { logPosition } = this.#dependencies.state;
+    for (let mark = this.#marks[0]; mark !== undefined && mark.logPosition <= logPosition; mark = this.#marks[0]) {
+      this.#currentAtMs = Math.max(this.#currentAtMs, mark.timeMs);
+      this.#marks.shift();
+    }
+  }
+
+  /** It takes copies, so it ends however fast new queries come. */
+  *#askAll(): Generator<void> {
+    for (const reader of [...this.#readers.values()]) {
+      for (const query of [...reader.waiting]) {
+        if (reader.waiting.has(query)) {
+          this.#ask(reader, query, true);
+          yield;
+        }
+      }
+    }
+  }
+
+  /** Before the first mark, the state may be older than what the reader has seen before a restart. */
+  #ask(reader: Reader, query: Query, mayWait: boolean): void {
+    const { callbacks, service } = this.#dependencies;
+    this.#passMarks();
+    const ageMs = query.timeMs - this.#currentAtMs;
+    const call = () => service.onStandbyQuery?.(reader.session, { data: query.data, ageMs, mayWait });
+    const isEarly = mayWait && ageMs === Number.POSITIVE_INFINITY;
+    if (!isEarly && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {
+      reader.waiting.delete(query);
+      reader.waitingLength -= lengthOf(query);
+    }
+  }
+}
+
+function lengthOf({ data }: Query): number {
+  return Math.max(MIN_QUERY_LENGTH, data.length);
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ReadPositionRequest, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1144;
+const BLOCK_LENGTH = 20;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** The fields of ReadPositionRequest as a plain object. */
+export interface ReadPositionRequestFields {
+  readonly leadershipTermId: number;
+  readonly round: number;
+  readonly memberId: number;
+}
+
+/**
+ * A standby asks the leader how much of the log a query would have to see now. It chooses the round.
+ *
+ * @source aeron-cluster-codecs.xml template 1144
+ */
+export class ReadPositionRequestFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Leadership term. Each election starts a new one. */
+  get leadershipTermId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set leadershipTermId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** Number of the heartbeat. It grows within a term. */
+  get round(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
+  }
+
+  set round(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  }
+
+  /** The sender. */
+  get memberId(): number {
+    return this.buffer.getInt32(this.offset + 16);
+  }
+
+  set memberId(value: number) {
+    this.buffer.putInt32(this.offset + 16, value);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 28;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 20;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): ReadPositionRequestFields {
+    return {
+      leadershipTermId: this.leadershipTermId,
+      round: this.round,
+      memberId: this.memberId,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: ReadPositionRequestFields): this {
+    this.leadershipTermId = values.leadershipTermId;
+    this.round = values.round;
+    this.memberId = values.memberId;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('ReadPositionRequest', this);
+  }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ReaderQuery, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  dataEnd,
+  describeMessage,
+  NO_BUFFER,
+  putByteData,
+  type SbeFlyweight,
+  tooShort,
+  tooShortFor,
+} from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1147;
+const BLOCK_LENGTH = 20;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** What follows the fixed fields of a ReaderQuery until something is set: empty groups and data. */
+const EMPTY_TAIL = new Uint8Array(4);
+
+/** The fields of ReaderQuery as a plain object. */
+export interface ReaderQueryFields {
+  readonly clusterSessionId: number;
+  readonly timeMs: number;
+  readonly isLast: boolean;
+  readonly payload: Uint8Array;
+}
+
+/**
+ * From the module of a standby to its services: the query of a reader.
+ *
+ * @source aeron-cluster-codecs.xml template 1147
+ */
+export class ReaderQueryFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, EMPTY_TAIL);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  get clusterSessionId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set clusterSessionId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** The arrival of the query, by the clock of StandbyMark. */
+  get timeMs(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
+  }
+
+  set timeMs(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  }
+
+  /** A long query comes in pieces, with no other query between them. */
+  get isLast(): boolean {
+    return this.buffer.getInt32(this.offset + 16) === 1;
+  }
+
+  set isLast(value: boolean) {
+    this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
+  }
+
+  /** Where the bytes of `payload` start in the buffer. */
+  get payloadOffset(): number {
+    return this.offset + this.actingBlockLength + 4;
+  }
+
+  get payloadLength(): number {
+    return this.buffer.getInt32(this.payloadOffset - 4);
+  }
+
+  get payload(): Uint8Array {
+    return this.buffer.subarray(this.payloadOffset, this.payloadLength);
+  }
+
+  set payload(value: Uint8Array) {
+    putByteData(this.buffer, this.payloadOffset, value);
+  }
+
+  /** Bytes of a message with its header, for variable-length fields of these lengths. */
+  static computeLength(payloadLength: number): number {
+    return 32 + payloadLength;
+  }
+
+  get encodedLength(): number {
+    const start = this.payloadOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 20;
+    let end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    end = dataEnd(this.buffer, end, limit);
+    if (end < 0) {
+      return tooShortFor('payload', length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): ReaderQueryFields {
+    return {
+      clusterSessionId: this.clusterSessionId,
+      timeMs: this.timeMs,
+      isLast: this.isLast,
+      payload: this.payload.slice(),
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: ReaderQueryFields): this {
+    this.clusterSessionId = values.clusterSessionId;
+    this.timeMs = values.timeMs;
+    this.isLast = values.isLast;
+    this.payload = values.payload;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('ReaderQuery', this);
+  }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+/** StandbyMark, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1146;
+const BLOCK_LENGTH = 16;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** The fields of StandbyMark as a plain object. */
+export interface StandbyMarkFields {
+  readonly logPosition: number;
+  readonly timeMs: number;
+}
+
+/**
+ * From the module of a standby to its services: all that was committed at this time is before this position.
+ *
+ * @source aeron-cluster-codecs.xml template 1146
+ */
+export class StandbyMarkFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  get logPosition(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set logPosition(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** By the monotonic clock of the module. */
+  get timeMs(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
+  }
+
+  set timeMs(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 24;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 16;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): StandbyMarkFields {
+    return {
+      logPosition: this.logPosition,
+      timeMs: this.timeMs,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: StandbyMarkFields): this {
+    this.logPosition = values.logPosition;
+    this.timeMs = values.timeMs;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('StandbyMark', this);
+  }
+}
