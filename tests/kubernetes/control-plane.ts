@@ -5,20 +5,29 @@ import { randomUUID } from 'node:crypto';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '../support/until.ts';
 
 export const API_ADDRESS = '10.78.0.1';
 export const API_PORT = 6443;
 export const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'helm', 'kubectl'];
 const CONTROLLERS = 'statefulset,disruption,serviceaccount,root-ca-cert-publisher,garbagecollector,pvc-protection';
-const LIMIT_MS = 180_000;
+export const LIMIT_MS = 180_000;
 
-export async function until(what: string, condition: () => unknown): Promise<void> {
-  for (const endMs = Date.now() + LIMIT_MS; !(await condition()); await delay(250)) {
-    if (Date.now() > endMs) {
-      throw new Error(`waited in vain for ${what}`);
-    }
+/** Repeats a call until it succeeds. A timeout names its last error. */
+export async function untilAccepted(call: () => Promise<unknown>, what: string): Promise<void> {
+  let lastError: unknown;
+  const attempt = (): Promise<unknown> =>
+    call().catch((error) => {
+      lastError = error;
+    });
+  await until(attempt, () => `${what}; the last attempt failed with ${lastError}`, LIMIT_MS);
+}
+
+/** For a call about a pod that may have been deleted (404) or replaced (409) meanwhile. */
+export function ignoreIfGone(error: { readonly status?: number }): void {
+  if (error.status !== 404 && error.status !== 409) {
+    throw error;
   }
 }
 
@@ -61,7 +70,7 @@ export class ControlPlane {
       'service-account-signing-key-file': key,
       'service-cluster-ip-range': '10.79.0.0/24',
     });
-    await until('the API server', () => this.call('/api/v1/namespaces/default').catch(() => undefined));
+    await untilAccepted(() => this.call('/api/v1/namespaces/default'), 'the API server');
     this.#serve('kube-controller-manager', {
       kubeconfig: config,
       controllers: CONTROLLERS,
@@ -88,7 +97,8 @@ export class ControlPlane {
         if ((response.statusCode ?? 0) < 300) {
           resolve(JSON.parse(answer));
         } else {
-          reject(new Error(`${method} ${path}: status=${response.statusCode} ${answer}`));
+          const status = response.statusCode;
+          reject(Object.assign(new Error(`${method} ${path}: status=${status} ${answer}`), { status }));
         }
       });
       call.on('error', reject).end(text);

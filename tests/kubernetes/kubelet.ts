@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { shell, timed } from '../chaos/machine.ts';
 import { environmentOf, parseDockerfile, type Stage } from '../packaging/support/dockerfile.ts';
-import { API_ADDRESS, API_PORT, type ControlPlane } from './control-plane.ts';
+import { API_ADDRESS, API_PORT, type ControlPlane, ignoreIfGone } from './control-plane.ts';
 
 interface Probe {
   readonly httpGet: { readonly path: string; readonly port: string };
@@ -131,7 +131,7 @@ export class Kubelet {
     shell(`ip link del ${space}; ip netns del ${space}`);
     this.pods.delete(name);
     this.#publishNames();
-    await this.#plane.call(path, 'DELETE', { gracePeriodSeconds: 0, preconditions: { uid } }).catch(() => undefined);
+    await this.#plane.call(path, 'DELETE', { gracePeriodSeconds: 0, preconditions: { uid } }).catch(ignoreIfGone);
   }
 
   /** @returns the commands that mount them. */
@@ -254,7 +254,7 @@ export class Kubelet {
       const { name, uid } = running.pod.metadata;
       const condition = { type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: new Date() };
       const patch = { metadata: { uid }, status: { phase: 'Running', conditions: [condition] } };
-      await this.#plane.call(`${OBJECTS}/pods/${name}/status`, 'PATCH', patch).catch(() => undefined);
+      await this.#plane.call(`${OBJECTS}/pods/${name}/status`, 'PATCH', patch).catch(ignoreIfGone);
       running.isReady = isReady;
     }
   }

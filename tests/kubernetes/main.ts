@@ -15,7 +15,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect, defineService } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 import { createNetwork, timed } from '../chaos/machine.ts';
-import { ControlPlane, PROGRAMS, until } from './control-plane.ts';
+import { until } from '../support/until.ts';
+import { ControlPlane, LIMIT_MS, PROGRAMS, untilAccepted } from './control-plane.ts';
 import { Kubelet, NAMESPACE, OBJECTS } from './kubelet.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -90,7 +91,7 @@ async function run(directory: string): Promise<void> {
   step('installs three members that use serve');
   await assert.rejects(helm({}), /the members need keys/);
   await helm({ 'keys.secretName': 'bank-keys', command: SERVE });
-  await until('pod 0', () => kubelet.pods.get('bank-0')?.isReady);
+  await until(() => kubelet.pods.get('bank-0')?.isReady, 'pod 0', LIMIT_MS);
   const client = await connect(
     defineService({ version: 1 }).command('add', v.void(), () => 0),
     {
@@ -113,15 +114,16 @@ async function run(directory: string): Promise<void> {
   const members = () => client.cluster.members(WAIT);
   const settle = async (replicas: number): Promise<void> => {
     const pods = Array.from({ length: replicas }, (_, index) => `bank-${index}`);
-    await until(`${replicas} voters with ready pods`, async () => {
+    const isSettled = async (): Promise<boolean> => {
       const voters = (await members()).map(({ address, isInStep, role }) =>
         isInStep && role === 'voter' ? address.split('.')[0] : '',
       );
       const areReady = kubelet.pods.size === replicas && pods.every((name) => kubelet.pods.get(name)?.isReady);
       return areReady && voters.sort().join() === pods.join();
-    });
+    };
+    await until(isSettled, `${replicas} voters with ready pods`, LIMIT_MS);
     const before = count;
-    await until('another answer', () => count > before);
+    await until(() => count > before, 'another answer', LIMIT_MS);
     step(`  done: count=${count} longestWaitMs=${longestMs}`);
     longestMs = 0;
   };
@@ -149,7 +151,7 @@ async function run(directory: string): Promise<void> {
   const old = uids();
   const start = kubelet.lines.length;
   await helm({ replicas: 3, command: NODE });
-  await until('new pods', () => uids().every((uid) => uid !== undefined && !old.includes(uid)));
+  await until(() => uids().every((uid) => uid !== undefined && !old.includes(uid)), 'new pods', LIMIT_MS);
   await settle(3);
   const rollout = kubelet.lines.slice(start).join('\n');
   assert.match(rollout, /transfers leadership/);
@@ -164,9 +166,9 @@ async function run(directory: string): Promise<void> {
     });
   const evicted = uids()[0];
   await plane.call(`${OBJECTS}/persistentvolumeclaims/data-bank-0`, 'DELETE');
-  await until('the eviction', () => evict('bank-0').catch(() => undefined));
+  await untilAccepted(() => evict('bank-0'), 'the eviction');
   await assert.rejects(evict('bank-1'), /disruption budget/);
-  await until('a new pod', () => ![undefined, evicted].includes(uids()[0]));
+  await until(() => ![undefined, evicted].includes(uids()[0]), 'a new pod', LIMIT_MS);
   await settle(3);
   assert.equal(linesWith('has an empty volume').length, 1);
 

@@ -38,6 +38,7 @@ const members = HOSTS.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].m
 const ingressEndpoints = HOSTS.map((host, id) => `${id}=${host}:9002`).join();
 const world = new SleepyWorld(1, {
   'aeron.cluster.members': members.join('|'),
+  // `SleepyWorld` turns syncs off. This restores the level that a cluster is shipped with.
   'aeron.archive.file.sync.level': '1',
   'aeron.archive.protect.recordings': 'true',
   'aeron.archive.max.concurrent.recordings': '100',
