@@ -60,7 +60,7 @@ const constants: NonNullable<Options['plugins']>[number] = {
   },
 };
 
-/** esbuild keeps the docstrings of class members, which the declarations have too. */
+/** esbuild leaves the docstrings of class members in the code. They are removed, because editors read them from the declarations. */
 const DOCSTRING_OF_MEMBER = /^ +\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
 
 const docstrings: NonNullable<Options['plugins']>[number] = {
@@ -70,7 +70,7 @@ const docstrings: NonNullable<Options['plugins']>[number] = {
       return undefined;
     }
     const shorter = code.replace(DOCSTRING_OF_MEMBER, '');
-    // A template literal may contain text that looks like a docstring.
+    // The pattern could also match inside a template literal. So the shorter code is used only if both minify to the same.
     const [before, after] = await Promise.all(
       [code, shorter].map((each) => transform(each, { minifyWhitespace: true })),
     );

@@ -218,7 +218,8 @@ function requestChannels({ channel }: Point, id: number) {
 async function request(point: Point): Promise<void> {
   const { aeron, message, streamIds } = point;
   const requesters = await Promise.all(streamIds.map((id) => aeron.addRequester(requestChannels(point, id))));
-  // The first request opens the stream for the responses. A responder waits only so long for that: see docs/performance.md.
+  // The first request opens the stream for the responses. A driver opens streams one after the other, and a responder
+  // gives up after `sendTimeoutMs`. So the first requests are sent in groups.
   for (let i = 0; i < requesters.length; i += OPENED_AT_ONCE) {
     const group = requesters.slice(i, i + OPENED_AT_ONCE);
     await Promise.all(group.map((each) => each.request(message, { timeoutMs: SET_UP_MS })));

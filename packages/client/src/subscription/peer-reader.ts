@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the requests that peers send to an archive or a cluster. Identities take turns, and the images of one identity share its turn.
- * So a peer gains nothing by opening more streams. See ADR 199. In a thread that signals wake, idle images cost nothing.
+ * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same identity
+ * count as one peer, so a peer gets no more turns by opening more streams (ADR 199). If the thread has the idle strategy `wake`,
+ * an image is read only after it has signalled new frames.
  *
  * @hot
  */

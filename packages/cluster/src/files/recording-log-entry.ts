@@ -87,7 +87,9 @@ export function decodeEntry(buffer: AtomicBuffer, offset: number): RecordingLogE
 export function encodeEntry(entry: RecordingLogEntry): Uint8Array {
   const length = entryLength(entry);
   if (length > MAX_ENTRY_LENGTH) {
-    throw new RangeError(`entry of the recording log is too long: archiveEndpoint=${entry.archiveEndpoint}`);
+    throw new RangeError(
+      `entry of the recording log is too long: length=${length} maxLength=${MAX_ENTRY_LENGTH} archiveEndpoint=${entry.archiveEndpoint}`,
+    );
   }
   const buffer = AtomicBuffer.allocate(length);
   const fields = new RecordingLogEntryFlyweight().wrap(buffer, 0);

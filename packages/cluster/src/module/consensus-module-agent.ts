@@ -96,7 +96,7 @@ export class ConsensusModuleAgent implements Agent {
     const { aeron } = this.#dependencies.shared;
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
-      throw new AgentTerminationError('the media driver of this member is gone');
+      throw new AgentTerminationError(`this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`);
     }
     return workCount;
   }

@@ -32,7 +32,10 @@ export interface Membership {
  */
 export function membershipOf({ aeron, context, greetedMembers: greeted }: Cluster): Membership {
   if (greeted === undefined) {
-    throw new AeronError('CLUSTER_CALL_NOT_ALLOWED', 'the members are known only when the service has joined the log');
+    throw new AeronError(
+      'CLUSTER_CALL_NOT_ALLOWED',
+      'the members are not known before the service has joined the log: call membershipOf after onStart, for example in onNewLeadershipTerm',
+    );
   }
   const { properties, environment, onError } = context;
   const settings = resolveSettings(consensusModuleSettings, { properties, environment });

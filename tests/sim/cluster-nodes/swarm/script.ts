@@ -205,9 +205,14 @@ export class Script {
     if (this.#isRemovalOver !== undefined) {
       await this.#expect('the end of the removal', this.#isRemovalOver);
       this.#isRemovalOver = undefined;
-      for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; (await this.load.countVoters()) < cluster.nodes.length; ) {
+      for (const endMs = cluster.nowMs + LIVENESS_LIMIT_MS; ; ) {
+        const voterCount = await this.load.countVoters();
+        if (voterCount >= cluster.nodes.length) {
+          return;
+        }
         if (cluster.nowMs > endMs) {
-          throw new Error('timed out waiting for the new member to vote');
+          const counts = `voterCount=${voterCount} nodeCount=${cluster.nodes.length}`;
+          throw new Error(`the new member does not vote after ${LIVENESS_LIMIT_MS} ms: ${counts}`);
         }
         await cluster.advance(POLL_MS);
       }

@@ -62,7 +62,8 @@ export class PendingChanges {
             : finishMigration(change, { store, catalog }),
         );
       } catch (error) {
-        notice(`a change of segment files could not be finished: ${toError(error).message}`);
+        const facts = `type=${change.type} recordingIds=${recordingIdsOf(change)}`;
+        notice(`a change of segment files could not be finished: ${facts}: ${toError(error).message}`);
       }
     }
     this.#write();
@@ -94,6 +95,12 @@ export class PendingChanges {
       files.deleteFile(this.#path);
     }
   }
+}
+
+function recordingIdsOf(change: PendingChange): number[] {
+  const parts =
+    change.type === 'delete' ? change.fileNames.map((name) => parseSegmentFileName(name)) : change.recordings;
+  return [...new Set(parts.flatMap((part) => part?.recordingId ?? []))];
 }
 
 function finishDeletion({ fileNames }: PendingDeletion, { files, directory }: SegmentStore, catalog: Catalog): string {

@@ -44,7 +44,8 @@ type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
   const { catalog } = archive.dependencies;
   const { segmentTimes } = archive;
-  // Both at the same moment: a recording that has grown since its segments were listed would lose the new ones, too.
+  // Segments and descriptors are read in the same step. Otherwise a recording could grow in between, and its new
+  // segments would be deleted with the old ones.
   const segments = segmentTimes.list();
   const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
   const recordings = new Map<number, RetainedRecording>();
@@ -57,7 +58,7 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
     yield;
   }
   for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
-    // It may have been extended or changed since it was looked at.
+    // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of date.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
       yield rules.isDryRun ? { ...cut, isDeleted: false } : carryOut(archive, cut);
     }

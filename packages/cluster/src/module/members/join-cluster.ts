@@ -56,7 +56,7 @@ export async function joinCluster(
   const step = (): StoredMembership | undefined => {
     const nowNs = platform.clock.nanoTime();
     if (aeron.isClosed) {
-      throw new AeronError('CLOSED', 'the media driver of this member is gone');
+      throw new AeronError('CLOSED', `this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`);
     }
     if (nowNs >= repeatAtNs) {
       repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
