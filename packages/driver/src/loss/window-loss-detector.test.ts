@@ -23,6 +23,7 @@ class Fixture {
   room = Number.POSITIVE_INFINITY;
   hwmPosition = 0;
   rebuildPosition = 0;
+  grantedPosition = Number.POSITIVE_INFINITY;
   readonly detector = new WindowLossDetector(new StaticDelayGenerator(DELAY_NS, RETRY_NS), {
     request: (...gap) => this.#ask('!', ...gap),
     requestAgain: (...gap) => this.#ask('', ...gap),
@@ -51,11 +52,13 @@ class Fixture {
   /** @returns the gaps that this pass requests. */
   pass(nowNs: number): string[] {
     this.asked.length = 0;
-    const { rebuildPosition, hwmPosition } = this;
+    const { rebuildPosition } = this;
+    const hwmPosition = Math.min(this.hwmPosition, this.grantedPosition);
+    const isCutShort = hwmPosition < this.hwmPosition;
     if (rebuildPosition >= hwmPosition) {
       this.detector.onComplete({ ns: nowNs });
     } else {
-      const state = { rebuildPosition, hwmPosition, initialTermId: INITIAL_TERM_ID };
+      const state = { rebuildPosition, hwmPosition, isCutShort, initialTermId: INITIAL_TERM_ID };
       const complete = this.detector.scan(this.term, state, { ns: nowNs });
       this.rebuildPosition = Math.max(rebuildPosition, rebuildPosition - (rebuildPosition % TERM_LENGTH) + complete);
     }
@@ -266,6 +269,19 @@ describe('window loss detector', () => {
     fixture.pass(2 * DELAY_NS);
     expect(fixture.pass(3 * DELAY_NS + REORDERING_NS)).toEqual(['!@3+1']);
     expect(fixture.rebuildPosition).toBe(FRAME);
+  });
+
+  it('does not divide a gap where the granted memory ended, because that can be inside a frame', () => {
+    const fixture = new Fixture();
+    fixture.receive(0);
+    fixture.hwmPosition = 6 * FRAME;
+    fixture.grantedPosition = 3.5 * FRAME;
+    fixture.pass(0);
+    expect(fixture.pass(DELAY_NS)).toEqual(['!@1+2.5']);
+    fixture.receive(1, 2);
+    fixture.grantedPosition = 100 * FRAME;
+    fixture.pass(2 * DELAY_NS);
+    expect(fixture.pass(2 * LONG_NS)).toEqual(['!@3+3']);
   });
 
   it('forgets gaps behind the subscriber position', () => {

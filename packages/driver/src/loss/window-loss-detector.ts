@@ -53,6 +53,8 @@ export class WindowLossDetector implements ImageLossDetector {
   private completeOffset = 0;
   /** All gaps before this offset are known. */
   private scannedOffset = 0;
+  /** Where the granted memory has ended the last scan, or `NONE`. */
+  private cutOffset = NONE;
   /** The range of the last NAK, which the sender remembers. */
   private lastTermId = 0;
   private lastStart = NONE;
@@ -94,6 +96,12 @@ export class WindowLossDetector implements ImageLossDetector {
     const limitOffset = isLastTerm ? hwmPosition & (termLength - 1) : termLength;
     this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
+    if (this.scannedOffset === this.cutOffset && limitOffset > this.cutOffset) {
+      // The last gap may end inside a frame. A sender resends only whole frames, so a NAK for either part would never bring it.
+      this.gaps.clear();
+      this.scannedOffset = this.completeOffset;
+    }
+    this.cutOffset = state.isCutShort === true ? limitOffset : NONE;
     this.look(termBuffer, Math.max(this.scannedOffset, this.completeOffset), limitOffset, now);
     this.completeOffset = completeOffset(termBuffer, this.completeOffset, limitOffset);
     if (this.completeOffset < this.firstMissingOffset) {

@@ -55,7 +55,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private readonly congestionControl: CongestionControl;
   private readonly lossDetector: ImageLossDetector;
   /** Reused in each update. */
-  private readonly rebuild: { rebuildPosition: number; hwmPosition: number; initialTermId: number };
+  private readonly rebuild: {
+    rebuildPosition: number;
+    hwmPosition: number;
+    isCutShort: boolean;
+    initialTermId: number;
+  };
   /** Reused in each update. */
   private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
   /** The last seen value of `rcv-hwm`. */
@@ -95,7 +100,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.state = fields.state;
     this.congestionControl = fields.congestionControl;
     this.lossDetector = fields.lossDetector;
-    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, initialTermId };
+    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isCutShort: false, initialTermId };
     this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
@@ -252,6 +257,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.hasMoved = true;
     rebuild.rebuildPosition = position;
     rebuild.hwmPosition = hwm;
+    rebuild.isCutShort = hwm < this.highest.value;
     const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
     const completeOffset = this.lossDetector.scan(term, rebuild, now);
     complete.value = position - (position & (termLength - 1)) + completeOffset;
