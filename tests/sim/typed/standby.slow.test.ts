@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients read at a standby. `SEED=2` gives other runs. */
 import type { Authenticator } from '@aeron/client';
+import { AeronCluster } from '@aeron/cluster/low-level';
 import {
   type ServiceSimulation,
   type ServiceSimulationOptions,
@@ -30,6 +31,7 @@ const counter = defineService({ version: 1, state: { counts: table<number>() }, 
   })
   .query('count', v.void(), ({ state }) => state.counts.get('n') ?? 0)
   .query('echo', v.string(), (_, text) => text)
+  .query('text', v.number(), (_, length) => 'x'.repeat(length))
   .query('who', v.void(), ({ caller }) => caller)
   .allow('echo', ({ caller }) => caller !== 'eve')
   .allow('added', ({ caller }, count) => caller !== 'eve' || count % 2 === 0);
@@ -341,6 +343,35 @@ describe('security', () => {
       expect(answers).toHaveLength(0);
       victim.offerQuery(query);
       await cluster.until(() => answers.length === 1);
+    }));
+
+  it('closes the session of a reader that sends a command, takes no answer, or is silent', () =>
+    run({ nodes: 1 }, async ({ cluster, reader, standby, connectStandby }) => {
+      const reasons: string[] = [];
+      reader.cluster.on('sessionLost', ({ message }) => reasons.push(message));
+      await expect(reader.text(20_000)).rejects.toMatchObject({ code: 'SESSION_LOST' });
+      expect((await reader.text(1)).value).toBe('x');
+
+      // Our client sends no command, so this goes around it.
+      const { aeron, config } = reader.cluster;
+      const session = await AeronCluster.connect(
+        { onMessage() {} },
+        { ...config.settings, aeron, platform: config.platform },
+      );
+      const header = newSessionHeader().set({
+        ...reader.cluster.session,
+        clusterSessionId: session.clusterSessionId,
+        timestamp: 0,
+      } as never);
+      session.ingressPublication?.offer([header.buffer, 'a command']);
+      await cluster.until(() => session.pollEgress() === 0 && session.isClosed, 1000);
+      expect(session.closeReason?.message).toContain('SERVICE_ACTION');
+
+      const silent = await connectStandby(standby, { keepAliveIntervalNs: 60e9 });
+      silent.cluster.on('sessionLost', ({ message }) => reasons.push(message));
+      reasons.length = 0;
+      await cluster.advance(12_000);
+      expect(reasons).toEqual([expect.stringContaining('TIMEOUT')]);
     }));
 
   it('knows a reader by its key', () =>
