@@ -70,6 +70,7 @@ export class Machine {
     clearTimeout(this.#restart);
     const env = {
       ...process.env,
+      AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER: 'ALLOW_ALL', // so that a replaced member may add itself
       ...this.environment,
       AERON_DIR: `/dev/shm/${this.name}`,
       CHAOS_REPORT_FILE: this.reportFile,

@@ -99,9 +99,8 @@ async function membersToJoin() {
     return [];
   }
   const count = Math.max(await replicas().catch(() => 0), index + 1, 2);
-  return Array.from({ length: count }, (_, pod) => pod)
-    .filter((pod) => pod !== index)
-    .map(ingressOf);
+  // With its own endpoint among them, a founder that is still alone goes on.
+  return Array.from({ length: count }, (_, pod) => ingressOf(pod));
 }
 
 /**

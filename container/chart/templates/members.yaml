@@ -73,6 +73,9 @@ spec:
             - { name: AERON_SECURITY_KEY_FILE, value: /run/aeron-keys/$(POD_INDEX).key }
             - { name: AERON_SECURITY_PEERS_FILE, value: /run/aeron-keys/peers.txt }
             - { name: AERON_SECURITY_REQUIRED, value: 'true' }
+            {{- else if not (hasKey .Values.env "AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER") }}
+            # Without keys, nothing else lets a new pod add its member.
+            - { name: AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER, value: ALLOW_ALL }
             {{- end }}
             {{- range $name, $value := .Values.env }}
             - { name: {{ $name }}, value: {{ (kindIs "string" $value) | ternary $value (toJson $value) | quote }} }

@@ -47,9 +47,11 @@ export class ChangingCluster implements AsyncDisposable {
 
   /** Starts members that know only the newest one, and waits until they vote. */
   async add(count = 1): Promise<void> {
-    const known = [...this.members.keys()].at(-1);
+    const known = [...this.members.keys()].at(-1) ?? '';
     for (let i = 0; i < count; i++) {
-      await this.#start({ join: known });
+      const self = await freeAddress();
+      await this.#runTool(known, 'add-member', self);
+      await this.#start({ self, join: known });
     }
     const haveVotes = async (): Promise<boolean> => {
       const members = await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
@@ -62,11 +64,7 @@ export class ChangingCluster implements AsyncDisposable {
   async removeOldest(): Promise<void> {
     const addresses = [...this.members.keys()];
     const [oldest = ''] = addresses;
-    const lines: string[] = [];
-    const tool = new ClusterTool(join(this.#directoryOf(addresses.at(-1) ?? ''), 'cluster'), {
-      print: (line) => lines.push(line),
-    });
-    expect([await tool.run('remove-member', oldest), lines]).toEqual([0, expect.anything()]);
+    await this.#runTool(addresses.at(-1) ?? '', 'remove-member', oldest);
     expect(await this.members.get(oldest)?.ended).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('was removed'),
@@ -115,6 +113,12 @@ export class ChangingCluster implements AsyncDisposable {
     await this.#client?.close();
     await Promise.all(this.#children.filter(({ isRunning }) => isRunning).map((child) => child.kill()));
     rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  async #runTool(address: string, command: string, argument: string): Promise<void> {
+    const lines: string[] = [];
+    const tool = new ClusterTool(join(this.#directoryOf(address), 'cluster'), { print: (line) => lines.push(line) });
+    expect([await tool.run(command, argument), lines]).toEqual([0, expect.anything()]);
   }
 
   async #count(): Promise<void> {

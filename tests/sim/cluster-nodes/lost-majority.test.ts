@@ -22,8 +22,10 @@ async function force(cluster: SimulatedCluster, { host }: SimulatedNode, isDryRu
   return [await new ClusterTool('/data/cluster', options).run('force-new-cluster'), lines.join('\n')];
 }
 
+const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+
 it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluster, which refuses the old one', (kind) =>
-  simulateService({ service, stepMs: 8 }, async ({ cluster, connect }) => {
+  simulateService({ service, stepMs: 8, properties }, async ({ cluster, connect }) => {
     const client = await connect();
     await client.add();
     await cluster.snapshot();

@@ -11,6 +11,7 @@ type Cluster = SimulatedCluster<Counter>;
 type Node = SimulatedNode<Counter>;
 
 const MEMBERS = 'aeron.cluster.members';
+const JOIN = 'aeron.cluster.join';
 const AUTHORISATION = 'aeron.cluster.authorisation.service.supplier';
 
 function run(
@@ -197,7 +198,7 @@ it('members move by a new address in their settings, all at once, or by a reques
     await cluster.until(() => !second.isRunning);
     second.wipeDisk();
     readdress(second);
-    second.properties['aeron.cluster.join'] = `node${leader.id}:${9002 + 100 * leader.id}`;
+    second.properties[JOIN] = `node${leader.id}:${9002 + 100 * leader.id}`;
     second.start();
     await expectService(cluster, client);
 
@@ -211,7 +212,7 @@ it('members move by a new address in their settings, all at once, or by a reques
     expect(cluster.nodes.map(({ service }) => service.count)).toEqual([2, 2, 2]);
   }));
 
-it('by default a client may only list the members, and a member of another cluster is not added', () =>
+it('by default a client may only list the members, and no member adds itself', () =>
   run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
     await expect(client.addMember('node5:9000')).rejects.toThrow('not authorised');
     const stranger = cluster.addNode();
@@ -221,9 +222,6 @@ it('by default a client may only list the members, and a member of another clust
     expect(stranger.failure?.message).toContain('another cluster id');
 
     const [founder] = cluster.nodes as [Node];
-    await founder.stop();
-    founder.properties[AUTHORISATION] = 'DENY_ALL';
-    founder.start();
     stranger.properties['aeron.cluster.id'] = '0';
     stranger.start();
     await cluster.until(() => !stranger.isRunning);
@@ -273,7 +271,7 @@ it('founders that may have different member lists refuse a change, which would g
       properties[MEMBERS] = (properties[MEMBERS] ?? '').replace(`node${id}:${port}`, `0.0.0.0:${port}`);
     }
   };
-  const properties = { 'aeron.cluster.members.check': 'ids' };
+  const properties = { 'aeron.cluster.members.check': 'ids', [AUTHORISATION]: 'ALLOW_ALL' };
   return run({ properties, prepare, allowsNodeFailures: true }, async (cluster, client) => {
     const added = cluster.addNode();
     added.start();
@@ -305,3 +303,113 @@ it('a member that was joining an earlier cluster at the same addresses does not 
     expect([members, founder.leadershipTermId]).toEqual([expect.not.stringContaining('node1'), leadershipTermId]);
   });
 });
+
+describe('a founder that has lost its disk, and whose settings name no present member', () => {
+  const withKeys = (cluster: SimulatedCluster): void => {
+    cluster.addNode();
+    cluster.addNode();
+    giveKeys(cluster);
+  };
+
+  it.each([
+    ['at once', 0, {}],
+    ['after a while', 20_000, {}],
+    ['at once, with keys', 0, { properties: KEY_PROPERTIES, prepare: withKeys }],
+    ['after a while, with keys', 20_000, { properties: KEY_PROPERTIES, prepare: withKeys }],
+  ])('founds no second cluster when it starts %s', (_, downMs, options) =>
+    run({ nodes: 1, ...options }, async (cluster, client) => {
+      const [founder] = cluster.nodes as [Node];
+      while (cluster.nodes.length < 3) {
+        await join(cluster, client);
+      }
+      while ((await roles(client)) !== '0:voter 1:voter 2:voter') {
+        await cluster.advance(100);
+      }
+      await count(client);
+      founder.kill();
+      founder.wipeDisk();
+      await cluster.advance(downMs);
+      founder.start();
+      await cluster.until(() => founder.role === 'LEADER' || hasReported(founder, 'aeron.cluster.join'));
+      expect([founder.role, await count(client)]).toEqual([expect.not.stringMatching('LEADER'), 2]);
+
+      // Their silence does not make it forget them.
+      const others = cluster.nodes.slice(1);
+      others.map((node) => node.kill());
+      await cluster.advance(4000);
+      expect(founder.role).not.toBe('LEADER');
+
+      founder.kill();
+      founder.properties[JOIN] = 'node1:9102';
+      await cluster.recover();
+      expect(founder.service.count).toBe(2);
+    }),
+  );
+
+  it('founds none together with founders that were removed', () =>
+    run({ nodes: 2 }, async (cluster, client) => {
+      const founders = cluster.nodes.slice() as [Node, Node];
+      await join(cluster, client);
+      await join(cluster, client);
+      await client.removeMember(1);
+      await count(client);
+      founders.map((node) => node.kill());
+      founders.map((node) => node.wipeDisk());
+      founders.map((node) => node.start());
+      await cluster.advance(6000);
+      expect(founders.map(({ role }) => role)).not.toContain('LEADER');
+      expect([hasReported(founders[0], 'aeron.cluster.join'), await count(client)]).toEqual([true, 2]);
+    }));
+});
+
+it('a directory that has founded a cluster of its own refuses to join another one', () =>
+  run({ nodes: 1, allowsNodeFailures: true }, async (cluster) => {
+    const [founder] = cluster.nodes as [Node];
+    await founder.stop();
+    founder.properties[JOIN] = 'node7:9002';
+    founder.start();
+    await cluster.until(() => !founder.isRunning || founder.isReady);
+    expect(founder.failure?.message).toContain('has founded a cluster of its own');
+    founder.properties[JOIN] = 'node7:9002,node0:9002';
+    await cluster.recover();
+  }));
+
+it('an empty member believes only the cluster that its settings name', () => {
+  const lines: string[] = [];
+  return run({ nodes: 1, log: (line) => lines.push(line) }, async (cluster, client) => {
+    const added = cluster.addNode();
+    await client.addMember(added.address);
+    added.properties[JOIN] = '';
+    added.start();
+    await cluster.until(() => added.isReady || hasReported(added, 'aeron.cluster.join'));
+    expect(added.isReady).toBe(false);
+
+    added.kill();
+    added.properties[JOIN] = 'node7:9002';
+    added.start();
+    await cluster.until(() => added.isReady || lines.some((line) => /waits for the cluster.*node0:9000/.test(line)));
+    expect(added.isReady).toBe(false);
+
+    // The cluster knows that member by its name.
+    added.kill();
+    added.properties[JOIN] = '10.0.0.1:9002';
+    added.start();
+    await expectService(cluster, client);
+  });
+});
+
+it('refuses addresses at which no member can be reached, and bears a name that does not resolve', () =>
+  run({}, async (cluster, client) => {
+    const five = (first: string): string => `${first},d:2,d:3,d:4,d:5`;
+    const wrong = ['0.0.0.0:9000', '[::]:9000', '224.0.1.1:9000', '10.0.0.256:9000', 'localhost:9000', 'a=b:9000'];
+    for (const address of [...wrong, `${'a'.repeat(300)}:9000`, 'NODE1:9102', five('d:0'), five('d:70000')]) {
+      await expect(client.addMember(address)).rejects.toThrow(/endpoint=/);
+      await expect(client.moveMember(2, address)).rejects.toThrow(/endpoint=/);
+    }
+    await client.addMember('nowhere:9000');
+    await expectService(cluster, client);
+    (await cluster.awaitLeader()).kill();
+    await cluster.recover();
+    await client.removeMember('nowhere:9000');
+    expect(await roles(client)).toBe('0:voter 1:voter 2:voter');
+  }));

@@ -34,6 +34,10 @@ export const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
 /** A member with an address uses this many ports above that of the address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
+const IPV4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
+const IPV6 = /^\[([0-9a-f]{0,4}:){2,7}[0-9a-f.]{0,15}(%\w+)?\]$/i;
+const HOST_NAME = /^\w[\w.-]{0,252}$/;
+const NO_SINGLE_HOST = /^((0|22[4-9]|2[3-5]\d)\.[\d.]+|\[[0:]+\]|\[ff[0-9a-f]{2}:.*)$/i;
 
 /** @throws ConfigurationError that names the member and what is wrong with it. */
 export function parseClusterMembers(text: string): readonly ClusterMember[] {
@@ -111,6 +115,18 @@ export function boundEndpoints(member: ClusterMember): string[] {
   return formatEndpoints(member)
     .split(',')
     .filter((endpoint) => endpoint !== '' && !endpoint.endsWith(':0'));
+}
+
+/** @returns why no other machine can send to this endpoint, or undefined. A name may still fail to resolve. */
+export function endpointProblem(endpoint: string): string | undefined {
+  const [, host = '', port = ''] = ENDPOINT.exec(endpoint) ?? [];
+  if (!/^[1-9]/.test(port) || Number(port) > MAX_PORT) {
+    return `expected host:port with a port from 1 to ${MAX_PORT}`;
+  }
+  if (!(/^[\d.]+$/.test(host) ? IPV4 : host.startsWith('[') ? IPV6 : HOST_NAME).test(host)) {
+    return 'the host is neither an IP address nor a name of up to 253 letters, digits, dots and hyphens';
+  }
+  return NO_SINGLE_HOST.test(host) ? 'a wildcard or multicast address names no single machine' : undefined;
 }
 
 /** Formats the list by which clients find the leader: `0=host0:9002,1=host1:9102`. */

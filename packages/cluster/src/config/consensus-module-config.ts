@@ -20,7 +20,7 @@ import {
 } from '@aeron/core/internal';
 import type { AppVersionValidator } from './app-version.ts';
 import { channelSettings } from './channel-settings.ts';
-import { type ClusterMember, ENDPOINT, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
+import { type ClusterMember, endpointProblem, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
 import { electionSettings } from './election-settings.ts';
 import { operatingSettings } from './operating-settings.ts';
@@ -184,9 +184,9 @@ function findMember(
 }
 
 function joinProblem({ isStandby, join, rejoinEnabled }: Settings): string | undefined {
-  const wrong = join.find((endpoint) => !ENDPOINT.test(endpoint));
+  const wrong = join.find((endpoint) => endpointProblem(endpoint) !== undefined);
   if (wrong !== undefined) {
-    return `expected ingress endpoints of the form host:port: aeron.cluster.join=${wrong}`;
+    return `${endpointProblem(wrong)}: aeron.cluster.join=${wrong}`;
   }
   if (join.length === 0) {
     return isStandby

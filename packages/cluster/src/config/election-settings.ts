@@ -15,6 +15,11 @@ export const electionSettings = settingsTable(
         'How long a member that starts waits for all others, before a majority is enough for an election. ' +
         'Unset: 60s, or 3s if it has a log, all members are ours, and the heartbeat timeout is unset too.',
     }),
+    foundingDelayNs: duration({
+      property: 'aeron.cluster.founding.delay',
+      default: '1s',
+      doc: 'How long a member with an empty directory listens for a running cluster that still lists its address, before it founds a new one.',
+    }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',
       default: '1s',

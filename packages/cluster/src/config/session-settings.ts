@@ -61,7 +61,7 @@ export const sessionSettings = settingsTable(
       property: 'aeron.cluster.authorisation.service.supplier',
       default: 'ALLOW_BACKUP_AND_STANDBY',
       doc:
-        'Who decides what clients may do besides sending messages: ALLOW_BACKUP_AND_STANDBY, which refuses requests for snapshots, ' +
+        'Who decides what clients may do besides sending messages: ALLOW_BACKUP_AND_STANDBY, which refuses snapshots and changes of the members, ' +
         'ALLOW_ALL, DENY_ALL, or a module, as URL or package name, whose export `createAuthorisationService` returns an AuthorisationService.',
     }),
     timeUnit: choice(['MILLIS', 'MICROS', 'NANOS'], {

@@ -55,7 +55,7 @@ const ID_LIMIT = 2 ** 48;
 
 /**
  * A member joins the history of the others. If they have none, all members found one together: each computes the same
- * id from the random ids of their disks.
+ * id from the random ids of their disks. One that must not found a history gives 0 as that id.
  *
  * @returns undefined while the member must wait for more answers.
  */
@@ -72,7 +72,7 @@ export function chooseHistory(
     const needed = Math.min(ids.length, quorumSize(memberCount));
     return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.historyId;
   }
-  if (disks.filter(({ diskId }) => diskId !== 0).length === memberCount - 1) {
+  if ([own, ...disks].filter(({ diskId }) => diskId !== 0).length === memberCount) {
     const id = disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
     // Members that are restored one after the other would otherwise each begin a history of their own.
     const founderCount = 1 + disks.filter(({ historyId }) => historyId === NO_HISTORY || historyId === id).length;

@@ -97,6 +97,12 @@ export function planMembership(settings: MemberSettings, record: FoundRecord): S
     checkNotFewer(path, stored, founders);
     return { memberId: member.id, configuration: { ...founders, termId: stored?.termId ?? NULL_VALUE } };
   }
+  if (isUnchanged && stored.members.length === 1 && join.length > 0 && !join.includes(member.ingressEndpoint)) {
+    const advice = 'To join, give it empty directories, which loses its data. To go on alone, unset aeron.cluster.join';
+    throw new ConfigurationError(
+      `this member has founded a cluster of its own, so it can't join another one: join=${join} path=${path}. ${advice}`,
+    );
+  }
   const idsOf = ({ members }: MemberConfiguration): string => members.map(({ id }) => id).join();
   const namesFounders = isUnchanged && join.length === 0 && idsOf(stored) === idsOf(founders);
   const members = stored.members.map((each, index) =>

@@ -11,6 +11,7 @@ import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
+import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
@@ -126,13 +127,20 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const membership =
     resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.membership === undefined) {
-    const { lack, memberId } = memberFiles.record;
-    // A record that is lost proves nothing, and the repair replaces all that it says.
-    checkOwner(given.config.clusterDirectoryName, lack?.kind === 'LOST' ? undefined : memberId, membership.memberId);
+    const { historyId, lack, latestTermId, memberId } = memberFiles.record;
+    // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised nothing.
+    const isOwned = lack?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
+    checkOwner(given.config.clusterDirectoryName, isOwned ? memberId : undefined, membership.memberId);
     memberFiles.change(membership);
     notice(`member ${membership.memberId} has joined the cluster`);
   }
   const roster = new Roster(memberFiles, membership);
+  const { join } = given.config;
+  const isNamed = join.length === 0 || roster.members.some(({ ingressEndpoint }) => join.includes(ingressEndpoint));
+  if (resources.membership !== undefined && !isNamed) {
+    const facts = `join=${join} members=${roster.members.map(addressOf)}`;
+    notice(`the member stays in the cluster of its directory, although join names none of its members: ${facts}`);
+  }
   const id = roster.memberId;
   const config = Object.freeze({ ...given.config, clusterMemberId: id, member: { ...given.config.member, id } });
   const plan = { ...given, config };

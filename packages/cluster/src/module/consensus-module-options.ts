@@ -52,8 +52,8 @@ export interface ConsensusModulePlan {
   readonly signal: AbortSignal | undefined;
 }
 
-const { BackupQuery, HeartbeatRequest, MemberJoinRequest, StandbySnapshot } = CLUSTER_SCHEMA.messages;
-const BACKUP_ACTIONS: readonly number[] = [BackupQuery, HeartbeatRequest, MemberJoinRequest, StandbySnapshot].map(
+const { BackupQuery, HeartbeatRequest, StandbySnapshot } = CLUSTER_SCHEMA.messages;
+const BACKUP_ACTIONS: readonly number[] = [BackupQuery, HeartbeatRequest, StandbySnapshot].map(
   ({ templateId }) => templateId,
 );
 /** @source aeron-cluster/AllowBackupAndStandbyAuthorisationService */

@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An operator replaces a member while the faults go on: it is removed, emptied, added under a new id, and promoted. */
+import type { AuthorisationService } from '@aeron/client';
 import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 
 /** Longer than a member repeats the request. A power cut ends the tool without a result. */
 const TOOL_LIMIT_MS = 31_000;
+
+/** A replaced member adds itself. The hostile client still may not change the members. */
+export const ALLOW_JOINS: AuthorisationService = {
+  isAuthorised: (_, actionId) => actionId === CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId,
+};
 
 /**
  * Begins the removal. The supervisor does the rest when the member has ended.

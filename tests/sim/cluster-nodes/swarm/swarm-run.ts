@@ -13,6 +13,7 @@ import { createTally } from '../tally-service.ts';
 import { prepareForeignVolumes } from './accidents.ts';
 import { giveKeys } from './keys.ts';
 import { choosePlan, type Plan } from './plan.ts';
+import { ALLOW_JOINS } from './replacement.ts';
 import { Script } from './script.ts';
 
 /** A process runs one seed at a time. */
@@ -43,6 +44,7 @@ export class SwarmRun implements SimulatedRun {
       stepMs,
       properties: { ...properties, ...(hasHostileClient && HOSTILE_PROPERTIES), ...(this.#isSecure && KEY_PROPERTIES) },
       prepare: this.#isSecure ? giveKeys : undefined,
+      module: () => ({ authorisationService: ALLOW_JOINS }),
       service,
       log,
       memory,

@@ -17,6 +17,7 @@ export const memberConfiguration = message(
     memberId: SENDER.at(20),
     isCommitted: boolean32.at(24).about('No election can undo the change.'),
     isAnswer: boolean32.at(28).about('It gets no answer.'),
+    joinId: i32.at(32).about('Of the MemberJoinRequest that it answers, or -1.'),
     members: group({
       id: i32.at(0),
       role: i32.at(4).about('0: voter, 1: learner, 2: standby.'),
@@ -66,6 +67,7 @@ export const memberJoinRequest = message(
     timeUnit: i32.at(8),
     serviceCount: i32.at(12),
     isStandby: boolean32.at(16),
+    joinId: i32.at(20).about('Random and not negative. The answer repeats it.'),
     endpoints: ENDPOINTS,
   },
   { doc: 'A new member asks any ingress to be added. It gets a MemberConfiguration on its consensus channel.' },

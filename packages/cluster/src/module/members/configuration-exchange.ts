@@ -7,7 +7,7 @@
  */
 import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
 import { AeronError, AgentTerminationError, replaceFile, toError } from '@aeron/core/internal';
-import { addressOf, memberWith } from '../../config/cluster-members.ts';
+import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -76,12 +76,13 @@ export class ConfigurationExchange {
     }
   }
 
-  sendTo(memberId: number): void {
+  /** @param joinId of the request that this answers. */
+  sendTo(memberId: number, joinId = NULL_VALUE): void {
     const nowNs = this.#dependencies.platform.clock.nanoTime();
     const isMember = this.#dependencies.roster.members.some(({ id }) => id === memberId);
     if (isMember && nowNs >= (this.#sentAtNs.get(memberId) ?? Number.NEGATIVE_INFINITY) + MIN_INTERVAL_NS) {
       this.#sentAtNs.set(memberId, nowNs);
-      this.#links.send(memberId, this.#message(false));
+      this.#links.send(memberId, { ...this.#message(false), joinId });
     }
   }
 
@@ -91,6 +92,11 @@ export class ConfigurationExchange {
     const heard = configurationOf(message);
     // A restored member begins a cluster of its own.
     if (memberFiles.record.isRestored === true || this.ending !== undefined) {
+      return;
+    }
+    // Without a history id, only the address of the sender tells its own cluster from another one that lists this member.
+    const sender = senderOf(message);
+    if (memberFiles.record.historyId === undefined && memberLike(roster.configuration.members, sender) === undefined) {
       return;
     }
     // A sender without a history id may have its configuration from another cluster, so it speaks only for itself.
@@ -120,17 +126,15 @@ export class ConfigurationExchange {
         roster.store(configuration);
       }
       if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
-        this.#answer(message.memberId, heard);
+        this.#answer(sender);
       }
     }
   }
 
   /** The answer goes to the address that the sender names, because a removed or moved member must get it too. */
-  #answer(senderId: number, heard: MemberConfiguration): void {
+  #answer(sender: ClusterMember): void {
     const { configuration } = this.#dependencies.roster;
-    const sender = memberWith(
-      heard.members.find(({ id }) => id === senderId) as MemberConfiguration['members'][number],
-    );
+    const senderId = sender.id;
     if (memberLike(configuration.members, sender)?.id === senderId) {
       this.#links.send(senderId, this.#message(true));
     } else if (this.owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
@@ -165,8 +169,21 @@ export class ConfigurationExchange {
     const { configuration, memberId } = this.#dependencies.roster;
     const members = configuration.members.map((member) => ({ ...member, role: MEMBER_ROLES.indexOf(member.role) }));
     const isCommitted = this.owner.isCommitted();
-    return { ...configuration, type: 'MemberConfiguration', memberId, isCommitted, isAnswer, members };
+    return {
+      ...configuration,
+      type: 'MemberConfiguration',
+      memberId,
+      isCommitted,
+      isAnswer,
+      joinId: NULL_VALUE,
+      members,
+    };
   }
+}
+
+/** @param message has passed `configurationOf`. */
+export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
+  return memberWith(members.find(({ id }) => id === memberId) as (typeof members)[number]);
 }
 
 /** @throws AeronError INVALID_MESSAGE. */

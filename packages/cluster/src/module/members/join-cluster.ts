@@ -11,7 +11,7 @@ import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';
 import { memberLike, type StoredMembership, withMove } from '../../files/member-configuration.ts';
 import { MessageWriter } from '../../message-writer.ts';
 import type { ConsensusModulePlan } from '../consensus-module-options.ts';
-import { configurationOf } from './configuration-exchange.ts';
+import { configurationOf, senderOf } from './configuration-exchange.ts';
 import { RetriedPublication } from './member-links.ts';
 import { ClusterStamp, hasStamp, OTHER_CONFIGURATION } from './peer-gate.ts';
 
@@ -50,7 +50,8 @@ export async function joinCluster(
       config.ingressStreamId,
     );
   });
-  const readAnswer = answerReader(plan, dependencies);
+  const joinId = platform.host.randomInt32() >>> 1;
+  const readAnswer = answerReader(plan, dependencies, joinId);
   let repeatAtNs = platform.clock.nanoTime();
   let noticeAtNs = repeatAtNs + NOTICE_DELAY_NS;
   const step = (): StoredMembership | undefined => {
@@ -69,6 +70,7 @@ export async function joinCluster(
           timeUnit,
           serviceCount,
           isStandby,
+          joinId,
           endpoints,
         });
       }
@@ -91,16 +93,32 @@ export async function joinCluster(
 }
 
 /** @returns a function that reads the consensus channel. It throws if the cluster has refused. */
-function answerReader({ config }: ConsensusModulePlan, { consensusSubscription, onError }: JoinDependencies) {
+function answerReader(
+  { config, notice, platform }: ConsensusModulePlan,
+  { consensusSubscription, onError }: JoinDependencies,
+  joinId: number,
+) {
   let membership: StoredMembership | undefined;
   let refusal: string | undefined;
+  let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
   const stamp = new ClusterStamp(config);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
     MemberResponse: ({ text }) => {
       refusal = text;
     },
     MemberConfiguration: (message, fits) => {
-      const configuration = configurationOf(message.toObject());
+      const fields = message.toObject();
+      const configuration = configurationOf(fields);
+      const sender = senderOf(fields);
+      // A member answers under any of its names, but not during an election. Then it sends its configuration unasked.
+      if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
+        if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
+          strangerNoticeAtNs = Number.POSITIVE_INFINITY;
+          const facts = `address=${addressOf(sender)} join=${config.join}`;
+          notice(`the new member waits for the cluster, and ignores a member that join does not name: ${facts}`);
+        }
+        return;
+      }
       const own = memberLike(configuration.members, config.member);
       // Until then, another member may get the id. A voter has had its id for longer.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {

@@ -11,7 +11,7 @@ import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/clus
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { isSecure } from '../../client-security.ts';
-import { addressOf, memberWith } from '../../config/cluster-members.ts';
+import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { memberLike } from '../../files/member-configuration.ts';
@@ -155,12 +155,12 @@ export class MemberChanges {
         links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer));
       }
     };
-    const text = this.#difference(message) ?? (known === undefined ? this.#denial(identity) : undefined);
+    const text = this.#difference(message) ?? (known === undefined ? this.#denial(identity, joining) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
       onEnd({ code: 'REFUSED', text });
     } else if (known !== undefined) {
-      configurations.sendTo(known.id);
+      configurations.sendTo(known.id, message.joinId);
     } else if (!targets.includes(endpoints) && targets.length < MAX_MEMBER_COUNT) {
       this.run({ action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' }, onEnd, JOIN_TIMEOUT_NS);
     }
@@ -247,17 +247,18 @@ export class MemberChanges {
   }
 
   /**
-   * A member gets all data. Without keys, it can't show the credentials that an authenticator wants. With keys, an ingress
-   * may still be open to senders that have none.
+   * A member gets all data and a vote, so a wrong `join` must not be enough. Without keys, it can't show the credentials
+   * that an authenticator wants. With keys, an ingress may still be open to senders that have none.
    */
-  #denial(identity: Identity): string | undefined {
+  #denial(identity: Identity, joining: ClusterMember): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;
     const isAllowed =
       identity.startsWith('member:') ||
       (!isSecure(aeron) &&
         authenticator === ALLOW_ALL_AUTHENTICATOR &&
         authorisationService.isAuthorised(CLUSTER_SCHEMA.id, JOIN_TEMPLATE_ID, undefined, new Uint8Array(0)));
-    return isAllowed ? undefined : 'the new member is not authorised to add itself. Run cluster-tool add-member first';
+    const advice = `On a member, first run: cluster-tool <directory> add-member ${addressOf(joining)}`;
+    return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }
 
   #response(correlationId: number | bigint, { code, text }: MemberAnswer): ChangeMessage {

@@ -163,6 +163,11 @@ export class MemberInbox {
     return aeron.addSubscription(uri.toString(), consensusStreamId);
   }
 
+  /** See `PeerGate.stranger`. */
+  get stranger(): string | undefined {
+    return this.#gate.stranger;
+  }
+
   /** See `PeerReader.wakes`. */
   wakes(duty: Duty): void {
     this.#reader.wakes(duty, this.#subscription);

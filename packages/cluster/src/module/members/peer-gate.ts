@@ -44,6 +44,8 @@ interface CheckedFields {
 export class PeerGate {
   /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
   hasOtherConfiguration = false;
+  /** The address of the last sender that has a history, but other members or settings than this one. */
+  stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: StampedSettings;
   readonly #stamp: ClusterStamp;
@@ -66,6 +68,7 @@ export class PeerGate {
     this.#onError = onError;
     const update = (): void => {
       this.#stamp.setConfiguration(roster.configuration);
+      this.stranger = undefined;
       this.#otherIds = new Set(roster.others.map(({ id }) => id));
       this.#hasChangedMembers = roster.configuration.changeTermId !== NULL_VALUE;
     };
@@ -80,6 +83,9 @@ export class PeerGate {
     }
     const difference = this.#stamp.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
+    if (difference !== undefined && stampedHistoryId(buffer, offset, length) !== NO_HISTORY) {
+      this.stranger = (header.context as Image).sourceIdentity;
+    }
     return (
       (this.hasOtherConfiguration || this.#judge(difference, header)) &&
       this.#admitsHistory(buffer, offset, length, header)

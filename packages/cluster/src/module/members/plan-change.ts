@@ -5,6 +5,7 @@ import {
   addressOf,
   boundEndpoints,
   type ClusterMember,
+  endpointProblem,
   formatEndpoints,
   memberAt,
   memberWith,
@@ -119,10 +120,15 @@ function objection(
   facts: LeaderFacts,
 ): ChangePlan | undefined {
   const { leaderId, idsInStep } = facts;
-  const endpoints = next.members.map(memberWith).flatMap(boundEndpoints);
-  const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) !== index);
-  if (shared !== undefined) {
-    return { type: 'invalid', text: `the endpoint is in use: endpoint=${shared}` };
+  const staysPut = (id: number): boolean =>
+    next.members.some(
+      (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),
+    );
+  const changed = next.members.find(({ id }) => !staysPut(id));
+  const problem =
+    changed && addressProblem(memberWith(changed), next.members.filter((each) => each !== changed).map(memberWith));
+  if (problem !== undefined) {
+    return { type: 'invalid', text: problem };
   }
   const length = next.members.reduce((sum, each) => sum + each.endpoints.length, 0);
   if (next.members.length > Math.max(MAX_MEMBER_COUNT, current.members.length) || length > MAX_ENDPOINTS_LENGTH) {
@@ -134,10 +140,6 @@ function objection(
     return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
   }
   // A member that is moved ends, until it is started at its new address.
-  const staysPut = (id: number): boolean =>
-    next.members.some(
-      (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),
-    );
   const readyIds = ids.filter((id) => (id === leaderId || idsInStep.includes(id)) && staysPut(id));
   if (readyIds.length < quorum) {
     const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
@@ -147,6 +149,30 @@ function objection(
     };
   }
   return staysPut(leaderId) ? undefined : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
+}
+
+/** The others send to a new address, and clients are told of it, so it must name one socket that all of them can reach. */
+function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
+  const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
+  const isLoopback = (endpoint: string): boolean => /^(127\.[\d.]+|\[::1\]):/.test(socketOf(endpoint));
+  const taken = others.flatMap(boundEndpoints).map(socketOf);
+  const mayBeLoopback = taken.length === 0 || taken.some(isLoopback);
+  // Only for catch-up does a member tell the others which port it has got.
+  const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
+  const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
+    each.endsWith(':0'),
+  );
+  for (const endpoint of [...portless, ...boundEndpoints(member)]) {
+    const problem =
+      endpointProblem(endpoint) ??
+      (isLoopback(endpoint) && !mayBeLoopback ? "the other members can't reach a loopback address" : undefined) ??
+      (taken.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
+    if (problem !== undefined) {
+      return `${problem}: endpoint=${endpoint}`;
+    }
+    taken.push(socketOf(endpoint));
+  }
+  return undefined;
 }
 
 function done(member: ListedMember): ChangePlan {

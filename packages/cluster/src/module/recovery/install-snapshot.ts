@@ -22,6 +22,7 @@ import {
   type Survey,
 } from '../../consensus/plan-rejoin.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
+import type { MemberRecord } from '../../files/member-record.ts';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
 import { copySnapshots } from '../../recordings/copy-snapshots.ts';
 import { Recording } from '../../recordings/recording.ts';
@@ -38,6 +39,11 @@ import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 
 /** The topic of `Readiness` from the discovery of a lack until the member has caught up. */
 export const REPAIR_TOPIC = 'repair';
+
+const CLAIMED =
+  'this member founds no cluster, because a running one lists its address, and its settings do not name that cluster';
+/** A longer pause between two polls does not count as listening, because the media driver may have stood still too. */
+const LONGEST_POLL_GAP_NS = 200_000_000;
 
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
@@ -89,11 +95,17 @@ export class Installer {
   #ownFacts: Partial<DiskReport> = {};
   #leadershipTermId = NULL_VALUE;
   #lastText = '';
+  /** How much longer the member listens for a cluster that it may have belonged to. See ADR 181. */
+  #listenNs: number;
+  #polledNs: number;
 
   constructor(disk: Disk, peers: Peers) {
     const { configurations, inbox, survey } = peers;
     this.#disk = disk;
+    const { historyId, isRestored } = disk.memberFiles.record;
     this.#peers = peers;
+    this.#listenNs = historyId === undefined && isRestored !== true ? disk.config.foundingDelayNs : 0;
+    this.#polledNs = disk.platform.clock.nanoTime();
     inbox.onOtherConfiguration = (memberId) => configurations.sendTo(memberId);
     inbox.owners = {
       configurations: (message, origin) => configurations.onMessage(message, origin),
@@ -103,8 +115,14 @@ export class Installer {
         }
         survey.onMessage(message);
       },
-      survey: (message) =>
-        message.type === 'DiskQuery' ? survey.answer(message, this.#ownFacts) : survey.onMessage(message),
+      survey: (message) => {
+        if (message.type !== 'DiskQuery') {
+          survey.onMessage(message);
+        } else if (!this.#isListening) {
+          // With an earlier answer, the others would found a history for this member too. They repeat their query.
+          survey.answer(message, { ...this.#ownFacts, diskId: this.#identity.diskId });
+        }
+      },
     };
   }
 
@@ -117,7 +135,22 @@ export class Installer {
     }
     this.#peers.links.poll(platform.clock.nanoTime());
     this.#peers.inbox.poll();
-    this.#peers.configurations.poll(platform.clock.nanoTime());
+    const nowNs = platform.clock.nanoTime();
+    this.#peers.configurations.poll(nowNs);
+    this.#listenNs -= Math.min(nowNs - this.#polledNs, LONGEST_POLL_GAP_NS);
+    this.#polledNs = nowNs;
+  }
+
+  get #isListening(): boolean {
+    return this.#listenNs > 0 && this.#disk.memberFiles.record.historyId === undefined;
+  }
+
+  /** A member that knows of a running cluster withholds its disk id, without which no history can be founded. */
+  get #identity(): MemberRecord {
+    const { memberFiles, roster } = this.#disk;
+    const { record } = memberFiles;
+    const knowsCluster = this.#peers.inbox.stranger !== undefined || roster.configuration.changeTermId !== NULL_VALUE;
+    return knowsCluster && record.historyId === undefined && !record.isRestored ? { ...record, diskId: 0 } : record;
   }
 
   /** Ends when a member that has data, but no history id, knows to which history it belongs. */
@@ -127,7 +160,7 @@ export class Installer {
     const nextSurvey = this.#surveys(undefined);
     while (memberFiles.record.historyId === undefined) {
       const survey = yield* nextSurvey();
-      const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey);
+      const historyId = chooseHistory(this.#identity, roster.repairIds.length, survey);
       if (historyId !== undefined) {
         joinHistory(this.#disk, historyId);
       }
@@ -148,7 +181,7 @@ export class Installer {
       const survey = yield* nextSurvey();
       checkHasSource(this.#disk, lack);
       const settings = consensusSettings(this.#disk, ANY_FORMAT, () => 0);
-      const historyId = chooseHistory(memberFiles.record, roster.repairIds.length, survey);
+      const historyId = chooseHistory(this.#identity, roster.repairIds.length, survey);
       const disks = ofHistory(survey.disks, historyId);
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
@@ -177,6 +210,9 @@ export class Installer {
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
       disks = yield* this.#peers.survey.ask();
+      if (disks.every(({ historyId }) => historyId === NO_HISTORY)) {
+        yield* until('LISTEN', () => !this.#isListening || undefined);
+      }
       this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
       const hasReferenceMember =
         this.#peers.inbox.hasReferencePeer || disks.some(({ hasReferencePeer }) => hasReferencePeer);
@@ -203,11 +239,17 @@ export class Installer {
       ids.size > 1
         ? `waits because the others belong to different clusters: historyIds=${[...ids].map(historyText)}`
         : `waits for other members: memberIds=${silentIds}`;
-    if (text === this.#lastText) {
+    const { stranger } = this.#peers.inbox;
+    const isClaimed = stranger !== undefined && ids.size === 0 && this.#identity.diskId === 0;
+    if ((isClaimed ? CLAIMED : text) === this.#lastText) {
       return;
     }
-    this.#lastText = text;
-    if (lack === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
+    this.#lastText = isClaimed ? CLAIMED : text;
+    if (isClaimed) {
+      const advice =
+        'To bring it back into that cluster, start it with empty directories and aeron.cluster.join. For a new cluster, first remove its address from that one';
+      onError(new AeronError('CLUSTER_PEER_REFUSED', `${CLAIMED}: sender=${stranger}. ${advice}`));
+    } else if (lack === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
       const problem = `this member was restored, but the others already have a history: historyIds=${[...ids].map(historyText)}`;
       const advice = 'To join them, give it empty directories. To go back to the backup, restore the others too';
       onError(new AeronError('CLUSTER_PEER_REFUSED', `${problem}. ${advice}`));

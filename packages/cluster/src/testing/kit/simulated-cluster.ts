@@ -106,7 +106,10 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.#nodes;
   }
 
-  /** Adds a machine whose member joins the cluster when it is started. It asks all other nodes. */
+  /**
+   * Adds a machine whose member joins the cluster when it is started. It asks all other nodes. They let it add itself with
+   * `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
+   */
   addNode({ standby = false }: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
     const id = this.#nodes.length;
     const join = this.#members.map(({ ingressEndpoint }) => ingressEndpoint).join();

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1010;
-const BLOCK_LENGTH = 32;
+const BLOCK_LENGTH = 36;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -208,6 +208,7 @@ export interface MemberConfigurationFields {
   readonly memberId: number;
   readonly isCommitted: boolean;
   readonly isAnswer: boolean;
+  readonly joinId: number;
   readonly members: readonly MemberConfigurationMembersFields[];
 }
 
@@ -301,6 +302,15 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
   }
 
+  /** Of the MemberJoinRequest that it answers, or -1. */
+  get joinId(): number {
+    return this.buffer.getInt32(this.offset + 32);
+  }
+
+  set joinId(value: number) {
+    this.buffer.putInt32(this.offset + 32, value);
+  }
+
   get #membersStart(): number {
     return this.offset + this.actingBlockLength;
   }
@@ -322,7 +332,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 32;
+    const required = 36;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -343,6 +353,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
       memberId: this.memberId,
       isCommitted: this.isCommitted,
       isAnswer: this.isAnswer,
+      joinId: this.joinId,
       members: Array.from(this.members, (element) => element.toObject()),
     };
   }
@@ -356,6 +367,7 @@ export class MemberConfigurationFlyweight implements SbeFlyweight {
     this.memberId = values.memberId;
     this.isCommitted = values.isCommitted;
     this.isAnswer = values.isAnswer;
+    this.joinId = values.joinId;
     this.members.addAll(values.members);
     return this;
   }

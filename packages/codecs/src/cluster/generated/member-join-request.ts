@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1013;
-const BLOCK_LENGTH = 20;
+const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -26,6 +26,7 @@ export interface MemberJoinRequestFields {
   readonly timeUnit: number;
   readonly serviceCount: number;
   readonly isStandby: boolean;
+  readonly joinId: number;
   readonly endpoints: string;
 }
 
@@ -105,6 +106,15 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
   }
 
+  /** Random and not negative. The answer repeats it. */
+  get joinId(): number {
+    return this.buffer.getInt32(this.offset + 20);
+  }
+
+  set joinId(value: number) {
+    this.buffer.putInt32(this.offset + 20, value);
+  }
+
   /** Where the bytes of `endpoints` start in the buffer. */
   get endpointsOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -125,7 +135,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(endpointsLength: number): number {
-    return 32 + endpointsLength;
+    return 36 + endpointsLength;
   }
 
   get encodedLength(): number {
@@ -135,7 +145,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 20;
+    const required = 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -155,6 +165,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
       timeUnit: this.timeUnit,
       serviceCount: this.serviceCount,
       isStandby: this.isStandby,
+      joinId: this.joinId,
       endpoints: this.endpoints,
     };
   }
@@ -166,6 +177,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
     this.timeUnit = values.timeUnit;
     this.serviceCount = values.serviceCount;
     this.isStandby = values.isStandby;
+    this.joinId = values.joinId;
     this.endpoints = values.endpoints;
     return this;
   }
