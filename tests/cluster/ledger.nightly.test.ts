@@ -125,6 +125,10 @@ it('serves alone, grows to three members, and gets a fee by a rolling upgrade', 
   await wait(() => journalNames().length > 0, 'the journal');
   await stop(firstJournal);
 
+  for (const address of peers.slice(1)) {
+    const tool = start('packages/cluster/dist/bin/cluster-tool.js', `${folder}/0/cluster`, 'add-member', address);
+    expect(await tool.ended).toMatchObject({ code: 0 });
+  }
   const all = `--join=${peers[0]}`;
   const members = [alone, member(1, all, '--v1'), member(2, all, '--v1')];
   await wait(() => members.flatMap(({ stderr }) => stderr.match(/promotes member/g) ?? []).length >= 2, 'three voters');

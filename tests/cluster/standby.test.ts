@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ClusterTool } from '@aeron/cluster';
 import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
@@ -25,19 +26,21 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-async function start(more: Partial<ServeOptions>): Promise<string> {
-  const self = await freeAddress();
+function start(self: string, more: Partial<ServeOptions> = {}): void {
   const directory = join(folder, String(members.length));
   const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, ...more };
   const program = join(__dirname, 'programs', 'ledger-member.mjs');
   members.push(new Child(program, [JSON.stringify(options)], { env: { ...process.env, ...PATIENCE } }));
-  return self;
 }
 
 it('a standby serves queries and events, also after its leader has died', async () => {
-  const leader = await start({});
+  const [leader, standby] = [await freeAddress(), await freeAddress()];
+  start(leader);
   await using client = await connect(ledger, { peers: [leader], connectTimeoutMs: LIMIT_MS });
-  const standby = await start({ join: leader, standby: true });
+  const lines: string[] = [];
+  const tool = new ClusterTool(join(folder, '0', 'cluster'), { print: (line) => lines.push(line) });
+  expect([await tool.run('add-member', standby, 'standby'), lines]).toEqual([0, expect.anything()]);
+  start(standby, { join: leader });
   await using reader = await connect(ledger, { standby, connectTimeoutMs: LIMIT_MS });
   await client.pay('ann');
   for await (const event of reader.events({ from: 'oldest' })) {

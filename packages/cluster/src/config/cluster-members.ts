@@ -30,7 +30,7 @@ export interface ClusterMember {
 const FORMAT = 'id,ingress,consensus,log,catchup,archive[,archiveResponse[,egressResponse]]';
 const MIN_PARTS = 6;
 const MAX_PARTS = 8;
-export const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
+const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:,|\s]+):(\d{1,5})$/;
 /** A member with an address uses this many ports above that of the address. */
 export const PORT_COUNT = 5;
 const MAX_PORT = 65_535;
