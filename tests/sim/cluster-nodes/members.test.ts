@@ -82,6 +82,7 @@ it('one member grows to three, and all are replaced, while a client keeps its se
     await cluster.until(() => !founder.isRunning);
     await expectService(cluster, client);
     const { leadershipTermId } = await cluster.awaitLeader();
+    founder.disk.delete('/data/cluster/removed.txt'); // as if it had not heard of its removal
     founder.start();
     await cluster.until(() => !founder.isRunning);
     expect([founder.failure, cluster.leader?.leadershipTermId]).toEqual([undefined, leadershipTermId]);

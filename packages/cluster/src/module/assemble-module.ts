@@ -25,6 +25,7 @@ import {
 import { checkOwner, planMembership, type StoredMembership } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
+import { checkNotRemoved } from '../files/removal-file.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
@@ -76,6 +77,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
         files.deleteTree(`${clusterDirectoryName}/${name}`);
       }
     }
+    checkNotRemoved(files, clusterDirectoryName);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let membership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {

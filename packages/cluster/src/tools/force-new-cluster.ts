@@ -5,6 +5,7 @@ import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import type { StoredMembership } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, randomId, readCopies } from '../files/member-record.ts';
+import { forgetRemoval } from '../files/removal-file.ts';
 import { whileStopped } from './mark-files.ts';
 import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
 
@@ -29,7 +30,10 @@ export function forceNewCluster(call: ClusterToolCall, args: readonly string[]):
     }
     const files = new MemberFiles(platform, directory, { canRepair: false, onError: (error) => print(error.message) });
     try {
-      return force(call, files.record, (changes) => files.change(changes));
+      return force(call, files.record, (changes) => {
+        forgetRemoval(platform.files, directory);
+        files.change(changes);
+      });
     } finally {
       files.close();
     }

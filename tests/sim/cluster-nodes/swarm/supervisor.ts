@@ -58,7 +58,7 @@ export class Supervisor {
       if (this.#excuses.get(node) === 'this process') {
         this.#excuses.delete(node);
       }
-      if (node.hasEndedCleanly) {
+      if (node.disk.files().some((path) => path.endsWith('/removed.txt'))) {
         node.wipeDisk(); // it was removed, and joins again
       }
       this.#startedMs.set(node, this.#cluster.nowMs);

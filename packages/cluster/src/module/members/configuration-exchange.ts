@@ -6,12 +6,15 @@
  * that it has lost touch with. The receiver answers if it knows more.
  */
 import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
-import { AeronError, AgentTerminationError, replaceFile, toError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError, toError } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
+import type { Lack } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { type MemberConfiguration, memberLike, withMove, withMovesOf } from '../../files/member-configuration.ts';
+import { noteRemoval } from '../../files/removal-file.ts';
+import { restartRequest } from '../../restart-request.ts';
 import type { ModuleDependencies } from '../module-dependencies.ts';
 import type { ConfigurationMessage, Origin } from './member-inbox.ts';
 import type { MemberLinks } from './member-links.ts';
@@ -40,6 +43,8 @@ export class ConfigurationExchange {
   readonly #links: MemberLinks;
   readonly #sentAtNs = new Map<number, number>();
   #repeatAtNs: number;
+  /** Set when the log of this member has turned out to be another one than that of the cluster. */
+  #fork: { readonly configuration: MemberConfiguration; readonly lack: Lack } | undefined;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
     const { platform, roster } = dependencies;
@@ -58,8 +63,12 @@ export class ConfigurationExchange {
     });
   }
 
-  /** Call it every few milliseconds. @throws AgentTerminationError, as an expected end, if the member must end. */
+  /** Call it every few milliseconds. @throws AgentTerminationError if the member must end or restart. */
   poll(nowNs: number): void {
+    if (this.#fork !== undefined) {
+      this.#dependencies.memberFiles.change(this.#fork);
+      throw restartRequest(this.#fork.lack.reason);
+    }
     if (this.ending !== undefined && nowNs >= this.ending.atNs) {
       this.#dependencies.notice(this.ending.reason);
       throw new AgentTerminationError(this.ending.reason, { isExpected: true });
@@ -88,7 +97,7 @@ export class ConfigurationExchange {
 
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ConfigurationMessage, { hasHistory }: Origin): void {
-    const { config, memberFiles, roster } = this.#dependencies;
+    const { config, memberFiles, platform, roster } = this.#dependencies;
     const heard = configurationOf(message);
     // A restored member begins a cluster of its own.
     if (memberFiles.record.isRestored === true || this.ending !== undefined) {
@@ -103,7 +112,14 @@ export class ConfigurationExchange {
     const isProven = hasHistory || (memberFiles.record.historyId ?? NO_HISTORY) === NO_HISTORY;
     const isSameChange = heard.changeTermId === roster.configuration.changeTermId;
     const members = heard.members.filter(({ id }) => isProven || (isSameChange && id === message.memberId));
-    const isNewer = isProven && replaces(heard, roster.configuration);
+    // A commit makes the members of its term final. Only a disk that has gone back can contradict that. Its member may
+    // have led alone, so the terms prove nothing then, and the later change counts.
+    const termId = this.#committedTermId();
+    const { changeTermId } = roster.configuration;
+    const isSettled = changeTermId < termId && heard.changeTermId < termId;
+    const isNewer =
+      isProven &&
+      (isSettled ? message.isCommitted && heard.changeTermId > changeTermId : replaces(heard, roster.configuration));
     const next = isNewer
       ? withMovesOf(heard, roster.configuration)
       : withMovesOf(roster.configuration, { ...heard, members });
@@ -112,15 +128,19 @@ export class ConfigurationExchange {
       // Until then, the next leader may undo the removal.
       if (message.isCommitted) {
         const fact = roster.memberId < heard.nextMemberId ? 'was removed from' : 'is not in';
-        this.#end(next, `${fact} the cluster. To add it, start it with empty directories and aeron.cluster.join`);
-        this.#noteRemoval();
+        const advice = 'To add it, start it with empty directories and aeron.cluster.join';
+        noteRemoval(platform.files, config.clusterDirectoryName, this.#end(next, `${fact} the cluster. ${advice}`));
       }
     } else if (memberLike([own], config.member) === undefined) {
       const address = addressOf(memberWith(own));
       this.#end(next, `has another address in the cluster: address=${address}. Start it there, or run move-member`);
     } else {
       const configuration = withMove(next, config.member);
-      if (isNewer) {
+      if (isNewer && isSettled) {
+        const facts = `leadershipTermId=${termId} changeTermId=${heard.changeTermId}`;
+        const reason = `its directory has gone back, and it has committed entries with members that had changed by then: ${facts}`;
+        this.#fork = { configuration, lack: { kind: 'LOST', reason } };
+      } else if (isNewer) {
         this.owner.adopt(configuration);
       } else {
         roster.store(configuration);
@@ -153,16 +173,19 @@ export class ConfigurationExchange {
     }
   }
 
-  /** Tells a supervisor that it may delete the data. An exit status can't, because a shutdown is a clean end too. */
-  #noteRemoval(): void {
-    const { config, platform } = this.#dependencies;
-    replaceFile(platform.files, `${config.clusterDirectoryName}/removed.txt`, Buffer.from(`${this.ending?.reason}\n`));
+  /** The latest term of which this member has committed an entry, or -1. */
+  #committedTermId(): number {
+    const { counters, memberFiles, recordingLog } = this.#dependencies;
+    const position = Math.max(memberFiles.record.commitPosition, counters.commitPosition.get());
+    return recordingLog.terms.findLast((term) => term.termBaseLogPosition < position)?.leadershipTermId ?? NULL_VALUE;
   }
 
-  #end(configuration: MemberConfiguration, text: string): void {
+  /** @returns the reason. */
+  #end(configuration: MemberConfiguration, text: string): string {
     const { platform, roster } = this.#dependencies;
     const reason = `member ${roster.memberId} ends, because it ${text}`;
     this.ending = { reason, configuration, atNs: platform.clock.nanoTime() + END_DELAY_NS };
+    return reason;
   }
 
   #message(isAnswer: boolean): ConfigurationMessage {

@@ -122,7 +122,13 @@ function answerReader(
       const own = memberLike(configuration.members, config.member);
       // Until then, another member may get the id. A voter has had its id for longer.
       if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
-        membership = { memberId: own.id, configuration: withMove(configuration, { ...config.member, id: own.id }) };
+        // A standby may have been promoted on purpose, but a learner gets its vote unasked.
+        if (config.isStandby && own.role === 'learner') {
+          const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
+          refusal = `it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
+        } else {
+          membership = { memberId: own.id, configuration: withMove(configuration, { ...config.member, id: own.id }) };
+        }
       }
     },
   });

@@ -127,6 +127,9 @@ export class MemberChanges {
     if (view.settledMs < config.electionTimeoutNs / NS_PER_MS / 2 || this.#maintenance.isEndingTerm) {
       return { code: 'ASK_AGAIN', text: 'the leader is busy with another change' };
     }
+    if (view.moduleState === 'SNAPSHOT') {
+      return { code: 'ASK_AGAIN', text: 'the leader takes a snapshot' };
+    }
     return this.#begin(request, plan);
   }
 
@@ -155,7 +158,8 @@ export class MemberChanges {
         links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer));
       }
     };
-    const text = this.#difference(message) ?? (known === undefined ? this.#denial(identity, joining) : undefined);
+    const text =
+      this.#difference(message) ?? (known === undefined ? this.#denial(identity, joining, isStandby) : undefined);
     const targets = Array.from(this.#pending.values(), ({ request }) => request.target);
     if (text !== undefined) {
       onEnd({ code: 'REFUSED', text });
@@ -250,14 +254,14 @@ export class MemberChanges {
    * A member gets all data and a vote, so a wrong `join` must not be enough. Without keys, it can't show the credentials
    * that an authenticator wants. With keys, an ingress may still be open to senders that have none.
    */
-  #denial(identity: Identity, joining: ClusterMember): string | undefined {
+  #denial(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;
     const isAllowed =
       identity.startsWith('member:') ||
       (!isSecure(aeron) &&
         authenticator === ALLOW_ALL_AUTHENTICATOR &&
         authorisationService.isAuthorised(CLUSTER_SCHEMA.id, JOIN_TEMPLATE_ID, undefined, new Uint8Array(0)));
-    const advice = `On a member, first run: cluster-tool <directory> add-member ${addressOf(joining)}`;
+    const advice = `On a member, first run: cluster-tool <directory> add-member ${addressOf(joining)}${isStandby ? ' standby' : ''}`;
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }
 

@@ -106,6 +106,10 @@ function planAddition(current: MemberConfiguration, address: string, role: Membe
   const id = current.nextMemberId;
   const added = memberAt(id, address);
   const known = memberLike(current.members, added);
+  if (known !== undefined && role === 'standby' && known.role !== role) {
+    const facts = `memberId=${known.id} role=${known.role}`;
+    return { type: 'invalid', text: `the member at this address is no standby: ${facts}. Remove it first` };
+  }
   if (known !== undefined) {
     return done(known);
   }

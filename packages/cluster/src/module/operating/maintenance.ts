@@ -49,7 +49,7 @@ export class Maintenance {
     return !this.#transfers.isEmpty;
   }
 
-  /** Makes one attempt. Whoever wants the change sees from the roster whether it has happened. */
+  /** Makes one attempt, at once, because the checks of a change hold only for now. Whoever wants the change sees from the roster whether it has happened. */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
   }
@@ -124,7 +124,6 @@ export class Maintenance {
   *#changeMembers(configuration: Configuration, leadershipTermId: number): Task<void> {
     const { streams, submit } = this.#dependencies;
     const view = this.#view;
-    yield* until('AWAIT_SNAPSHOT', () => view.role !== 'LEADER' || view.moduleState !== 'SNAPSHOT' || undefined);
     this.#transferFailure = undefined;
     submit({ type: 'changeMembers', configuration, leadershipTermId, logPosition: streams.publication?.position ?? 0 });
     const hasEnded = (): boolean => view.role !== 'LEADER' || view.leadershipTermId > leadershipTermId;

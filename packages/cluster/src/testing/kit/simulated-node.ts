@@ -43,8 +43,6 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
   readonly disk: NodeDisk;
   /** @internal */
   readonly host: SimulatedHost;
-  /** @internal Whether the node has ended by itself without an error since its latest start, as a removed one does. */
-  hasEndedCleanly = false;
   readonly #setup: NodeSetup<Service>;
   readonly #diskCapacity: number;
   #process: NodeProcess | undefined;
@@ -132,7 +130,6 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     }
     this.#note('starts');
     this.#failure = undefined;
-    this.hasEndedCleanly = false;
     this.#process = new NodeProcess(this.#setup.timeline, {
       hostName: this.host.name,
       properties: { ...this.properties },
@@ -290,7 +287,6 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
 
   #onEnd(failure: Error | undefined): void {
     this.#failure = failure;
-    this.hasEndedCleanly = failure === undefined;
     this.#note(failure === undefined ? 'ends' : `fails: ${failure.message}`);
     if (failure !== undefined && !this.#setup.allowsNodeFailures) {
       this.#setup.timeline.fail(

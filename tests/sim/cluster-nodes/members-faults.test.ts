@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Changes of the members that meet a snapshot, a damaged directory or a mistake of the operator. */
+import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
+
+type Counter = ReturnType<typeof createCounter>;
+type Cluster = SimulatedCluster<Counter>;
+type Node = SimulatedNode<Counter>;
+
+function run(
+  options: Partial<SimulationOptions<Counter>>,
+  script: (cluster: Cluster, client: ClusterClient) => Promise<void>,
+) {
+  const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
+  const properties = { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+  return simulate({ service: createCounter, stepMs: 8, properties, log, ...options }, async (cluster) =>
+    script(cluster, await cluster.connect()),
+  );
+}
+
+async function tool(cluster: Cluster, { host }: Node, command: string, ...args: string[]): Promise<string> {
+  const lines: string[] = [];
+  const options = { platform: cluster.world.platform(host.name), print: (line: string) => lines.push(line) };
+  await new ClusterTool('/data/cluster', options).run(command, ...args);
+  return lines.join('\n');
+}
+
+async function roles(client: ClusterClient): Promise<string> {
+  return (await client.members()).map(({ role }) => role).join();
+}
+
+async function addVoter(cluster: Cluster, client: ClusterClient): Promise<void> {
+  const node = cluster.addNode();
+  node.start();
+  await cluster.until(() => node.isReady);
+  while ((await roles(client)).includes('learner')) {
+    await cluster.advance(100);
+  }
+}
+
+it('a change that has waited for a snapshot is refused if a voter has died meanwhile', () => {
+  let gate: Promise<void> | undefined;
+  const service = (): Counter => ({
+    ...createCounter(),
+    async *onTakeSnapshot() {
+      await gate;
+      yield String(this.count);
+    },
+  });
+  return run({ service }, async (cluster, client) => {
+    const leader = await cluster.awaitLeader();
+    const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
+    await cluster.advance(1000);
+    gate = cluster.advance(3000);
+    await cluster.until(() => cluster.requestSnapshot());
+    await cluster.advance(200);
+    const answer = tool(cluster, leader, 'remove-member', String(alive.id));
+    await cluster.advance(500);
+    dead.kill();
+    expect([await answer, await count(client)]).toEqual([expect.stringContaining('would cost the quorum'), 1]);
+  });
+});
+
+it('a machine that is set up as a standby gets no vote by the way in which it was added', () =>
+  run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
+    const [founder] = cluster.nodes as [Node];
+    const standby = cluster.addNode({ standby: true });
+    const start = async (): Promise<string | undefined> => {
+      standby.start();
+      await cluster.until(() => !standby.isRunning || standby.isReady);
+      return standby.failure?.message;
+    };
+    await tool(cluster, founder, 'add-member', standby.address);
+    expect(await start()).toContain('would vote');
+    expect(await tool(cluster, founder, 'add-member', standby.address, 'standby')).toContain('is no standby');
+
+    await tool(cluster, founder, 'remove-member', standby.address);
+    const [, args = ''] = /add-member (.*)$/.exec((await start()) ?? '') ?? [];
+    await tool(cluster, founder, 'add-member', ...args.split(' '));
+    expect([await start(), await roles(client)]).toEqual([undefined, 'voter,standby']);
+  }));
+
+it.each([
+  ['alone', false],
+  ['the only voter', true],
+])('a member whose record goes back to the time when it was %s does not remove the others', (_, hasLearner) =>
+  run({ nodes: 1, allowsNodeFailures: true }, async (cluster, client) => {
+    const [founder] = cluster.nodes as [Node];
+    if (hasLearner) {
+      await client.addMember('node1:9100');
+    }
+    await count(client);
+    const older = founder.disk.copy('/data/cluster/member-state-0.dat');
+    await addVoter(cluster, client);
+    await addVoter(cluster, client);
+    await founder.stop();
+    const answered = await count(client);
+
+    founder.disk.restore(older);
+    founder.disk.delete('/data/cluster/member-state-1.dat');
+    cluster.partition(founder);
+    cluster.permitLoss(); // it can't know that it is not alone
+    // Each start raises its term.
+    for (let i = 0; i < 2; i++) {
+      founder.kill();
+      founder.start();
+      await cluster.until(() => !founder.isRunning || founder.isReady);
+    }
+    cluster.heal();
+    await cluster.advance(2000);
+    expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]);
+    await expectCount(cluster, answered);
+    expect(hasReported(founder, 'has gone back')).toBe(true);
+  }),
+);
+
+it('a removed member that is started again does not repair a member with its old state', () =>
+  run({ nodes: 2, allowsNodeFailures: true }, async (cluster, client) => {
+    const [founder, removed] = cluster.nodes as [Node, Node];
+    await client.removeMember(removed.id);
+    await cluster.until(() => !removed.isRunning);
+    await addVoter(cluster, client);
+    await addVoter(cluster, client);
+    const answered = await count(client);
+
+    founder.kill();
+    founder.wipeDisk();
+    cluster.partition(founder, removed);
+    removed.start();
+    founder.start();
+    await cluster.advance(5000);
+    expect([founder.role, removed.failure?.message]).toEqual([undefined, expect.stringContaining('was removed')]);
+
+    founder.kill();
+    founder.properties['aeron.cluster.join'] = 'node2:9202';
+    cluster.heal();
+    founder.start();
+    await cluster.until(() => founder.isReady && founder.service.count === answered);
+  }));
+
+it('a removed member can begin a new cluster, and then no longer tells a supervisor to delete its data', () =>
+  run({ nodes: 2 }, async (cluster, client) => {
+    const [founder, removed] = cluster.nodes as [Node, Node];
+    const answered = await count(client);
+    await client.removeMember(removed.id);
+    await cluster.until(() => !removed.isRunning);
+    founder.kill();
+    cluster.permitLoss();
+    await tool(cluster, removed, 'force-new-cluster');
+    expect(removed.disk.files()).not.toContain('/data/cluster/removed.txt');
+    removed.start();
+    await cluster.until(() => removed.isReady && removed.service.count === answered);
+  }));
