@@ -209,6 +209,19 @@ it('goes on after a restart with no older state, and tells its readers of its pr
     expect(await client.add()).toBe(4);
   }));
 
+it('tells its readers after a crash that their sessions are gone', () =>
+  run({ nodes: 1 }, async ({ cluster, client, reader, standby }) => {
+    const events = take(reader.events({ from: 'oldest' }), 1);
+    await cluster.advance(1000);
+    standby.kill();
+    standby.start();
+    const startMs = cluster.nowMs;
+    await client.add();
+    expect(dataOf(await events)).toEqual([1]);
+    // The stream to the dead process times out after 5 s, and the one from it only after 10 s.
+    expect(cluster.nowMs - startMs).toBeLessThan(7000);
+  }));
+
 it('never tells too low an age, and loses no event, under random faults', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
     const { random } = cluster;

@@ -7,10 +7,10 @@
  * nothing.
  */
 import type { Image } from '@aeron/client';
-import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, elapsedNs, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ReadPosition } from '../../consensus/messages.ts';
 import { QUERY_MARK } from '../../session-header.ts';
-import { firstReaderId } from '../../state/reader-session.ts';
+import { firstReaderId, isReaderId } from '../../state/reader-session.ts';
 import { SessionTable } from '../../state/session-table.ts';
 import type { MemberLinks } from '../members/member-links.ts';
 import type { ServiceLink } from '../services/service-link.ts';
@@ -36,6 +36,7 @@ export class Readers {
   readonly #dependencies: ClientDependencies;
   readonly #links: ReaderLinks;
   readonly #sessions: SessionTable;
+  readonly #rejected = new WeakSet<Image>();
   /** The times at which the open rounds were sent. */
   readonly #sentAtMs = new Map<number, number>();
   /** It begins at random, so that a late answer to an earlier process fits no round. */
@@ -111,6 +112,7 @@ export class Readers {
     const nowMs = this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
     if (!this.#sessions.isOpen(clusterSessionId)) {
       this.open.onClosedSessionUsed(clusterSessionId, image.identity, nowMs);
+      this.#rejectIfUnknown(clusterSessionId, image);
       return false;
     }
     const isOwn = this.open.get(clusterSessionId)?.imageId === image.correlationId;
@@ -138,6 +140,19 @@ export class Readers {
       roster.configuration.members.some(({ id, role }) => id === roster.memberId && role === 'standby') &&
       this.#links.serviceLink.acceptsReaders(config.serviceCount)
     );
+  }
+
+  /**
+   * The sessions of an earlier process have ended with it, and so has the knowledge of where to send a close notice.
+   * Without the rejection, their readers would wait until the stream from that process times out.
+   */
+  #rejectIfUnknown(clusterSessionId: number, image: Image): void {
+    const isUnknown = isReaderId(clusterSessionId) && this.#sessions.former(clusterSessionId) === undefined;
+    if (isUnknown && this.#sessions.get(clusterSessionId) === undefined && !this.#rejected.has(image)) {
+      const reason = `the member does not know this reader, which must connect again: clusterSessionId=${clusterSessionId}`;
+      this.#rejected.add(image);
+      image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
+    }
   }
 
   /** It asks without readers too, so that the first one finds a low age. */
