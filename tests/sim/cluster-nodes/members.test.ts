@@ -108,11 +108,16 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     const followers = cluster.nodes.filter((node) => node !== leader && node !== standby);
     await expectService(cluster, client);
     expect((await tool(cluster, standby, 'list-members'))[1]).toMatch(/passiveMembers=\[ClusterMember{id=3,/);
+    const roleOf = (node: Node) =>
+      node === leader ? 'leads' : node === standby ? 'is a standby or a learner' : 'is a voter';
+    const lines = cluster.nodes.map((node) => `member ${node.id} ${roleOf(node)}: address=${node.address}`);
+    expect(await tool(cluster, standby, 'members')).toEqual([0, lines.join('\n')]);
 
     followers.map((node) => node.kill());
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();
     await cluster.advance(6000);
     expect(cluster.leader).toBeUndefined();
+    expect((await tool(cluster, leader, 'members'))[1]).toContain(`member ${leader.id} knows no leader`);
     await cluster.recover();
 
     standby.kill();
@@ -168,7 +173,11 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
       0,
       expect.stringContaining('no such member'),
     ]);
-    await client.removeMember(dead.id);
+    expect(await tool(cluster, alive, 'remove-member', 'nonsense')).toEqual([255, expect.stringContaining('nonsense')]);
+    expect(await tool(cluster, alive, 'remove-member', dead.address)).toEqual([
+      0,
+      `member ${dead.id} was removed: address=${dead.address}`,
+    ]);
     await join(cluster, client);
 
     // It has missed both changes, and even its disk is gone.
@@ -184,6 +193,20 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expect(client.removeMember(leader.id)).rejects.toThrow('the last voter');
     await expectService(cluster, client);
   }));
+
+it('a member without a majority names the silent voters, also to a tool that would remove them', () => {
+  const lines: string[] = [];
+  return run({ stepMs: 20, log: (line) => lines.push(line) }, async (cluster) => {
+    const [survivor, ...lost] = cluster.nodes as [Node, Node, Node];
+    const problem = 'no majority of the voters: voterIds=0,1,2 silentIds=1,2';
+    lost.map((node) => node.kill());
+    expect(await tool(cluster, survivor, 'remove-member', '1')).toEqual([
+      255,
+      expect.stringMatching(`${problem}.*force-new-cluster`),
+    ]);
+    expect(lines.filter((line) => line.includes('no majority'))).toEqual([expect.stringContaining(problem)]);
+  });
+});
 
 it('members move by a new address in their settings, all at once, or by a request', () =>
   run({}, async (cluster, client) => {

@@ -28,7 +28,7 @@ void runProgram({
   signalStatus: (signalNumber) => 128 + signalNumber,
   options: TOOL_OPTIONS,
   examples: [
-    'cluster-tool /data/cluster list-members',
+    'cluster-tool /data/cluster members',
     'cluster-tool /data/cluster snapshot --timeout 120s',
     'cluster-tool /data/cluster inspect ./service.mjs calls --json',
     'cluster-tool /backups/today backup a:9003,b:9003,c:9003 --endpoint backup-host:0',

@@ -15,7 +15,7 @@ import { compare } from './history/compare.ts';
 import { inspect } from './history/inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
-import { isLeader, listMembers } from './members.ts';
+import { isLeader, printMembers, readableLines, referenceLines } from './members.ts';
 import { addMember, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import { reconfigure } from './reconfigure.ts';
 import {
@@ -42,7 +42,11 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   describe: { doc: 'Prints the mark files of the member and its services.', run: describe },
   pid: { doc: 'Prints the process id of the member or backup.', run: printPid },
   errors: { doc: 'Prints the error logs of member, media driver and services.', run: printErrors },
-  'list-members': { doc: 'Prints the leader and all members.', run: withMark(listMembers) },
+  members: { doc: 'Prints the role and the address of each member.', run: withMark(printMembers(readableLines)) },
+  'list-members': {
+    doc: 'Prints the leader and all members, in the format of the reference.',
+    run: withMark(printMembers(referenceLines)),
+  },
   'add-member': {
     usage: '<address> [standby]',
     doc: 'Adds a member. It votes when it has caught up, unless it is a standby.',

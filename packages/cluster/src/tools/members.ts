@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `list-members` and `is-leader`. */
+/** `members`, `list-members` and `is-leader`. */
+import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { askModule } from './ask-module.ts';
 import { fieldsText } from './fields-text.ts';
@@ -58,17 +59,45 @@ export function isLeader(node: LiveNode): boolean {
   );
 }
 
-export async function listMembers(call: ClusterToolCall): Promise<number> {
-  const membership = await withNode(call, (node) => queryMembers(call, node));
-  if (membership === undefined) {
-    return fail(call, 'timeout waiting for response from node');
-  }
+/** The command that prints the members in this form. */
+export function printMembers(linesOf: (membership: ClusterMembership) => string[]) {
+  return async (call: ClusterToolCall): Promise<number> => {
+    const membership = await withNode(call, (node) => queryMembers(call, node));
+    if (membership === undefined) {
+      return fail(call, 'timeout waiting for response from node');
+    }
+    for (const line of linesOf(membership)) {
+      call.print(line);
+    }
+    return SUCCESS;
+  };
+}
+
+/** The addresses have the form that the other commands take. */
+export function readableLines({
+  activeMembers,
+  leaderMemberId,
+  memberId,
+  passiveMembers,
+}: ClusterMembership): string[] {
+  const lineOf = (member: ClusterMemberStatus, role: string): string => {
+    const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;
+    const endpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint].join();
+    return `member ${id} ${id === leaderMemberId ? 'leads' : role}: address=${addressOf(memberWith({ id, endpoints }))}`;
+  };
+  return [
+    ...activeMembers.map((member) => lineOf(member, 'is a voter')),
+    ...passiveMembers.map((member) => lineOf(member, 'is a standby or a learner')),
+    ...(leaderMemberId < 0 ? [`member ${memberId} knows no leader`] : []),
+  ];
+}
+
+export function referenceLines(membership: ClusterMembership): string[] {
   const { currentTimeNs, leaderMemberId, memberId } = membership;
   const activeMembers = membership.activeMembers.map((member) => memberText(member, leaderMemberId));
   const passiveMembers = membership.passiveMembers.map((member) => memberText(member, leaderMemberId));
   const fields = { currentTimeNs, leaderMemberId, memberId, activeMembers };
-  call.print(fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers }));
-  return SUCCESS;
+  return [fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers })];
 }
 
 /** The constant fields are there for scripts that parse the output of the reference. */

@@ -18,6 +18,8 @@ import { failElection } from './start-election.ts';
 
 /** Clients may miss the leader for this many of the timeouts for a silent leader, which grow on slow machines. */
 const MISSED_CLIENTS_TIMEOUTS = 2;
+/** A restart of the others takes less, so it causes no report. */
+const SILENT_VOTERS_MS = 5000;
 
 export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
   const { asLeader: leader, log, module, nowMs, settings } = member;
@@ -112,10 +114,22 @@ export function problemOf(member: Member): string | undefined {
   if (member.isStorageLow && (role.name === 'LEADER' || electionState !== 'CLOSED')) {
     return 'the member has less free disk space than aeron.cluster.storage.reserve';
   }
+  if (electionState === 'CANVASS') {
+    return lackOfVoters(member);
+  }
   if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
     return undefined;
   }
   return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+}
+
+function lackOfVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): string | undefined {
+  const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
+  if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
+    return undefined;
+  }
+  const facts = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
+  return `the member hears no leader and no majority of the voters: ${facts}`;
 }
 
 function stallReason(member: Member): string {

@@ -29,7 +29,7 @@ import type { Peers } from '../recovery/install-snapshot.ts';
 import type { SessionDependencies } from '../sessions/session-dependencies.ts';
 import type { ChangeMessage } from './member-inbox.ts';
 import { settingsDifference } from './peer-gate.ts';
-import { type ChangePlan, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
+import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
 /** Shorter than the time that a tool waits, so that it learns the reason. */
@@ -38,6 +38,8 @@ const TOOL_TIMEOUT_NS = 25e9;
 const JOIN_TIMEOUT_NS = 2e9;
 /** A follower may be late for a moment. So a change is refused only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
+const ELECTING = 'the cluster elects a leader';
+const NEEDS_LEADER = 'A change needs a leader. If a majority is lost for good, see force-new-cluster';
 const JOIN_TEMPLATE_ID = CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId;
 
 interface PendingRequest {
@@ -97,12 +99,15 @@ export class MemberChanges {
 
   /** Repeats the request until it is done or refused. After a timeout, `onEnd` gets the code ASK_AGAIN. */
   run(request: MemberRequest, onEnd: PendingRequest['onEnd'], timeoutNs = TOOL_TIMEOUT_NS): void {
-    const { aeron, platform } = this.#dependencies;
+    const { aeron, platform, roster } = this.#dependencies;
     const deadlineNs = platform.clock.nanoTime() + timeoutNs;
+    // The leader can't tell a finished removal from a mistyped name, because it keeps no request.
+    const removed = request.action === 'remove' ? findMember(roster.configuration, request.target) : undefined;
+    const text = removed && `member ${removed.id} was removed: address=${addressOf(memberWith(removed))}`;
     this.#pending.set(aeron.nextCorrelationId(), {
       request,
       deadlineNs,
-      onEnd,
+      onEnd: (answer) => onEnd(answer.code === 'DONE' ? { ...answer, text: text ?? answer.text } : answer),
       lastText: 'the leader does not answer',
     });
     this.#retryAtNs = 0;
@@ -112,7 +117,7 @@ export class MemberChanges {
   decide(request: MemberRequest): MemberAnswer {
     const { config, roster, view } = this.#dependencies;
     if (view.role !== 'LEADER' || !view.isConfigurationCommitted) {
-      return { code: 'ASK_AGAIN', text: 'the cluster elects a leader' };
+      return { code: 'ASK_AGAIN', text: view.problem === undefined ? ELECTING : `${view.problem}. ${NEEDS_LEADER}` };
     }
     const facts = { leaderId: roster.memberId, idsInStep: view.followerIdsInStep };
     const plan = planChange(roster.configuration, request, facts);

@@ -59,7 +59,8 @@ function planGoal(
   }
   const moved = action === 'move' ? memberAt(0, address) : undefined;
   // When a move is done, the old address names nobody.
-  const member = find(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
+  const member =
+    findMember(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
   if (member === undefined) {
     const text = `the cluster has no such member: ${isId(target) ? 'memberId' : 'address'}=${target}`;
     return { type: action === 'remove' ? 'done' : 'invalid', text };
@@ -188,8 +189,8 @@ function isId(target: string): boolean {
   return /^\d{1,9}$/.test(target);
 }
 
-/** A member is named by its id, its address or its ingress endpoint. */
-function find({ members }: MemberConfiguration, target: string): ListedMember | undefined {
+/** A member is named by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
+export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
   if (isId(target)) {
     return members.find(({ id }) => id === Number(target));
   }
