@@ -26,9 +26,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-function start(peers: readonly string[], id: number, step = 1, keys: KeyFileOptions = {}): Child {
-  const directory = join(folder, `${peers[id]}`.replace(':', '-'));
-  const properties = {
+function propertiesOf(directory: string) {
+  return {
     'aeron.dir': join(directory, 'driver'),
     // Longer than any pause of a busy machine.
     'aeron.client.liveness.timeout': '60s',
@@ -40,6 +39,11 @@ function start(peers: readonly string[], id: number, step = 1, keys: KeyFileOpti
     'aeron.archive.segment.file.length': '1m',
     'aeron.archive.low.storage.space.threshold': '1m',
   };
+}
+
+function start(peers: readonly string[], id: number, step = 1, keys: KeyFileOptions = {}): Child {
+  const directory = join(folder, `${peers[id]}`.replace(':', '-'));
+  const properties = propertiesOf(directory);
   const options = JSON.stringify({ self: peers[id], peers, directory, properties, step, ...keys });
   const child = new Child(join(__dirname, 'programs', 'typed-member.mjs'), [options]);
   children.push(child);
@@ -115,6 +119,34 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   ]);
   children.push(backup);
   expect((await backup.ended).stdout).toMatch(/^key accepted: key=member .*backup is complete/s);
+  await member.kill();
+});
+
+it('serve tells why a member is refused, also if its service first notices the end of the media driver', async () => {
+  const [founder, self] = [await freeAddress(), await freeAddress()];
+  const member = start([founder], 0);
+  await printed(member, /leads/);
+  const directory = join(folder, 'refused');
+  const properties = propertiesOf(directory);
+  const errors: string[] = [];
+  const serving = serve(counter, {
+    self,
+    join: founder,
+    directory,
+    properties,
+    errorHandler: (e) => errors.push(`${e}`),
+  });
+  const refusal = serving.catch((error) => `${error}`);
+  await until(() => existsSync(join(directory, 'cluster', 'cluster-mark.dat')), 'the module to start', LIMIT_MS);
+  // A busy event loop. Its timers run next, and only then the messages of the member's thread.
+  await new Promise(setImmediate);
+  for (const endMs = Date.now() + LIMIT_MS; existsSync(properties['aeron.dir']) && Date.now() < endMs; ) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+  }
+  expect([await refusal, errors.filter((text) => text.includes('shutdown'))]).toEqual([
+    expect.stringContaining('first run: cluster-tool'),
+    [],
+  ]);
   await member.kill();
 });
 

@@ -6,6 +6,7 @@ export { onAbort } from './conductor/on-abort.ts';
 export * from './conductor/ports.ts';
 export { MAX_CLIENT_NAME_LENGTH } from './config/client-settings.ts';
 export * from './counter/limit-counters.ts';
+export { DriverShutdownError } from './errors/client-errors.ts';
 export * from './index.ts';
 export { addCounter, addPublication, addSubscription, PendingResource } from './pending-resource.ts';
 export { OfferQueue } from './publication/offer-queue.ts';

@@ -18,7 +18,12 @@ import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { AtomicCounter, COMMIT, formatDurationNs, NS_PER_MS, VERSION } from '@aeron/core/internal';
 import type { ClientConfig } from '../config/client-options.ts';
 import { appendToLabel } from '../counter/counter-label.ts';
-import { ClientTimeoutError, ConductorServiceTimeoutError, DriverTimeoutError } from '../errors/client-errors.ts';
+import {
+  ClientTimeoutError,
+  ConductorServiceTimeoutError,
+  DriverShutdownError,
+  DriverTimeoutError,
+} from '../errors/client-errors.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 
 const DRIVER_HAS_SHUT_DOWN = -1;
@@ -116,7 +121,7 @@ export class Liveness {
     const { aeronDirectory, platform, settings } = this.#config;
     const heartbeatMs = this.#proxy.driverHeartbeatMs;
     if (heartbeatMs === DRIVER_HAS_SHUT_DOWN) {
-      throw new DriverTimeoutError(`MediaDriver (${aeronDirectory}) has been shutdown`);
+      throw new DriverShutdownError(`MediaDriver (${aeronDirectory}) has been shutdown`);
     }
     if (hasDriverProcessEnded(this.#cnc, platform.host)) {
       throw new DriverTimeoutError(`MediaDriver (${aeronDirectory}) process has ended: pid=${this.#cnc.pid}`);

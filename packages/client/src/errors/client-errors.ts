@@ -53,6 +53,9 @@ export class DriverTimeoutError extends AeronError {
   }
 }
 
+/** @internal The driver has closed in order. Whoever runs it knows why. */
+export class DriverShutdownError extends DriverTimeoutError {}
+
 /**
  * The driver has removed this client, because it received no heartbeat for the client liveness timeout.
  *

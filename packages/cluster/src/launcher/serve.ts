@@ -6,6 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
+import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
@@ -109,7 +110,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     ClusteredServiceContainer.launch({
       ...sources,
       service: createTypedService({ rules: () => service.rules, credentialsSupplier }),
-      errorHandler,
+      errorHandler: (error) => void (followsFromShutdown(error) || errorHandler(error)),
     });
   const member = await startRestartable(() => [
     () => answerProbes(options.health, sources),
@@ -197,6 +198,11 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
   return addresses.map((address) => memberAt(0, String(address)).ingressEndpoint).join();
 }
 
+/** The driver closes only with the member's thread. The service may notice that first, but the thread has the reason. */
+function followsFromShutdown(error: unknown): boolean {
+  return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
+}
+
 /**
  * A consensus module that restarts for a repair needs a new service. It waits until the old service has closed, or it
  * could read that service's last messages.
@@ -216,7 +222,7 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    service.closed.catch(onFailure); // it also ends cleanly, with its module
+    service.closed.catch((error) => followsFromShutdown(error) || onFailure(error)); // it also ends cleanly, with its module
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
     // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a failure.

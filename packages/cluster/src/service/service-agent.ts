@@ -128,7 +128,7 @@ export class ServiceAgent implements Agent {
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       const reason = aeron.closeReason?.message ?? 'its Aeron client was closed';
-      throw new AgentTerminationError(`the service has lost its media driver: ${reason}`);
+      throw new AgentTerminationError(`the service has lost its media driver: ${reason}`, { cause: aeron.closeReason });
     }
     const { commitPosition } = this.#life;
     if (commitPosition !== undefined && isFreed(aeron.countersReader, commitPosition)) {
