@@ -18,7 +18,9 @@ jest.mock('@aeron/cluster/consensus/quorum', () => {
     ...actual,
     quorumPosition: (positions: number[]): number => {
       const position = actual.quorumPosition(positions);
-      return isQuorumTooSmall ? (positions[actual.quorumSize(positions.length) - 2] ?? position) : position;
+      return isQuorumTooSmall
+        ? (positions.toSorted((a, b) => b - a)[actual.quorumSize(positions.length) - 2] ?? position)
+        : position;
     },
   };
 });

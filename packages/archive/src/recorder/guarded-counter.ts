@@ -6,8 +6,10 @@
  */
 import {
   AtomicCounter,
+  COUNTER_REGISTRATION_ID_OFFSET,
   CounterState,
   type CountersReader,
+  counterMetadataOffset,
   counterOffset,
   storeInt32Release,
 } from '@aeron/core/internal';
@@ -33,6 +35,8 @@ export class GuardedCounter {
   readonly #reference: CounterReference;
   readonly #counter: AtomicCounter;
   readonly #lowWordIndex: number;
+  readonly #stateOffset: number;
+  readonly #registrationIdOffset: number;
   /** The upper 32 bits of the last stored value. */
   #highWord: number | undefined;
   #nextIdCheckNs = Number.NEGATIVE_INFINITY;
@@ -43,14 +47,16 @@ export class GuardedCounter {
     this.#reference = reference;
     this.#counter = new AtomicCounter(counters.valuesBuffer, reference.counterId);
     this.#lowWordIndex = counterOffset(reference.counterId) / Int32Array.BYTES_PER_ELEMENT;
+    this.#stateOffset = counterMetadataOffset(reference.counterId);
+    this.#registrationIdOffset = counterOffset(reference.counterId) + COUNTER_REGISTRATION_ID_OFFSET;
   }
 
   /** Whether the id still belongs to the referenced counter. */
   get isOurs(): boolean {
-    const { counterId, registrationId } = this.#reference;
+    const { metadataBuffer, valuesBuffer } = this.#counters;
     return (
-      this.#counters.getCounterState(counterId) === CounterState.ALLOCATED &&
-      this.#counters.getCounterRegistrationId(counterId) === registrationId
+      metadataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED &&
+      valuesBuffer.getInt64Volatile(this.#registrationIdOffset) === this.#reference.registrationId
     );
   }
 
@@ -75,7 +81,7 @@ export class GuardedCounter {
     const isDue = nowNs >= this.#nextIdCheckNs;
     const isOurs = isDue
       ? this.isOurs
-      : this.#counters.getCounterState(this.#reference.counterId) === CounterState.ALLOCATED;
+      : this.#counters.metadataBuffer.getInt32Volatile(this.#stateOffset) === CounterState.ALLOCATED;
     if (isOurs) {
       this.#store(value);
       this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;

@@ -55,7 +55,7 @@ export interface RecordingDependencies extends SegmentDependencies {
 
 export class RecordingSession {
   readonly sync: RecordingSync;
-  readonly writer: SegmentWriter;
+  readonly writer: Readonly<SegmentWriter>;
   /** Whether data counts as recorded only once it is durable. */
   readonly awaitsSync: boolean;
   /** Whether the stream has ended or the image has gone. */

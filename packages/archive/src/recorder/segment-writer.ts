@@ -27,12 +27,13 @@ export interface SegmentDependencies {
 }
 
 export class SegmentWriter {
+  /** The end position of the last frame that was written. */
+  position: number;
   readonly #dependencies: SegmentDependencies;
   readonly #recording: RecordingGeometry;
   readonly #epoch: number | undefined;
   #file: OpenFile;
   #basePosition: number;
-  #position: number;
   #next: NextSegment | undefined;
 
   /**
@@ -46,14 +47,9 @@ export class SegmentWriter {
     this.#epoch = epoch;
     this.#dependencies = dependencies;
     this.#recording = recording;
-    this.#position = position;
+    this.position = position;
     this.#basePosition = segmentBasePosition(recording, position);
     this.#file = this.#openFirst();
-  }
-
-  /** The end position of the last frame that was written. */
-  get position(): number {
-    return this.#position;
   }
 
   /** Whether the disk has no room for the next segment. */
@@ -64,12 +60,12 @@ export class SegmentWriter {
   /** Appends a block of whole data frames, or one padding frame. If it throws, `position` has not moved. */
   append(termBuffer: AtomicBuffer, offset: number, length: number): void {
     const { segmentFileLength } = this.#recording;
-    if (this.#position - this.#basePosition === segmentFileLength) {
+    if (this.position - this.#basePosition === segmentFileLength) {
       this.#rollOver();
     }
-    const segmentOffset = this.#position - this.#basePosition;
+    const segmentOffset = this.position - this.#basePosition;
     this.#write(segmentOffset, termBuffer, offset, length);
-    this.#position += length;
+    this.position += length;
     const secondHalfLength = segmentOffset + length - segmentFileLength / 2;
     if (secondHalfLength > 0) {
       this.#prepareNext(2 * secondHalfLength);
@@ -96,7 +92,7 @@ export class SegmentWriter {
     this.#dependencies.store.remove(this.#recording.recordingId, this.#basePosition); // another file may have its name
     const file = this.#create(this.#basePosition);
     try {
-      copyRange(this.#file, file, 0, this.#position - this.#basePosition);
+      copyRange(this.#file, file, 0, this.position - this.#basePosition);
       file.syncData();
       this.#dependencies.files.syncDirectory(this.#dependencies.store.directory);
     } catch (error) {
@@ -154,8 +150,8 @@ export class SegmentWriter {
   #openFirst(): OpenFile {
     const { files } = this.#dependencies;
     const path = this.#pathOf(this.#basePosition);
-    const offset = this.#position - this.#basePosition;
-    const isNew = this.#position === this.#recording.startPosition;
+    const offset = this.position - this.#basePosition;
+    const isNew = this.position === this.#recording.startPosition;
     if (files.kind(path) === 'none') {
       if (!isNew && offset > 0) {
         throw new AeronError('FILE_ACCESS', `segment file to extend is missing: path=${path}`);

@@ -105,8 +105,7 @@ export class Counter {
 
   /** Reads the value with acquire order. */
   get(): number {
-    this.#ensureOpen();
-    return this.#value.get();
+    return this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.get();
   }
 
   /** Reads the value without memory order. */
@@ -123,8 +122,7 @@ export class Counter {
 
   /** Writes the value with release order. */
   set(value: number): void {
-    this.#ensureOpen();
-    this.#value.set(value);
+    this.#isClosed ? throwClosed(this.id, this.registrationId) : this.#value.set(value);
   }
 
   /** Writes the value without memory order: others may see it before earlier writes. */

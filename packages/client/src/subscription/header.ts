@@ -47,27 +47,27 @@ export class Header {
 
   /** Length of the frame with its header, in bytes, without alignment. */
   get frameLength(): number {
-    return this.buffer.getInt32(this.offset);
+    return this.buffer.view.getInt32(this.offset, true);
   }
 
   /** Session id of the publication. */
   get sessionId(): number {
-    return this.buffer.getInt32(this.offset + DATA_HEADER_SESSION_ID_OFFSET);
+    return this.buffer.view.getInt32(this.offset + DATA_HEADER_SESSION_ID_OFFSET, true);
   }
 
   /** Stream id. */
   get streamId(): number {
-    return this.buffer.getInt32(this.offset + DATA_HEADER_STREAM_ID_OFFSET);
+    return this.buffer.view.getInt32(this.offset + DATA_HEADER_STREAM_ID_OFFSET, true);
   }
 
   /** Id of the term that contains the frame. Term ids wrap around like int32 values. */
   get termId(): number {
-    return this.buffer.getInt32(this.offset + DATA_HEADER_TERM_ID_OFFSET);
+    return this.buffer.view.getInt32(this.offset + DATA_HEADER_TERM_ID_OFFSET, true);
   }
 
   /** Offset of the frame in its term, in bytes. */
   get termOffset(): number {
-    return this.buffer.getInt32(this.offset + DATA_HEADER_TERM_OFFSET_OFFSET);
+    return this.buffer.view.getInt32(this.offset + DATA_HEADER_TERM_OFFSET_OFFSET, true);
   }
 
   /** Offset of the next frame in the term, in bytes. At the end of the term this is the term length. */
@@ -78,12 +78,12 @@ export class Header {
 
   /** Frame type; 1 for data. */
   get type(): number {
-    return this.buffer.getUint16(this.offset + DATA_HEADER_TYPE_OFFSET);
+    return this.buffer.view.getUint16(this.offset + DATA_HEADER_TYPE_OFFSET, true);
   }
 
   /** Flags: 0x80 begins a message, 0x40 ends it, 0x20 end of stream, 0x10 revoked. */
   get flags(): number {
-    return this.buffer.getUint8(this.offset + DATA_HEADER_FLAGS_OFFSET);
+    return this.buffer.view.getUint8(this.offset + DATA_HEADER_FLAGS_OFFSET);
   }
 
   /** The 64-bit value that the publisher has put into the header. Creates a BigInt, so read it only when needed. */

@@ -54,7 +54,7 @@ export class PendingCalls<Call extends PendingCall> {
 
   /** No call expires before this time. */
   get nextDeadlineNs(): number {
-    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
+    return this.#slotByKey.size === 0 ? Number.POSITIVE_INFINITY : this.#nextDeadlineNs;
   }
 
   /** In the order in which they were added. */
@@ -119,7 +119,7 @@ export class PendingCalls<Call extends PendingCall> {
 
   /** Fails the calls that are overdue. */
   expire(): void {
-    if (this.size > 0 && this.#owner.clock.nanoTime() >= this.#nextDeadlineNs) {
+    if (this.#slotByKey.size > 0 && this.#owner.clock.nanoTime() >= this.#nextDeadlineNs) {
       this.#scan(this.#owner.clock.nanoTime());
     }
   }

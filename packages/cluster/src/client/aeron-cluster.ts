@@ -151,7 +151,7 @@ export class AeronCluster {
 
   /** Whether the session has ended. */
   get isClosed(): boolean {
-    return this.state === 'CLOSED';
+    return this.#state.current === 'CLOSED';
   }
 
   /** The reason why the session ended. Undefined while it is open, and if the application closed it. */
@@ -292,6 +292,9 @@ export class AeronCluster {
    */
   pollStateChanges(): number {
     const from = this.state;
+    if (from === 'CONNECTED') {
+      return 0;
+    }
     if (from === 'AWAIT_NEW_LEADER_CONNECTION') {
       this.#ingress.poll();
       if (this.#ingress.isQueued) {

@@ -14,83 +14,65 @@ import type { RecoveredState } from './member-setup.ts';
 import { NULL_VALUE } from './messages.ts';
 import type { LogEnd } from './quorum.ts';
 
+/** Its owner holds it as `Readonly`, so only these methods change it. */
 export class LogState {
+  readonly terms: ReadonlyLogTerms;
+  /** The position up to which the log is recorded. */
+  appendPosition: number;
+  /** The member knows that its log is committed up to here. Never falls. */
+  quorumPosition: number;
+  /** The module has applied the log up to here, and the services may. Never falls. */
+  commitPosition: number;
+  /** A `closeLog` is running, so the end of the log is not known. */
+  isClosing = false;
   readonly #effects: Effect[];
   readonly #terms: LogTerms;
-  #appendPosition: number;
-  #quorumPosition: number;
-  #commitPosition: number;
-  #isClosing = false;
 
   constructor({ appendPosition, commitPosition, quorumPosition = 0, terms }: RecoveredState, effects: Effect[]) {
     this.#effects = effects;
-    this.#terms = new LogTerms(terms);
-    this.#appendPosition = appendPosition;
-    this.#quorumPosition = Math.max(commitPosition, quorumPosition);
-    this.#commitPosition = commitPosition;
-  }
-
-  get terms(): ReadonlyLogTerms {
-    return this.#terms;
-  }
-
-  /** The position up to which the log is recorded. */
-  get appendPosition(): number {
-    return this.#appendPosition;
-  }
-
-  /** The member knows that its log is committed up to here. Never falls. */
-  get quorumPosition(): number {
-    return this.#quorumPosition;
-  }
-
-  /** The module has applied the log up to here, and the services may. Never falls. */
-  get commitPosition(): number {
-    return this.#commitPosition;
+    this.terms = this.#terms = new LogTerms(terms);
+    this.appendPosition = appendPosition;
+    this.quorumPosition = Math.max(commitPosition, quorumPosition);
+    this.commitPosition = commitPosition;
   }
 
   get end(): LogEnd {
-    return { logLeadershipTermId: this.#terms.lastTermId, logPosition: this.#appendPosition };
-  }
-
-  /** A `closeLog` is running, so the end of the log is not known. */
-  get isClosing(): boolean {
-    return this.#isClosing;
+    return { logLeadershipTermId: this.#terms.lastTermId, logPosition: this.appendPosition };
   }
 
   /** @returns whether the log has grown. */
   recordTo(position: number): boolean {
-    const hasGrown = position > this.#appendPosition;
-    this.#appendPosition = Math.max(this.#appendPosition, position);
+    const hasGrown = position > this.appendPosition;
+    this.appendPosition = Math.max(this.appendPosition, position);
     return hasGrown;
   }
 
   /** A quorum has the leader's log up to `position`. This log must be a prefix of that one. */
   confirmTo(position: number): void {
-    this.#quorumPosition = Math.max(this.#quorumPosition, Math.min(position, this.#appendPosition));
+    this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
   }
 
   commitTo(position: number): void {
-    this.#commitPosition = Math.max(this.#commitPosition, position);
+    this.commitPosition = Math.max(this.commitPosition, position);
   }
 
   /** Stores the term before any later effect. */
   storeTerm(term: LogTerm, configuration?: Configuration): void {
-    assert(term.termBaseLogPosition === this.#appendPosition, 'a term must begin at the end of the log');
+    assert(term.termBaseLogPosition === this.appendPosition, 'a term must begin at the end of the log');
     this.#terms.add(term);
     this.#effects.push({ type: 'storeTerm', ...term, ...(configuration && { configuration }) });
   }
 
   close(suffix?: ConflictingSuffix): void {
     if (suffix !== undefined) {
-      assert(suffix.position >= this.#quorumPosition, `committed entries must stay: position=${suffix.position}`);
+      assert(suffix.position >= this.quorumPosition, `committed entries must stay: position=${suffix.position}`);
       this.#terms.removeAfter(suffix.leadershipTermId);
-      this.#appendPosition = suffix.position;
+      this.appendPosition = suffix.position;
     }
-    this.#isClosing = true;
+    this.isClosing = true;
     this.#effects.push({
       type: 'closeLog',
-      commitPosition: this.#commitPosition,
+      commitPosition: this.commitPosition,
       truncatePosition: suffix?.position ?? NULL_VALUE,
       truncateTermId: suffix?.leadershipTermId ?? NULL_VALUE,
     });
@@ -98,10 +80,10 @@ export class LogState {
 
   onClosed(appendPosition: number): void {
     assert(
-      appendPosition >= this.#appendPosition,
-      `the archive has lost recorded entries: stopPosition=${appendPosition} recorded=${this.#appendPosition}`,
+      appendPosition >= this.appendPosition,
+      `the archive has lost recorded entries: stopPosition=${appendPosition} recorded=${this.appendPosition}`,
     );
-    this.#isClosing = false;
-    this.#appendPosition = appendPosition;
+    this.isClosing = false;
+    this.appendPosition = appendPosition;
   }
 }

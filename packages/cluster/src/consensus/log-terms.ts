@@ -9,7 +9,7 @@ export interface LogTerm {
   readonly termBaseLogPosition: number;
 }
 
-export type ReadonlyLogTerms = Omit<LogTerms, 'add' | 'removeAfter'>;
+export type ReadonlyLogTerms = Readonly<Omit<LogTerms, 'add' | 'removeAfter'>>;
 
 /**
  * Leaves out the fillers of recording.log, which stand for terms that the member never had. Both implementations write
@@ -37,21 +37,15 @@ export function termTimestamp(time: number, lastTimestamp: number | undefined): 
  * So a term stays in the log even if it is empty.
  */
 export class LogTerms {
+  /** -1 for an empty log. */
+  lastTermId: number = NULL_VALUE;
+  lastBasePosition = 0;
   readonly #terms: LogTerm[] = [];
 
   constructor(terms: readonly LogTerm[]) {
     for (const term of terms) {
       this.add(term);
     }
-  }
-
-  /** -1 for an empty log. */
-  get lastTermId(): number {
-    return this.#terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
-  }
-
-  get lastBasePosition(): number {
-    return this.#terms.at(-1)?.termBaseLogPosition ?? 0;
   }
 
   add({ leadershipTermId, termBaseLogPosition }: LogTerm): void {
@@ -63,12 +57,14 @@ export class LogTerms {
         `leadershipTermId=${last?.leadershipTermId} termBaseLogPosition=${last?.termBaseLogPosition}`,
     );
     this.#terms.push({ leadershipTermId, termBaseLogPosition });
+    this.#noteLast();
   }
 
   /** Removes the terms after `leadershipTermId`. */
   removeAfter(leadershipTermId: number): void {
     while (this.lastTermId > leadershipTermId) {
       this.#terms.pop();
+      this.#noteLast();
     }
   }
 
@@ -92,5 +88,11 @@ export class LogTerms {
     const term = this.#terms.find((candidate) => candidate.leadershipTermId === leadershipTermId);
     assert(term !== undefined, `leadershipTermId=${leadershipTermId} is not in the log`);
     return term.termBaseLogPosition;
+  }
+
+  #noteLast(): void {
+    const last = this.#terms.at(-1);
+    this.lastTermId = last?.leadershipTermId ?? NULL_VALUE;
+    this.lastBasePosition = last?.termBaseLogPosition ?? 0;
   }
 }

@@ -4,7 +4,7 @@
  * `log` guard what safety depends on; invariants.ts checks the whole after each step.
  */
 
-import { assert } from '@aeron/core/internal';
+import { assert, fail } from '@aeron/core/internal';
 import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
 import { Backoff } from './backoff.ts';
 import { type Configuration, foundingConfiguration, type Voters, votersOf } from './configuration.ts';
@@ -24,9 +24,15 @@ import { Votes } from './votes.ts';
 
 export class Member {
   readonly settings: ConsensusSettings;
+  readonly memberId: number;
+  // Each step reads the next three many times, so they are no getters. Only `#change` sets them.
+  readonly role: Elector | Follower | Leader = new Elector(0);
+  readonly electionState: ElectionState;
+  /** The number of election states entered so far. */
+  readonly stateCount: number = 0;
   readonly effects: Effect[] = [];
   readonly votes: Votes;
-  readonly log: LogState;
+  readonly log: Readonly<LogState>;
   readonly peers = new Peers();
   readonly module = new ModuleStatus(this.effects);
   readonly detector: FailureDetector;
@@ -37,7 +43,6 @@ export class Member {
   missedLiveLogTermId = NULL_VALUE;
 
   readonly #electionState = electionStates();
-  #role: Elector | Follower | Leader = new Elector(0);
   #configuration!: Configuration;
   #voters!: Voters;
   #leadershipTermId: number;
@@ -50,10 +55,11 @@ export class Member {
   /** The time at which this state last sent its message. */
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #lastProgressMs = 0;
-  #stateCount = 0;
 
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
     this.settings = settings;
+    this.memberId = settings.memberId;
+    this.electionState = this.#electionState.current;
     this.log = new LogState(recovered, this.effects);
     this.#leadershipTermId = this.log.terms.lastTermId;
     this.votes = new Votes(Math.max(recovered.candidateTermId, this.#leadershipTermId), this.effects);
@@ -64,10 +70,6 @@ export class Member {
     this.backoff = new Backoff(settings);
     this.#isRejoining = recovered.isRejoining ?? false;
     this.#isFirstCanvass = recovered.hasAwaitedMembers !== true;
-  }
-
-  get memberId(): number {
-    return this.settings.memberId;
   }
 
   get configuration(): Configuration {
@@ -83,20 +85,11 @@ export class Member {
    * this condition, two changes of the same members could each find a quorum of their own.
    */
   get mayChangeMembers(): boolean {
-    return this.#role.name === 'LEADER' && this.electionState === 'CLOSED';
+    return this.role.name === 'LEADER' && this.electionState === 'CLOSED';
   }
 
   get nowMs(): number {
     return this.#nowMs;
-  }
-
-  get electionState(): ElectionState {
-    return this.#electionState.current;
-  }
-
-  /** The number of election states entered so far. */
-  get stateCount(): number {
-    return this.#stateCount;
   }
 
   /** Term that this member leads or follows, or did last. */
@@ -104,23 +97,16 @@ export class Member {
     return this.#leadershipTermId;
   }
 
-  get role(): Elector | Follower | Leader {
-    return this.#role;
-  }
-
   get asElector(): Elector {
-    assert(this.#role.name === 'ELECTOR', 'the member has a leader');
-    return this.#role;
+    return this.role.name === 'ELECTOR' ? this.role : fail('the member has a leader');
   }
 
   get asFollower(): Follower {
-    assert(this.#role.name === 'FOLLOWER', 'the member does not follow');
-    return this.#role;
+    return this.role.name === 'FOLLOWER' ? this.role : fail('the member does not follow');
   }
 
   get asLeader(): Leader {
-    assert(this.#role.name === 'LEADER', 'the member does not lead');
-    return this.#role;
+    return this.role.name === 'LEADER' ? this.role : fail('the member does not lead');
   }
 
   /** See `RecoveredState`. */
@@ -159,7 +145,7 @@ export class Member {
     this.effects.length = 0;
     this.#nowMs = nowMs;
     if (this.module.state === 'INIT') {
-      this.#role = new Elector(nowMs);
+      this.#change({ role: new Elector(nowMs) });
       this.module.change('ACTIVE', 'started');
     }
   }
@@ -168,13 +154,13 @@ export class Member {
   enter(to: ElectionState, reason = ''): void {
     const from = this.electionState;
     this.#electionState.transition(to);
-    if ((to === 'INIT' || to === 'CANVASS') && this.#role.name !== 'ELECTOR') {
-      this.#role = new Elector(this.#nowMs);
+    this.#change({ electionState: to, stateCount: this.stateCount + 1 });
+    if ((to === 'INIT' || to === 'CANVASS') && this.role.name !== 'ELECTOR') {
+      this.#change({ role: new Elector(this.#nowMs) });
     }
     this.#stateEnteredMs = this.#nowMs;
     this.#lastProgressMs = this.#nowMs;
     this.#lastSentMs = Number.NEGATIVE_INFINITY;
-    this.#stateCount++;
     this.#isFirstCanvass &&= from !== 'CANVASS';
     this.#isStartup &&= to !== 'FOLLOWER_CATCHUP'; // the cluster runs: if this member leads next, the sessions stay
     this.effects.push({ type: 'electionStateChanged', from, to, reason });
@@ -188,7 +174,7 @@ export class Member {
   lead(reason: string): void {
     const termBaseLogPosition = this.log.appendPosition;
     const followers = this.peers.all.map(({ memberId }) => new Progress(memberId, this.#voters.ids.includes(memberId)));
-    this.#role = new Leader(termBaseLogPosition, this.#isStartup, followers);
+    this.#change({ role: new Leader(termBaseLogPosition, this.#isStartup, followers) });
     this.#leadershipTermId = this.votes.termId;
     this.votes.promise();
     this.enter('LEADER_LOG_REPLICATION', reason);
@@ -210,7 +196,7 @@ export class Member {
 
   follow(role: Follower): void {
     const { leaderMemberId, leadershipTermId } = role.leader;
-    this.#role = role;
+    this.#change({ role });
     this.detector.onLeaderHeard(this.#nowMs, leadershipTermId);
     if (role.copyStopPosition === NULL_VALUE) {
       this.#leadershipTermId = leadershipTermId;
@@ -222,7 +208,7 @@ export class Member {
   }
 
   completeElection(): void {
-    const isLeader = this.#role.name === 'LEADER';
+    const isLeader = this.role.name === 'LEADER';
     const leaderMemberId = isLeader ? this.memberId : this.asFollower.leader.leaderMemberId;
     this.effects.push({
       type: 'electionCompleted',
@@ -289,6 +275,10 @@ export class Member {
       followerMemberId: this.memberId,
       protocolVersion: MEMBER_PROTOCOL_VERSION,
     };
+  }
+
+  #change(fields: Partial<Pick<Member, 'role' | 'electionState' | 'stateCount'>>): void {
+    Object.assign(this, fields);
   }
 
   #configure(configuration: Configuration): void {

@@ -9,11 +9,20 @@ export function quorumSize(memberCount: number): number {
 /**
  * Highest position that a quorum has reached.
  *
- * @param positions of all members; those that have confirmed nothing have -1. Their order changes.
+ * @param positions of all members; those that have confirmed nothing have -1.
  */
-export function quorumPosition(positions: number[]): number {
-  positions.sort((left, right) => right - left);
-  return positions[quorumSize(positions.length) - 1] ?? -1;
+export function quorumPosition(positions: readonly number[]): number {
+  const size = quorumSize(positions.length);
+  let highest = -1;
+  // For a few members, counting is much faster than sorting.
+  for (const position of positions) {
+    let count = 0;
+    for (const other of positions) {
+      count += other >= position ? 1 : 0;
+    }
+    highest = count >= size ? Math.max(highest, position) : highest;
+  }
+  return highest;
 }
 
 /** The end of a log: the last term that is stored, and the position up to which the log is recorded. */

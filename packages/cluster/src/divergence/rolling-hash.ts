@@ -13,9 +13,13 @@ export function mix(hash: number, word: number): number {
 }
 
 export function mix64(hash: number, value: number | bigint): number {
-  return typeof value === 'bigint'
-    ? mix(mix(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n))
-    : mix(mix(hash, value | 0), Math.floor(value / TWO_POW_32) | 0);
+  if (typeof value === 'bigint') {
+    return mix(mix(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
+  }
+  // `mix` twice, without the calls.
+  const low = Math.imul((hash ^ value) + 1, MULTIPLIER);
+  const high = Math.imul((low ^ (low >>> 15) ^ Math.floor(value / TWO_POW_32)) + 1, MULTIPLIER);
+  return high ^ (high >>> 15);
 }
 
 export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {

@@ -120,9 +120,11 @@ export class AgentRunner {
 
   /** Ends an idle time early. Call it when there is work for the agent. */
   wake(): void {
-    if (this.#isParked && this.#handle !== undefined) {
-      this.#loop?.scheduler.cancel(this.#handle);
-      this.#next(IDLE_YIELD);
+    if (this.#isParked && this.#handle !== undefined && !this.#isStopping) {
+      const { scheduler } = this.#loop as EventLoopOptions;
+      scheduler.cancel(this.#handle);
+      this.#isParked = false;
+      this.#handle = scheduler.soon(this.#slice, this.#keepAlive);
     }
   }
 

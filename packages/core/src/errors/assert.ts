@@ -9,3 +9,8 @@ export function assert(condition: boolean, message: string): asserts condition {
     throw new AssertionError(message);
   }
 }
+
+/** For an impossible case in an expression. Unlike `assert`, it costs no call while all is well. */
+export function fail(message: string): never {
+  throw new AssertionError(message);
+}

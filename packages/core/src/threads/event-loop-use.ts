@@ -55,27 +55,25 @@ export class EventLoopUse {
   /** As `isNeeded`, without syncs. */
   get isNeededForNetwork(): boolean {
     const { datagrams } = this.#platform;
-    if (datagrams.wait === undefined) {
-      this.#forgetClosed();
-    }
     if (this.#lookups.length > 0) {
       this.#lookups = this.#lookups.filter(({ state }) => state === 'pending');
     }
-    const hasSockets = datagrams.wait === undefined && this.#sockets.length > 0;
+    const hasSockets = datagrams.wait === undefined && this.#hasSockets();
     return hasSockets || this.#lookups.length > 0;
   }
 
   /** Blocks until a datagram arrives or the time is over. Undefined if no socket is open, or if the transport has no such call. */
   get wait(): Datagrams['wait'] {
-    this.#forgetClosed();
-    return this.#sockets.length > 0 ? this.#platform.datagrams.wait : undefined;
+    return this.#hasSockets() ? this.#platform.datagrams.wait : undefined;
   }
 
   /** Afterwards the list is empty, or has an open socket. */
-  #forgetClosed(): void {
-    if (this.#sockets.length > 0 && isClosed(this.#sockets[0] as DatagramSocket)) {
+  #hasSockets(): boolean {
+    const state = this.#sockets[0]?.state;
+    if (state === 'closed' || state === 'failed') {
       this.#sockets = this.#sockets.filter((socket) => !isClosed(socket));
     }
+    return this.#sockets.length > 0;
   }
 }
 

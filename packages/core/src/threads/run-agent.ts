@@ -74,11 +74,11 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
   if (!runner.isRunning) {
     throw startError ?? new AeronError('AERON', `agent did not start: role=${agent.roleName}`);
   }
-  platform.eventLoop.onReadable = () => runner.wake();
+  platform.eventLoop.onReadable = runner.wake.bind(runner);
   if (agent.schedule !== undefined) {
     agent.schedule.onWake = platform.eventLoop.onReadable;
   }
-  const removeListener = platform.files.onSyncEnd(() => runner.wake());
+  const removeListener = platform.files.onSyncEnd(platform.eventLoop.onReadable);
   const release = (): void => {
     removeListener();
     platform.watches.sleeper.close();

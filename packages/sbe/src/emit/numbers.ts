@@ -42,7 +42,12 @@ export function readNumber(encoding: Encoding, isLittleEndian: boolean, at: stri
   if (is64Bit(encoding)) {
     return `${encoding === 'i64' ? 'getInt64Data' : 'getUint64Data'}(${buffer}, ${at}, ${isLittleEndian})`;
   }
-  return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${isLittleEndian ? ', true' : ''})`;
+  return readByView(encoding, isLittleEndian, at, buffer);
+}
+
+function readByView(encoding: Encoding, isLittleEndian: boolean, at: string, buffer: string): string {
+  const order = isLittleEndian && !ONE_BYTE.includes(encoding) ? ', true' : '';
+  return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${order})`;
 }
 
 /** Reads a bigint with all 64 bits. */
@@ -87,5 +92,7 @@ export function plus(at: string, offset: number): string {
 
 /** Reads a number of the header at `start` in the variable `buffer`. */
 export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
-  return constant?.toString() ?? readNumber(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
+  // Each message has its header read several times, so that saves a call of the buffer's method.
+  const read = is64Bit(encoding) ? readNumber : readByView;
+  return constant?.toString() ?? read(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
 }

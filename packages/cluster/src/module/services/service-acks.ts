@@ -69,6 +69,9 @@ export class ServiceAcks {
   }
 
   #takeNext(): CommonAck | undefined {
+    if (this.#queues[0]?.length === 0) {
+      return undefined; // nearly each pass ends here, without garbage
+    }
     const heads = this.#queues.map(([head]) => head);
     const acks = heads.filter((head) => head !== undefined);
     const [first] = acks;

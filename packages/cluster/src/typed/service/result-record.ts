@@ -18,7 +18,6 @@ const POSITION = 0;
 const TIME = 8;
 const HASH = 16;
 const CHECKSUM = 20;
-const CHECKED_WORDS = [POSITION, POSITION + 4, TIME, TIME + 4, HASH];
 
 export class ResultRecord {
   readonly #cluster: Cluster;
@@ -100,5 +99,9 @@ export function newestNote(view: DataView): { logPosition: number; time: number;
 }
 
 function checksumOf(view: DataView, offset: number): number {
-  return CHECKED_WORDS.reduce((checksum, field) => mix(checksum, view.getInt32(offset + field, true)), 0);
+  let checksum = 0;
+  for (let field = 0; field < CHECKSUM; field += Int32Array.BYTES_PER_ELEMENT) {
+    checksum = mix(checksum, view.getInt32(offset + field, true));
+  }
+  return checksum;
 }

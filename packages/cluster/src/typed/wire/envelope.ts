@@ -167,7 +167,11 @@ const FIELDS: readonly (readonly Check[])[] = [
 
 export function isRequest(message: unknown): message is Request {
   const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
-  return checks?.every((check, index) => check((message as unknown[])[index + 1])) === true;
+  let index = 0;
+  while (checks?.[index]?.((message as unknown[])[index + 1]) === true) {
+    index++;
+  }
+  return index === checks?.length;
 }
 
 export function isAnswer(message: unknown): message is Answer {

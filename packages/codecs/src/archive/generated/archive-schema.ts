@@ -70,8 +70,8 @@ export const ARCHIVE_SCHEMA = {
   version: 14,
   header: {
     length: 8,
-    templateId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 2),
-    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 4),
+    templateId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 2, true),
+    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 4, true),
   },
   messages: {
     ControlResponse: { templateId: 1, sinceVersion: 0, Flyweight: ControlResponseFlyweight },

@@ -79,9 +79,9 @@ export class ClusterMembersExtendedResponseActiveMembers {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -322,8 +322,8 @@ export class ClusterMembersExtendedResponseActiveMembers {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 28) {
       return -1;
     }
@@ -380,9 +380,9 @@ export class ClusterMembersExtendedResponsePassiveMembers {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -622,8 +622,8 @@ export class ClusterMembersExtendedResponsePassiveMembers {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 28) {
       return -1;
     }
@@ -680,7 +680,12 @@ export class ClusterMembersExtendedResponseFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
     this.messageStart = offset;
     return this;
   }

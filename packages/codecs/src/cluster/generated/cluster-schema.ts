@@ -88,8 +88,8 @@ export const CLUSTER_SCHEMA = {
   version: 17,
   header: {
     length: 8,
-    templateId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 2),
-    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 4),
+    templateId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 2, true),
+    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 4, true),
   },
   messages: {
     SessionMessageHeader: { templateId: 1, sinceVersion: 0, Flyweight: SessionMessageHeaderFlyweight },

@@ -45,9 +45,9 @@ export class DiskReportSnapshots {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -202,8 +202,8 @@ export class DiskReportSnapshots {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 44) {
       return -1;
     }
@@ -254,7 +254,12 @@ export class DiskReportFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
     this.messageStart = offset;
     return this;
   }

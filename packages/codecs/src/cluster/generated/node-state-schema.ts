@@ -13,8 +13,8 @@ export const NODE_STATE_SCHEMA = {
   version: 10,
   header: {
     length: 16,
-    templateId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 2),
-    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.getUint16(offset + 4),
+    templateId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 2, true),
+    schemaId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint16(offset + 4, true),
   },
   messages: {
     NodeStateHeader: { templateId: 300, sinceVersion: 0, Flyweight: NodeStateHeaderFlyweight },

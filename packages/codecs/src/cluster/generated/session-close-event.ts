@@ -44,7 +44,12 @@ export class SessionCloseEventFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
     this.messageStart = offset;
     return this;
   }

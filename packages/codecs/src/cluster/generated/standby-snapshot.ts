@@ -53,9 +53,9 @@ export class StandbySnapshotSnapshots {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -233,8 +233,8 @@ export class StandbySnapshotSnapshots {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 44) {
       return -1;
     }
@@ -279,7 +279,12 @@ export class StandbySnapshotFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
     this.messageStart = offset;
     return this;
   }

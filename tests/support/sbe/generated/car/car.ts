@@ -66,9 +66,9 @@ export class CarFuelFigures {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -218,8 +218,8 @@ export class CarFuelFigures {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 6) {
       return -1;
     }
@@ -257,9 +257,9 @@ export class CarPerformanceFiguresAcceleration {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -385,8 +385,8 @@ export class CarPerformanceFiguresAcceleration {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 6) {
       return -1;
     }
@@ -420,9 +420,9 @@ export class CarPerformanceFigures {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 4;
-    this.actingBlockLength = buffer.getUint16(start);
+    this.actingBlockLength = buffer.view.getUint16(start, true);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint16(start + 2);
+    this.count = buffer.view.getUint16(start + 2, true);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -560,8 +560,8 @@ export class CarPerformanceFigures {
     if (start + 4 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint16(start);
-    const count = buffer.getUint16(start + 2);
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
     if (count > 0 && blockLength < 1) {
       return -1;
     }
@@ -613,7 +613,12 @@ export class CarFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.getUint16(offset), buffer.getUint16(offset + 6));
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
     this.messageStart = offset;
     return this;
   }

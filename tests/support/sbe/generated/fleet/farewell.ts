@@ -41,7 +41,7 @@ export class FarewellFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.view.getUint16(offset), buffer.getUint8(offset + 2));
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.view.getUint16(offset), buffer.view.getUint8(offset + 2));
     this.messageStart = offset;
     return this;
   }

@@ -11,7 +11,7 @@ export const FLEET_SCHEMA = {
   version: 3,
   header: {
     length: 8,
-    templateId: (buffer: AtomicBuffer, offset: number) => buffer.getUint8(offset + 3),
+    templateId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint8(offset + 3),
     schemaId: (buffer: AtomicBuffer, offset: number) => buffer.view.getUint32(offset + 4),
   },
   messages: {

@@ -67,9 +67,9 @@ export class ShipRoutesLegsStops {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 2;
-    this.actingBlockLength = buffer.getUint8(start);
+    this.actingBlockLength = buffer.view.getUint8(start);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint8(start + 1);
+    this.count = buffer.view.getUint8(start + 1);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -209,8 +209,8 @@ export class ShipRoutesLegsStops {
     if (start + 2 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint8(start);
-    const count = buffer.getUint8(start + 1);
+    const blockLength = buffer.view.getUint8(start);
+    const count = buffer.view.getUint8(start + 1);
     if (count > 0 && blockLength < 1) {
       return -1;
     }
@@ -249,9 +249,9 @@ export class ShipRoutesLegs {
   wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
     this.buffer = buffer;
     this.offset = start + 2;
-    this.actingBlockLength = buffer.getUint8(start);
+    this.actingBlockLength = buffer.view.getUint8(start);
     this.actingVersion = actingVersion;
-    this.count = buffer.getUint8(start + 1);
+    this.count = buffer.view.getUint8(start + 1);
     this.#start = start;
     this.#passed = 0;
     return this;
@@ -418,8 +418,8 @@ export class ShipRoutesLegs {
     if (start + 2 > limit) {
       return -1;
     }
-    const blockLength = buffer.getUint8(start);
-    const count = buffer.getUint8(start + 1);
+    const blockLength = buffer.view.getUint8(start);
+    const count = buffer.view.getUint8(start + 1);
     if (count > 0 && blockLength < 18) {
       return -1;
     }
@@ -685,7 +685,7 @@ export class ShipFlyweight implements SbeFlyweight {
   }
 
   wrap(buffer: AtomicBuffer, offset: number): this {
-    this.wrapWithoutHeader(buffer, offset + 8, buffer.view.getUint16(offset), buffer.getUint8(offset + 2));
+    this.wrapWithoutHeader(buffer, offset + 8, buffer.view.getUint16(offset), buffer.view.getUint8(offset + 2));
     this.messageStart = offset;
     return this;
   }
