@@ -133,6 +133,19 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     await expectService(cluster, client);
   }));
 
+it('a busy standby does not blame its own recording when the log of the leader ends', () =>
+  run({ nodes: 2 }, async (cluster, client) => {
+    const standby = await join(cluster, client, true);
+    const leader = await cluster.awaitLeader();
+    cluster.nodes.find((node) => node !== leader)?.kill();
+    await cluster.until(() => hasReported(leader, 'lost contact with the quorum'));
+    standby.pause('module');
+    await cluster.advance(1000);
+    standby.resume();
+    await cluster.until(() => hasReported(standby, 'election started'));
+    expect(standby.errors.join()).not.toContain('recording');
+  }));
+
 it('a distant or stopped standby does not slow the answers', () =>
   run({ stepMs: 2 }, async (cluster, client) => {
     const p99Ms = async (): Promise<number> => {

@@ -11,6 +11,7 @@ import type { LogDependencies } from './log-dependencies.ts';
 
 /** A driver that sleeps updates the position of a receiver only with its next status message. */
 const MIN_GAP_CHECK_INTERVAL_NS = 500_000_000;
+const LOG_ENDED = 'the log of the leader has ended';
 
 export class LogWatch {
   readonly #dependencies: LogDependencies;
@@ -84,13 +85,15 @@ export class LogWatch {
   /** The reason why the member can't continue with this log; undefined if it can. */
   failure(nowNs: number): LogFailed | undefined {
     const { reader, recording, streams } = this.#dependencies;
+    const { image } = reader;
     if (recording.failure !== undefined) {
-      return { type: 'logFailed', reason: recording.failure, isEndOfStream: false };
+      // The end of the stream also stops its recording. That is no fault of the archive or the disk.
+      const hasEnded = streams.subscription !== undefined && (image?.isClosed || image?.isEndOfStream);
+      return { type: 'logFailed', reason: hasEnded ? LOG_ENDED : recording.failure, isEndOfStream: false };
     }
     if (streams.publication?.isClosed === true) {
       return { type: 'logFailed', reason: 'the log publication was closed', isEndOfStream: false };
     }
-    const { image } = reader;
     if (streams.subscription === undefined || image === undefined) {
       return undefined;
     }
@@ -99,7 +102,7 @@ export class LogWatch {
       return this.#hasLastingGap(image, nowNs) ? { type: 'logFailed', reason, isEndOfStream: false } : undefined;
     }
     const isEndOfStream = image.isEndOfStream && recording.position >= image.endOfStreamPosition;
-    return { type: 'logFailed', reason: 'the log of the leader has ended', isEndOfStream };
+    return { type: 'logFailed', reason: LOG_ENDED, isEndOfStream };
   }
 
   close(): void {
