@@ -62,6 +62,16 @@ it('a change that has waited for a snapshot is refused if a voter has died meanw
   });
 });
 
+it('a change is refused if a voter has stopped just before the request', () =>
+  run({}, async (cluster, client) => {
+    const leader = await cluster.awaitLeader();
+    const [stopped, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
+    await cluster.advance(1000);
+    await stopped.stop();
+    await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
+    expect(await count(client)).toBe(1);
+  }));
+
 it('a machine that is set up as a standby gets no vote by the way in which it was added', () =>
   run({ nodes: 1, properties: {}, allowsNodeFailures: true }, async (cluster, client) => {
     const [founder] = cluster.nodes as [Node];

@@ -42,6 +42,7 @@ export class ReferenceRules implements ConsensusView {
   readonly isConfigurationCommitted = true;
   readonly followerIdsInStep = [];
   readonly settledMs = 0;
+  readonly lastHeardMs = (): number => 0;
   readonly problem = undefined;
   /** These two only feed counters, which the model does not have. */
   readonly recordedPosition = 0;

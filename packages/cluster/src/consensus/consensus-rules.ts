@@ -57,6 +57,8 @@ export interface ConsensusView {
   readonly followerIdsInStep: readonly number[];
   /** For how long this member has led or followed; 0 during an election. */
   readonly settledMs: number;
+  /** When another member was last heard, on the clock of `step`. */
+  lastHeardMs(memberId: number): number;
   /** Applies one input. @returns the effects, which are valid until the next step. */
   step(nowMs: number, input: Input): readonly Effect[];
 }
@@ -176,6 +178,10 @@ export class ConsensusRules implements ConsensusView {
 
   get settledMs(): number {
     return this.electionState === 'CLOSED' ? this.#member.timeInStateMs : 0;
+  }
+
+  lastHeardMs(memberId: number): number {
+    return this.#member.peers.get(memberId).lastHeardMs;
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {

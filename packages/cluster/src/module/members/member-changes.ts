@@ -49,14 +49,22 @@ interface PendingRequest {
   lastText: string;
 }
 
+interface Attempt {
+  /** When the request came first and last. */
+  readonly firstNs: number;
+  readonly lastNs: number;
+  /** When a follower was last heard before the request came first. */
+  readonly heardMs: number;
+}
+
 export class MemberChanges {
   readonly #dependencies: SessionDependencies;
   readonly #peers: Peers;
   readonly #maintenance: Maintenance;
   /** The requests that this member repeats for tools and new members, by correlation id. */
   readonly #pending = new Map<number, PendingRequest>();
-  /** When each unsafe request came first and last. */
-  readonly #unsafe = new Map<string, { readonly firstNs: number; readonly lastNs: number }>();
+  /** The requests for which the leader waits for followers. */
+  readonly #attempts = new Map<string, Attempt>();
   #retryAtNs = 0;
 
   constructor(dependencies: SessionDependencies, peers: Peers, maintenance: Maintenance) {
@@ -207,28 +215,39 @@ export class MemberChanges {
   }
 
   #begin(request: MemberRequest, plan: ChangePlan): MemberAnswer {
-    const { notice, roster } = this.#dependencies;
+    const { notice, platform, roster, view } = this.#dependencies;
+    const key = JSON.stringify(request);
+    const nowNs = platform.clock.nanoTime();
+    const { firstNs, heardMs } = this.#noteAttempt(key, nowNs);
+    if (plan.type === 'unsafe') {
+      return { code: nowNs - firstNs >= UNSAFE_LIMIT_NS ? 'REFUSED' : 'ASK_AGAIN', text: plan.text };
+    }
+    // A follower that was stopped just before the request still counts as in step.
+    const idsInStep = view.followerIdsInStep.filter((id) => view.lastHeardMs(id) > heardMs);
+    if (planChange(roster.configuration, request, { leaderId: roster.memberId, idsInStep }).type === 'unsafe') {
+      return { code: 'ASK_AGAIN', text: 'the leader waits to hear the other members' };
+    }
+    this.#attempts.delete(key);
     if (plan.type === 'change') {
       notice(`member ${roster.memberId} ${plan.text}`);
       this.#maintenance.changeMembers(plan.configuration);
-    } else if (plan.type === 'transfer') {
+    } else {
       this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again
-    } else if (this.#staysUnsafe(JSON.stringify(request))) {
-      return { code: 'REFUSED', text: plan.text };
     }
     return { code: 'ASK_AGAIN', text: plan.text };
   }
 
-  #staysUnsafe(key: string): boolean {
-    const nowNs = this.#dependencies.platform.clock.nanoTime();
-    for (const [other, { lastNs }] of this.#unsafe) {
+  #noteAttempt(key: string, nowNs: number): Attempt {
+    const { view } = this.#dependencies;
+    for (const [other, { lastNs }] of this.#attempts) {
       if (nowNs - lastNs > UNSAFE_LIMIT_NS / 2) {
-        this.#unsafe.delete(other);
+        this.#attempts.delete(other);
       }
     }
-    const firstNs = this.#unsafe.get(key)?.firstNs ?? nowNs;
-    this.#unsafe.set(key, { firstNs, lastNs: nowNs });
-    return nowNs - firstNs >= UNSAFE_LIMIT_NS;
+    const heardMs = Math.max(...view.followerIdsInStep.map((id) => view.lastHeardMs(id)));
+    const attempt = { firstNs: nowNs, heardMs, ...this.#attempts.get(key), lastNs: nowNs };
+    this.#attempts.set(key, attempt);
+    return attempt;
   }
 
   /** Why this cluster can't change its members at all. */
