@@ -87,6 +87,7 @@ export class ChangingCluster implements AsyncDisposable {
     const status = await new ClusterTool(directory, { print: (line) => lines.push(line) }).run('force-new-cluster');
     expect([status, lines.join('\n')]).toEqual([0, expect.stringContaining('may be lost')]);
     await this.#start({ self });
+    await this.#client.cluster.members({ timeoutMs: LIMIT_MS }); // the tool needs a member that has started
     this.#isOver = false;
     this.#loops = this.#count();
     this.#loops.catch(() => undefined); // `check` reports it
@@ -118,7 +119,9 @@ export class ChangingCluster implements AsyncDisposable {
   async #runTool(address: string, command: string, argument: string): Promise<void> {
     const lines: string[] = [];
     const tool = new ClusterTool(join(this.#directoryOf(address), 'cluster'), { print: (line) => lines.push(line) });
-    expect([await tool.run(command, argument), lines]).toEqual([0, expect.anything()]);
+    if ((await tool.run(command, argument)) !== 0) {
+      throw new Error(`${command} has failed: ${lines.join('\n')}`);
+    }
   }
 
   async #count(): Promise<void> {
