@@ -72,7 +72,8 @@ export class ControlPlane {
       'service-account-signing-key-file': key,
       'service-cluster-ip-range': '10.79.0.0/24',
     });
-    await untilAccepted(() => this.call('/api/v1/namespaces/default'), 'the API server');
+    // The controller manager ends if the API server is not healthy within 10 s.
+    await untilAccepted(() => this.run('kubectl', 'get', '--raw', '/readyz'), 'the API server');
     this.#serve('kube-controller-manager', {
       kubeconfig: config,
       controllers: CONTROLLERS,
