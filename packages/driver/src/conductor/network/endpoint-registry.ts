@@ -16,7 +16,9 @@ import type { EndpointRecord } from './endpoint-record.ts';
 export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected readonly dependencies: BaseDependencies;
   readonly #name: string;
-  readonly #endpoints: Endpoint[] = [];
+  /** By id. A leader has one for each client, so neither lookup may visit them all. */
+  readonly #endpoints = new Map<number, Endpoint>();
+  readonly #byForm = new Map<string, Endpoint[]>();
 
   /** @param name of an endpoint in error messages. */
   constructor(dependencies: BaseDependencies, name: string) {
@@ -31,7 +33,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   protected abstract listeningAddress(channel: UdpChannel): string | undefined;
 
   byId(endpointId: number): Endpoint | undefined {
-    return this.#endpoints.find((endpoint) => endpoint.endpointId === endpointId);
+    return this.#endpoints.get(endpointId);
   }
 
   /**
@@ -88,7 +90,7 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   }
 
   closeAll(): void {
-    for (const endpoint of [...this.#endpoints]) {
+    for (const endpoint of [...this.#endpoints.values()]) {
       this.onClosed(endpoint.endpointId);
     }
   }
@@ -126,27 +128,42 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   }
 
   protected add(endpoint: Endpoint): void {
-    this.#endpoints.push(endpoint);
+    const { canonicalForm } = endpoint.channel;
+    this.#endpoints.set(endpoint.endpointId, endpoint);
+    this.#byForm.set(canonicalForm, [...(this.#byForm.get(canonicalForm) ?? []), endpoint]);
   }
 
   protected byTag(channel: UdpChannel): Endpoint | undefined {
-    return this.#endpoints.find((endpoint) => endpoint.status.state !== 'ERRORED' && endpoint.matchesTag(channel));
+    return [...this.#endpoints.values()].find(
+      (endpoint) => endpoint.status.state !== 'ERRORED' && endpoint.matchesTag(channel),
+    );
   }
 
   /** Endpoints with different tags are different, even if their addresses are the same. */
   #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
     const { canonicalForm, tag } = wanted;
-    return this.#endpoints.find(
-      ({ channel, status }) =>
-        channel.canonicalForm === canonicalForm &&
-        status.state !== 'ERRORED' &&
-        !this.needsOwnSocket(wanted, channel) &&
-        (channel.tag === undefined || tag === undefined || channel.tag === tag),
-    );
+    return this.#byForm
+      .get(canonicalForm)
+      ?.find(
+        ({ channel, status }) =>
+          status.state !== 'ERRORED' &&
+          !this.needsOwnSocket(wanted, channel) &&
+          (channel.tag === undefined || tag === undefined || channel.tag === tag),
+      );
   }
 
   #remove(endpointId: number): Endpoint | undefined {
-    const index = this.#endpoints.findIndex((endpoint) => endpoint.endpointId === endpointId);
-    return index < 0 ? undefined : this.#endpoints.splice(index, 1)[0];
+    const endpoint = this.#endpoints.get(endpointId);
+    if (endpoint !== undefined) {
+      const { canonicalForm } = endpoint.channel;
+      const others = this.#byForm.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
+      this.#endpoints.delete(endpointId);
+      if (others.length === 0) {
+        this.#byForm.delete(canonicalForm);
+      } else {
+        this.#byForm.set(canonicalForm, others);
+      }
+    }
+    return endpoint;
   }
 }
