@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Child } from '../support/child.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freeAddress, freePort } from '../support/ports.ts';
+import { until } from '../support/until.ts';
 
-const ALL_FROM_ONE_ADDRESS = { 'aeron.cluster.peer.max.sessions': '1200' };
 const CLIENT_COUNT = 1000;
 const DRIVER_COUNT = 2;
 /** Longer than the session timeout. */
@@ -24,14 +24,16 @@ function start(program: string, args: readonly string[], env = process.env): Chi
 }
 
 /** @returns how long it took, ms. */
-async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
+async function timeUntil(what: string, condition: () => boolean | Promise<boolean>): Promise<number> {
   const startMs = Date.now();
-  while (!(await condition())) {
-    if (Date.now() > startMs + LIMIT_MS || children.some((child) => child.process.exitCode !== null)) {
-      throw new Error(`waited in vain for ${what}\n${children.map(({ stderr }) => stderr.slice(0, 2000)).join('\n')}`);
+  const describe = () => [what, ...children.map(({ stderr }) => stderr.slice(0, 2000))].join('\n');
+  const check = () => {
+    if (children.some((child) => child.process.exitCode !== null)) {
+      throw new Error(`a process has ended during the wait for ${describe()}`);
     }
-    await sleep(100);
-  }
+    return condition();
+  };
+  await until(check, describe, LIMIT_MS);
   return Date.now() - startMs;
 }
 
@@ -41,7 +43,7 @@ function processorMs({ pid }: Child): number {
 }
 
 (process.platform === 'linux' ? it : it.skip)(
-  '1,000 clients connect at once, stay while idle, and are all served after the leader is killed',
+  '1,000 clients connect at once, stay while idle, and keep their sessions when the leader is killed',
   async () => {
     const memory = mkdtempSync('/dev/shm/aeron-many-');
     const data = mkdtempSync(join(tmpdir(), 'aeron-many-'));
@@ -49,7 +51,7 @@ function processorMs({ pid }: Child): number {
       const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
       const healths = [await freePort(), await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
       const members = peers.map((self, id) => {
-        const properties = { 'aeron.dir': join(memory, `member-${id}`), ...ALL_FROM_ONE_ADDRESS };
+        const properties = { 'aeron.dir': join(memory, `member-${id}`) };
         const options = { self, peers, directory: join(data, `${id}`), health: healths[id], properties, step: 1 };
         return start('typed-member.mjs', [JSON.stringify(options)]);
       });
@@ -59,7 +61,7 @@ function processorMs({ pid }: Child): number {
           () => undefined,
         );
       const states = () => Promise.all(peers.map((_, id) => stateOf(id)));
-      await until('the members', async () => (await states()).every((state) => state?.isReady));
+      await timeUntil('the members', async () => (await states()).every((state) => state?.isReady));
       const before = await states();
       const leaderId = before.findIndex((state) => state?.role === 'LEADER');
       const leader = members[leaderId] as Child;
@@ -75,9 +77,9 @@ function processorMs({ pid }: Child): number {
         for (const group of groups) {
           group.process.stdin?.write('call\n');
         }
-        return until(`round ${round}`, () => groups.every((group) => linesOf(group).length > round));
+        return timeUntil(`round ${round}`, () => groups.every((group) => linesOf(group).length > round));
       };
-      const connectMs = await until('the clients', () => groups.every((group) => linesOf(group).length > 0));
+      const connectMs = await timeUntil('the clients', () => groups.every((group) => linesOf(group).length > 0));
       const callMs = await callAll(1);
       const busyMs = processorMs(leader);
       await sleep(IDLE_MS);

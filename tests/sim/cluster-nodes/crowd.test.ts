@@ -4,6 +4,7 @@ import { simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';
 
 const CLIENT_COUNT = 36;
+const TIMEOUT_MS = 8000;
 
 it('the clients of one thread connect in turns, keep their sessions through a failover, and return after a blackout', () =>
   simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
@@ -26,4 +27,33 @@ it('the clients of one thread connect in turns, keep their sessions through a fa
     await cluster.recover();
     await cluster.until(() => sessionIds().every((id) => id !== undefined && !before.includes(id)));
     expect(new Set(await Promise.all(clients.map((client) => count(client)))).size).toBe(CLIENT_COUNT);
+  }));
+
+it('a session waits for its turn as long as the new leader contacts others of its Aeron client', () =>
+  simulate({ service: createCounter, stepMs: 8 }, async (cluster) => {
+    const first = await cluster.connect();
+    const shared = { aeron: first.aeron, platform: first.config.platform, newLeaderTimeoutNs: TIMEOUT_MS * 1e6 };
+    const onPort = (port: number) =>
+      cluster.connect({ ...shared, egressChannel: `aeron:udp?endpoint=clients:${port}` });
+    const [late, never] = [await onPort(7001), await onPort(7002)];
+    const sessionId = late.session?.clusterSessionId;
+    const unreachable = new Set([7001, 7002]);
+    cluster.world.network.filters.push(
+      ({ targetHost, targetPort }) => targetHost === 'clients' && unreachable.has(targetPort),
+    );
+    const leader = await cluster.awaitLeader();
+    const follower = cluster.nodes.find((node) => node !== leader);
+    leader.kill();
+    follower?.pause();
+    await cluster.until(() => !late.isConnected && !never.isConnected);
+
+    const endMs = cluster.nowMs + TIMEOUT_MS;
+    follower?.resume();
+    await cluster.until(() => first.isConnected && first.session?.leaderMemberId !== leader.id);
+    await cluster.advance(endMs + 500 - cluster.nowMs);
+    expect(late.session?.leaderMemberId).toBe(leader.id);
+    unreachable.delete(7001);
+    await cluster.until(() => late.isConnected);
+    expect(late.session?.clusterSessionId).toBe(sessionId);
+    await cluster.until(() => never.session === undefined);
   }));

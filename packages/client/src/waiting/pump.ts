@@ -35,6 +35,8 @@ export interface Polled {
   poll(): number;
   /** Whether somebody waits for a result. Only then the process stays alive. */
   readonly isAwaited: boolean;
+  /** Whether only its subscription can end the waits. Hundreds of such clients then do not all poll at each signal. */
+  readonly awaitsOnlyMessages?: boolean;
   /** The time at which `poll` has work that no wake-up announces. A time in the past is treated as `RETRY_SOON`. */
   readonly nextPollNs: number;
   /** The subscription for unsolicited messages. Undefined while the client is not connected. */
@@ -167,7 +169,9 @@ export class Pump {
     if (this.#isStopped || pace.isScheduled) {
       return false;
     }
-    pace.interest = polled.aeron.poller.anything; // it is replaced when the media driver restarts
+    // Both are replaced when the media driver restarts.
+    pace.interest =
+      (polled.awaitsOnlyMessages ? polled.subscription?.interest : undefined) ?? polled.aeron.poller.anything;
     if (workCount > 0) {
       pace.yieldTurn(this.#run);
       return false;

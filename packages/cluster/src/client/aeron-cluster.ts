@@ -60,13 +60,29 @@ const STATES = {
 export type AeronClusterState = 'CONNECTED' | 'AWAIT_NEW_LEADER' | 'AWAIT_NEW_LEADER_CONNECTION' | 'CLOSED';
 
 const SEND_ATTEMPTS = 3;
-const CALL_INTERVAL_NS = 250e6;
+/** How often a session without a leader calls all members. */
+export const CALL_INTERVAL_NS = 250e6;
 /** If the session that calls is not polled for this time, another one takes its place. */
 const CALLER_TIMEOUT_NS = 2e9;
 const DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS = 10e9;
 
-/** For each Aeron client and list of members, the session that has last called all of them. */
-const callers = new WeakMap<Aeron, Map<string | undefined, AeronCluster>>();
+/** What the sessions of one Aeron client with one cluster share. See ADR 206. */
+interface Siblings {
+  /** The one that has last called all members. */
+  caller: AeronCluster | undefined;
+  /** The last time at which a new leader contacted one of them. */
+  contactedNs: number;
+}
+
+const allSiblings = new WeakMap<Aeron, Map<string, Siblings>>();
+
+function siblingsOf(aeron: Aeron, { channels, settings }: ClusterClientConfig): Siblings {
+  const cluster = `${channels.ingress} ${settings.ingressStreamId} ${settings.ingressEndpoints}`;
+  const byCluster = allSiblings.get(aeron) ?? new Map<string, Siblings>();
+  const siblings = byCluster.get(cluster) ?? { caller: undefined, contactedNs: Number.NEGATIVE_INFINITY };
+  allSiblings.set(aeron, byCluster.set(cluster, siblings));
+  return siblings;
+}
 
 /**
  * A session with a cluster for your own duty cycle. Poll it and send keep-alives, or use `ClusterClient`, which does
@@ -82,6 +98,7 @@ export class AeronCluster {
   readonly #listener: EgressListener;
   readonly #egress: EgressStream;
   readonly #newLeaderTimeoutNs: number;
+  readonly #siblings: Siblings;
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
@@ -103,6 +120,7 @@ export class AeronCluster {
     this.clusterSessionId = clusterSessionId;
     this.#correlationId = session.correlationId;
     this.#listener = listener;
+    this.#siblings = siblingsOf(aeron, config);
     this.#egress = new EgressStream(session.subscription, clusterSessionId, listener, {
       onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
       onNewLeader: (leader, image) => this.onNewLeader(leader, image),
@@ -301,6 +319,8 @@ export class AeronCluster {
         this.#deadlineNs = this.config.platform.clock.nanoTime() + this.config.settings.messageTimeoutNs;
       }
     } else if (from === 'AWAIT_NEW_LEADER') {
+      // A new leader contacts its clients in turn. One that gave up meanwhile would cost it a second set of streams.
+      this.#deadlineNs = Math.max(this.#deadlineNs, this.#siblings.contactedNs + this.#newLeaderTimeoutNs);
       this.#callAllMembers();
     }
     if (from !== 'CLOSED' && this.config.platform.clock.nanoTime() >= this.#deadlineNs) {
@@ -386,6 +406,7 @@ export class AeronCluster {
     const { clock } = this.config.platform;
     const endpoint = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
+    this.#siblings.contactedNs = clock.nanoTime();
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
     this.#ingressEndpoints = leader.ingressEndpoints;
@@ -429,13 +450,11 @@ export class AeronCluster {
 
   /** One session calls for all of its Aeron client. Hundreds would fill its media driver with their publications. */
   #tryBeCaller(nowNs: number): boolean {
-    const byMembers = callers.get(this.aeron) ?? new Map<string | undefined, AeronCluster>();
-    const { ingressEndpoints } = this.config.settings;
-    const other = byMembers.get(ingressEndpoints) ?? this;
+    const other = this.#siblings.caller ?? this;
     if (other !== this && other.#members !== undefined && nowNs < other.#callAtNs + CALLER_TIMEOUT_NS) {
       return false;
     }
-    callers.set(this.aeron, byMembers.set(ingressEndpoints, this));
+    this.#siblings.caller = this;
     return true;
   }
 

@@ -95,6 +95,8 @@ export interface ClusterRequestOptions extends ClusterWaitOptions {
 export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** The options in force. */
   readonly config: ClusterClientConfig;
+  /** @internal */
+  awaitsOnlyMessages = false;
   readonly #link: ClusterLink;
   readonly #pump: Pump;
   readonly #offers: OfferQueue;
@@ -180,7 +182,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Opens a session with the leader of a cluster. The clients of one thread connect 16 at a time, and the others wait.
+   * Opens a session with the leader of a cluster. The clients of one thread connect up to 16 at a time, and the others wait.
    *
    *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
@@ -533,6 +535,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#isPollDue = false;
     const workCount = this.#link.poll() + this.#requests.poll();
     this.#offers.retry();
+    this.awaitsOnlyMessages = this.#link.awaitsLeader;
     const failure = this.#driverFailure();
     if (failure !== undefined) {
       this.#offers.close(failure);
@@ -576,10 +579,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** @internal */
   get nextPollNs(): number {
-    if (this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent) {
-      return RETRY_SOON;
-    }
-    return Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs);
+    const hasUnsent = this.#offerCount > 0 || this.#adminRequests.size > 0 || this.#requests.hasUnsent;
+    const mustRetry = hasUnsent && !this.awaitsOnlyMessages;
+    return mustRetry ? RETRY_SOON : Math.min(this.#link.nextPollNs, this.#requests.nextDeadlineNs);
   }
 
   /** @internal */

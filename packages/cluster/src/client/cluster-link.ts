@@ -8,7 +8,7 @@ import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from 
 import { RETRY_SOON } from '@aeron/client/internal';
 import { toError } from '@aeron/core/internal';
 import type { SessionName } from '../state/replaced-session.ts';
-import { AeronCluster } from './aeron-cluster.ts';
+import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
 import { AsyncConnect } from './connect/async-connect.ts';
 import type { ConnectTurn } from './connect/connect-turns.ts';
@@ -36,6 +36,8 @@ export interface ClusterLinkListener extends EgressListener {
 export class ClusterLink {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs = 0;
+  /** Whether the last poll has left the session without a leader. Then nothing can be sent until a message arrives. */
+  awaitsLeader = false;
   readonly #aeron: () => Aeron;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
@@ -129,6 +131,9 @@ export class ClusterLink {
     if (this.#session === undefined) {
       return this.#connecting?.nextPollNs ?? this.#retryAtNs;
     }
+    if (this.awaitsLeader) {
+      return this.#config.platform.clock.nanoTime() + CALL_INTERVAL_NS;
+    }
     const keepAliveNs = this.#lastSentNs + this.#config.settings.keepAliveIntervalNs;
     return this.#session.state === 'CONNECTED' ? keepAliveNs : RETRY_SOON;
   }
@@ -136,6 +141,7 @@ export class ClusterLink {
   #onLost(reason: Error): void {
     this.#lastTermId = this.#session?.leadershipTermId ?? -1;
     this.#session = undefined;
+    this.awaitsLeader = false;
     const isClosedByService = this.#knownCause === 'CLOSED_BY_SERVICE';
     if (isClosedByService) {
       const nowNs = this.#config.platform.clock.nanoTime();
@@ -156,8 +162,9 @@ export class ClusterLink {
       this.#lastSentNs = nowNs;
     }
     // Only an accepted message proves that a new leader serves this client.
-    const isDue =
-      nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || session.state !== 'CONNECTED';
+    const { state } = session;
+    const isDue = nowNs - this.#lastSentNs >= this.#config.settings.keepAliveIntervalNs || state !== 'CONNECTED';
+    this.awaitsLeader = state === 'AWAIT_NEW_LEADER';
     if (isDue && session.sendKeepAlive()) {
       this.#lastSentNs = nowNs;
     }

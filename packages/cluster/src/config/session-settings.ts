@@ -23,7 +23,7 @@ export const sessionSettings = settingsTable(
     peerMaxSessions: integer({
       property: 'aeron.cluster.peer.max.sessions',
       min: 1,
-      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but at most 90. For 127.0.0.1 and ::1, only its 200 images limit it.',
+      doc: 'Most clients with the same key, or without keys from the same address. Default: nine tenths of all, but at most 90; all for 127.0.0.1 and ::1.',
     }),
     peerMaxAssemblyLength: size({
       property: 'aeron.cluster.peer.max.assembly.length',

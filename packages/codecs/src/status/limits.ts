@@ -48,7 +48,7 @@ export const LIMITS = {
     owner: 'driver',
     what: 'images of one subscription',
     each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'for ingress, 200, or twice this setting,' },
-    doc: 'The stream is refused in the same way. An image counts once for each 16 MiB of its term. Only subscriptions with `peer-images` have this limit, and a cluster sets that for its ingress.',
+    doc: 'The stream is refused in the same way. An image counts once for each 16 MiB of its term. Only subscriptions with `peer-images` have this limit, and a cluster sets that for its ingress. It does not apply to 127.0.0.1 and ::1.',
   },
   MEMORY: {
     owner: 'driver',
@@ -148,14 +148,20 @@ export const LIMITS = {
   SESSIONS: {
     owner: 'module',
     what: 'cluster sessions',
-    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: 'nine tenths of all, but at most 90,' },
+    each: {
+      setting: 'aeron.cluster.peer.max.sessions',
+      fallback: 'nine tenths of all and at most 90, but all for 127.0.0.1 and ::1',
+    },
     all: { setting: 'aeron.cluster.max.sessions' },
     doc: 'The client is refused with `concurrent session limit`. Clients that are being authenticated count, too.',
   },
   CONNECT_REQUESTS: {
     owner: 'module',
     what: 'connect requests',
-    each: { setting: 'aeron.cluster.peer.max.sessions', fallback: '200, or twice this setting,' },
+    each: {
+      setting: 'aeron.cluster.peer.max.sessions',
+      fallback: '200, but any number for 127.0.0.1 and ::1; or twice this setting,',
+    },
     periodMs: 4000,
     doc: 'Each answer needs a publication. So further requests of that peer are dropped if another peer has a session, or if they would be refused. Our client repeats its request. A request counts once for each 16 MiB of the term of its replies.',
   },

@@ -259,7 +259,7 @@ export const URI_PARAMETERS = {
     name: 'peer-images',
     kind: int32({ min: 1 }),
     sides: 'S',
-    doc: 'Most images that one peer may have in the subscription at a time. An image counts once for each 16 MiB of its term. Further streams are refused. A cluster sets it for its ingress.',
+    doc: 'Most images that one peer may have in the subscription at a time. An image counts once for each 16 MiB of its term. Further streams are refused, except those of 127.0.0.1 and ::1. A cluster sets it for its ingress.',
   },
 } as const satisfies Record<string, ParameterRow>;
 

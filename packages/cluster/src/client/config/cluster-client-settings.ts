@@ -67,7 +67,7 @@ export const clusterClientSettings = settingsTable(
     debugTimeoutNs: debugTimeoutSetting('the message timeout'),
     newLeaderTimeoutNs: duration({
       min: '1ms',
-      doc: 'How long the session outlives its leader without hearing of a new one. Unset: twice the heartbeat timeout of the cluster.',
+      doc: 'How long the session outlives its leader while no session of its Aeron client hears of a new one. Unset: twice the heartbeat timeout of the cluster.',
     }),
     keepAliveIntervalNs: duration({
       property: 'aeron.cluster.client.keep.alive.interval',

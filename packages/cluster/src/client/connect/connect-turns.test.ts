@@ -20,21 +20,34 @@ async function crowdOf(count: number, isOverdue = false, signal?: AbortSignal) {
   return { turns, begun, errors, end };
 }
 
-it('lets 16 clients connect at a time, and tells the next ones the leader until an attempt fails', async () => {
+it('lets two clients connect first, and tells the next ones the leader until an attempt fails', async () => {
   const { turns, begun, end } = await crowdOf(40);
   expect(turns.take('b', () => false)).not.toBeInstanceOf(Promise);
-  expect([begun.length, await end(0, 'b:9002'), await end(0, 'b:9002'), await end(1)]).toEqual([16, 17, 17, 18]);
-  expect(begun.slice(15).map(({ leaderEndpoint }) => leaderEndpoint)).toEqual([undefined, 'b:9002', undefined]);
+  expect([begun.length, await end(0, 'b:9002'), await end(0, 'b:9002'), await end(1)]).toEqual([2, 4, 4, 5]);
+  expect(begun.slice(1).map(({ leaderEndpoint }) => leaderEndpoint)).toEqual([
+    undefined,
+    'b:9002',
+    'b:9002',
+    undefined,
+  ]);
+});
+
+it('lets at most 16 connect at a time', async () => {
+  const { begun, end } = await crowdOf(60);
+  for (let i = 0; i < 30; i++) {
+    await end(i, 'b:9002');
+  }
+  expect(begun.length).toBe(30 + 16);
 });
 
 it('keeps overdue clients waiting only while others succeed', async () => {
   const { end } = await crowdOf(40, true);
-  expect([await end(0, 'b:9002'), await end(1), await end(17)]).toEqual([17, 18, 40]);
+  expect([await end(0, 'b:9002'), await end(1), await end(4)]).toEqual([4, 5, 40]);
 });
 
 it('ends the wait with the reason of the signal', async () => {
   const abort = new AbortController();
-  const { errors, end } = await crowdOf(17, false, abort.signal);
+  const { errors, end } = await crowdOf(3, false, abort.signal);
   abort.abort('stop');
-  expect([await end(0, 'b:9002'), errors]).toEqual([16, ['stop']]);
+  expect([await end(0, 'b:9002'), errors]).toEqual([2, ['stop']]);
 });

@@ -4,6 +4,8 @@
  * media drivers, and none would finish in time. Those that come later ask only the leader. See ADR 206.
  */
 
+/** The first clients ask all members, which costs several times as much. Each success lets one more connect at a time. */
+const FIRST_CONNECTS_AT_ONCE = 2;
 const CONNECTS_AT_ONCE = 16;
 
 interface Waiter {
@@ -43,7 +45,7 @@ export class ConnectTurns {
       waiters: new Set(),
     };
     this.#crowds.set(cluster, crowd);
-    if (crowd.activeCount < CONNECTS_AT_ONCE) {
+    if (hasRoom(crowd)) {
       return this.#begin(cluster, crowd, undefined);
     }
     return new Promise((resolve, reject) => {
@@ -78,7 +80,7 @@ export class ConnectTurns {
       crowd.successCount += leaderEndpoint === undefined ? 0 : 1;
       const isStuck = crowd.successCount === successCount;
       for (const waiter of crowd.waiters) {
-        if (crowd.activeCount < CONNECTS_AT_ONCE || (isStuck && waiter.isOverdue())) {
+        if (hasRoom(crowd) || (isStuck && waiter.isOverdue())) {
           waiter.begin(leaderEndpoint);
         }
       }
@@ -88,6 +90,10 @@ export class ConnectTurns {
     };
     return { leaderEndpoint: likelyLeader, end };
   }
+}
+
+function hasRoom({ activeCount, successCount }: Crowd): boolean {
+  return activeCount < Math.min(FIRST_CONNECTS_AT_ONCE + successCount, CONNECTS_AT_ONCE);
 }
 
 const turnsOfThread = new ConnectTurns();

@@ -54,6 +54,7 @@ export class ConnectingClients {
     this.#sessions = new Ledger('SESSIONS', counters.limits.SESSIONS, sessionShare(config));
     this.#requests = new Ledger('CONNECT_REQUESTS', counters.limits.CONNECT_REQUESTS, {
       each: peerAllowance(config),
+      exemptsLoopback: config.peerMaxSessions === undefined,
     });
   }
 

@@ -111,7 +111,10 @@ export class PeerBudgets {
   takePlace(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
     const places =
       this.#imagesBySubscription.get(subscription) ??
-      new Ledger('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), { each: subscription.peerImages });
+      new Ledger('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
+        each: subscription.peerImages,
+        exemptsLoopback: true,
+      });
     this.#imagesBySubscription.set(subscription, places);
     const weight = streamWeight(termLength);
     this.#refuseIf(places.tryTake(identity, weight));
