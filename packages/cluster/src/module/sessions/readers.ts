@@ -144,11 +144,12 @@ export class Readers {
 
   /**
    * The sessions of an earlier process have ended with it, and so has the knowledge of where to send a close notice.
-   * Without the rejection, their readers would wait until the stream from that process times out.
+   * Without the rejection, their readers would wait until the stream from that process times out. A voter has no
+   * readers, and rejects nothing: one damaged message must not end the stream of a client.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
-    const isUnknown = isReaderId(clusterSessionId) && this.#sessions.former(clusterSessionId) === undefined;
-    if (isUnknown && this.#sessions.get(clusterSessionId) === undefined && !this.#rejected.has(image)) {
+    const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
+    if (this.#mayServe && isReaderId(clusterSessionId) && isUnknown && !this.#rejected.has(image)) {
       const reason = `the member does not know this reader, which must connect again: clusterSessionId=${clusterSessionId}`;
       this.#rejected.add(image);
       image.reject(reason).catch((error) => this.#dependencies.warn(image.identity, () => toError(error)));
