@@ -182,6 +182,8 @@ export type ConductorCommand =
   /** The agent has released the endpoint, so the conductor can free its counters. */
   | { readonly kind: 'endpoint-closed'; readonly endpointId: number }
   | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
+  /** Answer to each command that adds or removes a destination of a publication, also if it has failed. */
+  | { readonly kind: 'send-destinations-changed' }
   | { readonly kind: 'publication-released'; readonly registrationId: number }
   | { readonly kind: 'image-released'; readonly correlationId: number }
   | ({ readonly kind: 'create-image' } & ImageSetup)

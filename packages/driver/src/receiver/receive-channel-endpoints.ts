@@ -98,11 +98,15 @@ export class ReceiveChannelEndpoints {
   removeDestination({ endpointId, destinationId }: Command<'remove-receive-destination'>): void {
     const endpoint = this.find(endpointId);
     const transport = endpoint?.transports.ofDestination(destinationId);
-    if (endpoint !== undefined && transport !== undefined) {
-      endpoint.transports.close(transport);
-      this.#images.onDestinationRemoved(endpoint, transport);
+    try {
+      if (endpoint !== undefined && transport !== undefined) {
+        endpoint.transports.close(transport);
+        this.#images.onDestinationRemoved(endpoint, transport);
+      }
+    } finally {
+      // The conductor waits for this.
+      this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
     }
-    this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
   }
 
   /** Called when a name was resolved again. SETUP requests go to the new address from now on. */

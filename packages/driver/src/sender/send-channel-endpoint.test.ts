@@ -333,6 +333,7 @@ describe('manual destinations', () => {
     harness.command({ kind: 'remove-send-destination-by-id', endpointId: ENDPOINT_ID, destinationId: 902 });
     expect(published()).toEqual([0, 0, 0, 0]);
     harness.command({ ...remove, uri: 'aeron:udp?endpoint=nobody:1' });
+    expect(harness.take('send-destinations-changed')).toHaveLength(7);
     expect(harness.told).toEqual([]);
   });
 
@@ -446,6 +447,7 @@ describe('manual destinations', () => {
     expect(harness.take('agent-error')).toMatchObject([
       { message: expect.stringContaining(`endpointId=${endpointId}`) },
     ]);
+    expect(harness.take('send-destinations-changed')).toHaveLength(1);
   });
 });
 

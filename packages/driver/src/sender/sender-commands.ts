@@ -31,6 +31,7 @@ import type { SenderShared } from './sender-shared.ts';
 import { StreamOutput } from './stream-output.ts';
 
 type ResolvedCommand = Extract<SenderCommand, { kind: 'send-endpoint-resolved' }>;
+type DestinationCommand = Extract<SenderCommand, { kind: `${string}-send-destination${string}` }>;
 type OpenCommand = Extract<SenderCommand, { kind: 'open-send-endpoint' }>;
 
 export class SenderCommands {
@@ -110,13 +111,9 @@ export class SenderCommands {
         this.#removePublication(command.registrationId);
         break;
       case 'add-send-destination':
-        this.#destinationsOf(command.endpointId).add(command.destinationId, endpointOf(command.uri), command.address);
-        break;
       case 'remove-send-destination':
-        this.#destinationsOf(command.endpointId).remove(endpointOf(command.uri), command.address);
-        break;
       case 'remove-send-destination-by-id':
-        this.#destinationsOf(command.endpointId).removeById(command.destinationId);
+        this.#changeDestinations(command);
         break;
       case 'send-endpoint-resolved':
         this.#onResolved(command);
@@ -318,6 +315,21 @@ export class SenderCommands {
 
   #find(endpointId: number): SendChannelEndpoint | undefined {
     return this.endpoints.find((endpoint) => endpoint.endpointId === endpointId);
+  }
+
+  #changeDestinations(command: DestinationCommand): void {
+    try {
+      const destinations = this.#destinationsOf(command.endpointId);
+      if (command.kind === 'add-send-destination') {
+        destinations.add(command.destinationId, endpointOf(command.uri), command.address);
+      } else if (command.kind === 'remove-send-destination') {
+        destinations.remove(endpointOf(command.uri), command.address);
+      } else {
+        destinations.removeById(command.destinationId);
+      }
+    } finally {
+      this.#shared.outbox.send({ kind: 'send-destinations-changed' });
+    }
   }
 
   #destinationsOf(endpointId: number): MultiDestination {

@@ -96,6 +96,11 @@ export class HandDrivenAgents {
       case 'add-receive-destination':
         this.fromReceiver(this.#opened(command.endpointId, command.destinationId, command.channel.remoteData));
         break;
+      case 'add-send-destination':
+      case 'remove-send-destination':
+      case 'remove-send-destination-by-id':
+        this.fromSender({ kind: 'send-destinations-changed' });
+        break;
       case 'close-send-endpoint':
         this.fromSender({ kind: 'endpoint-closed', endpointId: command.endpointId });
         break;

@@ -115,7 +115,7 @@ export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>>
     CLIENT_CLOSE: immediate(new CorrelatedCommandFlyweight(), clientClose),
     ADD_DESTINATION: sendDestination(addSendDestination),
     REMOVE_DESTINATION: sendDestination(removeSendDestination),
-    REMOVE_DESTINATION_BY_ID: immediate(new RemoveDestinationByIdFlyweight(), removeSendDestinationById),
+    REMOVE_DESTINATION_BY_ID: handler(new RemoveDestinationByIdFlyweight(), removeSendDestinationById),
     ADD_RCV_DESTINATION: destination({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
     REMOVE_RCV_DESTINATION: destination({
       ipc: removeLocalDestination,

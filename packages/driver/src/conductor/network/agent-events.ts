@@ -90,6 +90,9 @@ export class AgentEvents {
       case 'destination-closed':
         receiveEndpoints.onDestinationClosed(event.endpointId, event.destinationId);
         break;
+      case 'send-destinations-changed':
+        sendEndpoints.onDestinationsChanged();
+        break;
       case 'publication-released':
         networkPublications.byId(event.registrationId)?.onSenderReleased();
         break;

@@ -11,6 +11,7 @@ export class ReceiveDestination {
   readonly destinationId: number;
   readonly channel: UdpChannel;
   readonly localAddress: AtomicCounter;
+  isClosed = false;
   #isOpen = false;
   #problem: string | undefined;
 
@@ -38,6 +39,7 @@ export class ReceiveDestination {
 
   /** Frees the counter. A command that still waits for the socket fails. */
   close(): void {
+    this.isClosed = true;
     this.#problem ??= 'the destination was removed';
     this.localAddress.close();
   }

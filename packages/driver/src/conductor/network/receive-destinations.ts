@@ -26,7 +26,7 @@ export function* removeReceiveDestination(request: DestinationRequest, dependenc
   const { correlationId, registrationId, channel } = request;
   const endpoint = findManualEndpoint(registrationId, dependencies);
   const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, true));
-  dependencies.receiveEndpoints.removeDestination(endpoint, udpChannel);
+  yield* dependencies.receiveEndpoints.removeDestination(endpoint, udpChannel);
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 

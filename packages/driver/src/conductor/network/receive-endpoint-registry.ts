@@ -9,6 +9,7 @@ import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, newLocalSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { BaseDependencies } from '../base-dependencies.ts';
+import type { Steps } from '../commands/steps.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
 import { ReceiveDestination } from './receive-destination.ts';
 import { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
@@ -69,12 +70,15 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     return destination;
   }
 
-  /** Asks the receiver to close the socket of the destination. Ignores an unknown destination. */
-  removeDestination({ endpointId, destinations }: ReceiveEndpointRecord, { canonicalForm }: UdpChannel): void {
+  /** Waits until the receiver has closed the socket of the destination. Ignores an unknown destination. */
+  *removeDestination({ endpointId, destinations }: ReceiveEndpointRecord, { canonicalForm }: UdpChannel): Steps {
     const destination = destinations.find(({ channel }) => channel.canonicalForm === canonicalForm);
     if (destination !== undefined) {
       const { destinationId } = destination;
       this.dependencies.receiver.send({ kind: 'remove-receive-destination', endpointId, destinationId });
+      while (!destination.isClosed) {
+        yield;
+      }
     }
   }
 

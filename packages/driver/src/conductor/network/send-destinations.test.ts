@@ -5,6 +5,12 @@ const MDC = 'aeron:udp?control=127.0.0.1:40200|control-mode=manual';
 const DESTINATION = 'aeron:udp?endpoint=127.0.0.1:40124';
 const SUCCESS = ['ON_OPERATION_SUCCESS'];
 
+/** A conductor that waits for another agent does not settle. */
+function eventsOfSomePasses({ driver }: NetworkScene): unknown[] {
+  expect(() => driver.settle()).toThrow('still busy');
+  return driver.events();
+}
+
 describe('destinations of a publication', () => {
   it('are added and removed, by channel or by id', () => {
     const scene = new NetworkScene();
@@ -29,6 +35,24 @@ describe('destinations of a publication', () => {
     const byId = { clientId: CLIENT, resourceRegistrationId: registrationId, destinationRegistrationId: destinationId };
     expect(namesOf(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId))).toEqual(SUCCESS);
     expect(scene.agents.last('remove-send-destination-by-id')).toMatchObject({ endpointId, destinationId });
+  });
+
+  it('are confirmed only when the sender has changed them, so that the next message goes where the client expects', () => {
+    const scene = new NetworkScene();
+    const { registrationId } = scene.publication(MDC);
+    const fields = { clientId: CLIENT, resourceRegistrationId: registrationId };
+    scene.agents.isAnswering = false;
+    for (const [command, destination] of [
+      ['ADD_DESTINATION', { channel: DESTINATION }],
+      ['REMOVE_DESTINATION', { channel: DESTINATION }],
+      ['REMOVE_DESTINATION_BY_ID', { destinationRegistrationId: 1 }],
+    ] as const) {
+      scene.driver.send(command, { ...fields, ...destination });
+      expect(eventsOfSomePasses(scene)).toEqual([]);
+      scene.agents.fromSender({ kind: 'send-destinations-changed' });
+      scene.driver.settle();
+      expect(namesOf(scene.driver.events())).toEqual(SUCCESS);
+    }
   });
 
   it('can have an unknown name', () => {
@@ -68,6 +92,23 @@ describe('destinations of a publication', () => {
     const byId = { clientId: CLIENT, resourceRegistrationId: 12_345, destinationRegistrationId: 1 };
     expect(refusal(scene.driver.run('REMOVE_DESTINATION_BY_ID', byId)).errorCode).toBe(3);
   });
+});
+
+test('the removal of a destination of a subscription is confirmed only when its socket is closed', () => {
+  const scene = new NetworkScene();
+  const { registrationId, endpointId } = scene.subscription('aeron:udp?control-mode=manual');
+  scene.destination('ADD_RCV_DESTINATION', registrationId, DESTINATION);
+  scene.agents.isAnswering = false;
+  scene.driver.send('REMOVE_RCV_DESTINATION', {
+    clientId: CLIENT,
+    resourceRegistrationId: registrationId,
+    channel: DESTINATION,
+  });
+  expect(eventsOfSomePasses(scene)).toEqual([]);
+  const { destinationId } = scene.agents.last('remove-receive-destination');
+  scene.agents.fromReceiver({ kind: 'destination-closed', endpointId, destinationId });
+  scene.driver.settle();
+  expect(namesOf(scene.driver.events())).toEqual(SUCCESS);
 });
 
 describe('a name that is resolved again', () => {

@@ -18,7 +18,13 @@ export function* addSendDestination(request: DestinationRequest, dependencies: C
   const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId, channel } = findManualEndpoint(registrationId, dependencies);
   checkDestinationSecurity({ uri, address }, channel, dependencies.config);
-  dependencies.sender.send({ kind: 'add-send-destination', endpointId, destinationId: correlationId, uri, address });
+  yield* dependencies.sendEndpoints.changeDestinations({
+    kind: 'add-send-destination',
+    endpointId,
+    destinationId: correlationId,
+    uri,
+    address,
+  });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
@@ -29,17 +35,17 @@ export function* removeSendDestination(request: DestinationRequest, dependencies
   findManualEndpoint(registrationId, dependencies);
   const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId } = findManualEndpoint(registrationId, dependencies);
-  dependencies.sender.send({ kind: 'remove-send-destination', endpointId, uri, address });
+  yield* dependencies.sendEndpoints.changeDestinations({ kind: 'remove-send-destination', endpointId, uri, address });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
 /** @source aeron-driver/DriverConductor (onRemoveSendDestination) */
-export function removeSendDestinationById(
+export function* removeSendDestinationById(
   { correlationId, resourceRegistrationId, destinationRegistrationId }: RemoveDestinationByIdFlyweight,
   dependencies: ConductorDependencies,
-): void {
+): Steps {
   const { endpointId } = findManualEndpoint(resourceRegistrationId, dependencies);
-  dependencies.sender.send({
+  yield* dependencies.sendEndpoints.changeDestinations({
     kind: 'remove-send-destination-by-id',
     endpointId,
     destinationId: destinationRegistrationId,

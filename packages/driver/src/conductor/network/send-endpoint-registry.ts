@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only. */
 
-import { type ConductorCommand, NO_COUNTER } from '../../agents/agent-commands.ts';
+import { type ConductorCommand, NO_COUNTER, type SenderCommand } from '../../agents/agent-commands.ts';
 import type { UdpChannel } from '../../media/udp-channel.ts';
 import { formatSocketAddress, showBoundAddress } from '../../status/endpoint-counters.ts';
 import { allOrNothing } from '../all-or-nothing.ts';
 import type { BaseDependencies } from '../base-dependencies.ts';
+import type { Steps } from '../commands/steps.ts';
 import { refuseChannel } from '../control-protocol-error.ts';
 import { securityOf } from '../rules/channel-security.ts';
 import { EndpointRegistry } from './endpoint-registry.ts';
@@ -15,6 +16,8 @@ type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
 
 /** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
 export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
+  #unansweredChanges = 0;
+
   constructor(dependencies: BaseDependencies) {
     super(dependencies, 'SendChannelEndpoint');
   }
@@ -56,6 +59,19 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
       endpoint.status.onOpened(boundAddress);
       this.warnOfExposure(endpoint.channel);
     }
+  }
+
+  /** Waits until the sender has made the change. Otherwise a message that the client offers next could overtake it. */
+  *changeDestinations(command: SenderCommand): Steps {
+    this.#unansweredChanges++;
+    this.dependencies.sender.send(command);
+    while (this.#unansweredChanges > 0) {
+      yield;
+    }
+  }
+
+  onDestinationsChanged(): void {
+    this.#unansweredChanges--;
   }
 
   /** A client can name any address for its replies. That must not keep the members from publishing to it, or from answering another client there. */
