@@ -27,6 +27,15 @@ export function processFootprint(pid: number): Footprint {
   }
 }
 
+/** The resident memory, with each shared page divided by the number of processes that map it. */
+export function proportionalBytes(pid: number): number {
+  try {
+    return bytesOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), 'Pss');
+  } catch {
+    return Number.NaN;
+  }
+}
+
 /** Of the running threads, in ns. Undefined if the kernel does not provide it. */
 function exactCpuMs(pid: number): number | undefined {
   try {

@@ -2,30 +2,35 @@
 /** One job as an ordinary program does it: default settings, `await`, and no spinning. It starts its own servers. */
 import { integer, text } from './arguments.ts';
 import { timeCalls } from './everyday/call-times.ts';
+import { floorJob, runFloorMember } from './everyday/floor.ts';
 import { NATS_JOBS, respondByNats } from './everyday/nats-jobs.ts';
-import { OUR_JOBS, respond } from './everyday/our-jobs.ts';
-import { onceStarted, Site } from './everyday/site.ts';
+import { OUR_JOBS, respond, serveEcho } from './everyday/our-jobs.ts';
+import { type Call, onceStarted, Site } from './everyday/site.ts';
 
 const PAUSE_MS = 20;
-const isOurs = text('system') === 'ours';
+const RESPONDERS = { ours: respond, typed: serveEcho, nats: respondByNats, floor: runFloorMember };
 
 if (text('role') === 'responder') {
-  await (isOurs ? respond() : respondByNats());
+  await RESPONDERS[text('system') as keyof typeof RESPONDERS]();
 } else {
   const site = new Site();
   await measure(site).finally(() => site.close());
 }
 
+function startJob(site: Site, system: string, job: keyof typeof OUR_JOBS): Promise<Call> {
+  return system === 'floor' ? floorJob(site) : (system === 'ours' ? OUR_JOBS : NATS_JOBS)[job](site);
+}
+
 async function measure(site: Site): Promise<void> {
   const windowMs = integer('windowMs');
-  const call = await (isOurs ? OUR_JOBS : NATS_JOBS)[text('job') as keyof typeof OUR_JOBS](site);
+  const call = await startJob(site, text('system'), text('job') as keyof typeof OUR_JOBS);
   await onceStarted(() => call(Buffer.alloc(32, 255)));
   await timeCalls(call, 20, 3 * integer('warmUpMs'));
   const single = (await timeCalls(call, 1, windowMs)).p50Us;
   const rate = (await timeCalls(call, 1000, windowMs)).perSecond / 1000;
   const cpuMs = site.total('cpuMs');
   const paced = (await timeCalls(call, 1, 2 * windowMs, PAUSE_MS)).p50Us;
-  const [memory, heap] = [site.total('residentBytes') / 2 ** 20, site.total('privateBytes') / 2 ** 20];
+  const [memory, heap] = [site.proportionalBytes() / 2 ** 20, site.total('privateBytes') / 2 ** 20];
   // Some seconds after a load, V8 compacts each heap once. That would be half of the CPU time of a short window.
   const pacedMs = Math.max(integer('pacedMs'), 2 * windowMs);
   await timeCalls(call, 1, pacedMs - 2 * windowMs, PAUSE_MS);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { PlotOptions } from '@observablehq/plot';
 import { OURS } from '../contenders/contender.ts';
 import { AXES, type Axis, type Curve } from '../sweep.ts';
-import { EVERYDAY_JOBS, EVERYDAY_MEASURES } from '../workloads/everyday.ts';
+import { EVERYDAY_JOBS, EVERYDAY_MEASURES, FLOOR_JOB } from '../workloads/everyday.ts';
 import type { Row } from './rows.ts';
 import type { Samples } from './samples.ts';
 
@@ -24,7 +24,7 @@ interface Bar {
 export function writeEverydayChart(root: string, samples: Samples): Promise<string> {
   return writeBars(join(root, 'docs', 'images', 'everyday.svg'), everydayBars(samples), {
     width: 860,
-    height: 160,
+    height: 220,
     marginLeft: 160,
     x: { type: 'log', domain: [1 / 30, 200], clamp: true, axis: null },
     fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
@@ -110,9 +110,13 @@ function everydayBars(samples: Samples): Bar[] {
     }
     return summary.median;
   };
-  return EVERYDAY_JOBS.flatMap(({ job, name }) =>
+  const rows = [
+    ...EVERYDAY_JOBS.map(({ job, name }) => ({ job, name, column: OURS })),
+    { job: FLOOR_JOB, name: 'cluster floor, bare Node', column: 'floor' },
+  ];
+  return rows.flatMap(({ job, name, column }) =>
     MEASURES.map(({ key, name: measure, isMoreBetter }) => {
-      const ratio = medianOf(OURS, `everyday.${job}.${key}`) / medianOf('NATS', `everyday.${job}.${key}`);
+      const ratio = medianOf(column, `everyday.${job}.${key}`) / medianOf('NATS', `everyday.${job}.${key}`);
       return { job: name, measure, ratio: isMoreBetter ? ratio : 1 / ratio };
     }),
   );

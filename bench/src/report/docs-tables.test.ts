@@ -47,10 +47,10 @@ describe('the tables of the docs', () => {
 
   it('show the everyday workloads as ratios to NATS', () => {
     const ids = EVERYDAY_JOBS.flatMap(({ job }) => [`everyday.${job}.single`, `everyday.${job}.rate`]);
-    const part = everydayPart([run('2026-01-01', ids, { [OURS]: 4, NATS: 8 }), ...RUNS]);
-    expect(part).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 |\n');
-    expect(part).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 |\n');
-    expect(part).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 |\n');
+    const part = everydayPart([run('2026-01-01', ids, { [OURS]: 4, NATS: 8, floor: 2 }), ...RUNS]);
+    expect(part).toContain('| **request over IPC** | one at a time, µs | 4.00 | 8.00 | 0.50 | 2.00 |\n');
+    expect(part).toContain('| **request over UDP** | one at a time, µs | 4.00 | 8.00 | 0.50 | 2.00 |\n');
+    expect(part).toContain('| 1,000 in flight, k calls/s | 4.00 | 8.00 | 0.50 | 2.00 |\n');
   });
 
   it('leave out our targets', () => {

@@ -17,7 +17,7 @@ export function everydayTables(samples: Samples): string[] {
   const jobs = EVERYDAY_JOBS.flatMap((job) => EVERYDAY_MEASURES.map((measure) => jobCells(samples, job, measure)));
   const idle = IDLE_METRICS.map(({ id, name, unit }) => [name, unit, summaryText(samples.summary(OURS, id))]);
   return [
-    markdownTable(['job', 'measure', 'this implementation', 'NATS', 'ours ÷ NATS'], jobs),
+    markdownTable(['job', 'measure', 'this implementation', 'NATS', 'ours ÷ NATS', 'floor'], jobs),
     markdownTable(['workload', 'unit', 'this implementation'], idle),
   ];
 }
@@ -27,10 +27,11 @@ function jobCells(
   { job, name }: (typeof EVERYDAY_JOBS)[number],
   { key, name: measure, unit }: (typeof EVERYDAY_MEASURES)[number],
 ): string[] {
-  const [ours, nats] = [OURS, 'NATS'].map((column) => samples.summary(column, `everyday.${job}.${key}`));
+  const summaryOf = (column: string) => samples.summary(column, `everyday.${job}.${key}`);
+  const [ours, nats, floor] = [OURS, 'NATS', 'floor'].map(summaryOf);
   const ratio = ours && nats && ours.median / nats.median;
   return [
     ...[key === EVERYDAY_MEASURES[0].key ? `**${name}**` : '', `${measure}, ${unit}`],
-    ...[summaryText(ours), summaryText(nats), ratioText(ratio)],
+    ...[summaryText(ours), summaryText(nats), ratioText(ratio), floor === undefined ? '' : summaryText(floor)],
   ];
 }

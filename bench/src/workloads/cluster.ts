@@ -16,8 +16,7 @@ const ENDPOINTS_PER_MEMBER = 5;
 const WINDOW = 1000;
 /** Five processes compile their code on the same cores. */
 const WARM_UP_FACTOR = 5;
-/** At most 1.5 times as long as the reference. */
-const ROUND_TRIP_TARGET = { '': { ratio: 0.67 } };
+const ROUND_TRIP_TARGETS = [{ '': { ratio: 1.5 } }, { '': { ratio: 0.67 } }];
 
 /** For both contenders. Terms are short, so that all their pages have been touched after the warm-up. */
 const TERMS = { 'aeron.term.buffer.length': '1m' };
@@ -29,13 +28,13 @@ const AS_FAST = { '': { ratio: 1 } };
 const busyCluster: Workload = {
   group: 'Cluster',
   metrics: [
-    ...latencyMetrics('cluster.trip', 'round trip, 32 bytes', [ROUND_TRIP_TARGET, ROUND_TRIP_TARGET]),
+    ...latencyMetrics('cluster.trip', 'round trip, 32 bytes', ROUND_TRIP_TARGETS),
     {
       id: 'cluster.rate',
       name: 'answered messages, 32 bytes',
       unit: 'k msg/s',
       isMoreBetter: true,
-      targets: { '': { ratio: 0.75 } },
+      targets: { '': { ratio: 1.2 } },
     },
     {
       id: 'cluster.outage',

@@ -20,8 +20,12 @@ export const EVERYDAY_JOBS = [
   { job: 'ipc', name: 'request over IPC', targets: { single: 0.2, paced: 0.6, cpu: 1.5, rate: 10 } },
   { job: 'udp', name: 'request over UDP', targets: { single: 1, paced: 1.25, cpu: 1.5, rate: 5 } },
   { job: 'archive', name: 'publish until recorded', targets: { single: 0.5, paced: 0.8, cpu: 1.5, rate: 10 } },
-  { job: 'cluster', name: 'cluster request, synced', targets: { single: 1, paced: 1, cpu: 1.5, rate: 5 } },
+  { job: 'cluster', name: 'cluster request, synced', targets: { single: 1, paced: 1, cpu: 1.5, rate: 6, memory: 1.5 } },
+  { job: 'typed', name: 'typed command, synced', targets: { single: 1, paced: 1, cpu: 1.5, rate: 5, memory: 1.5 } },
 ] as const;
+
+/** The job that the floor does too. */
+export const FLOOR_JOB = 'cluster';
 
 export const EVERYDAY_MEASURES = [
   { key: 'single', name: 'one at a time', unit: 'µs', isMoreBetter: false },
@@ -41,17 +45,21 @@ export const IDLE_METRICS = [
 const jobs = EVERYDAY_JOBS.map(({ job, name: jobName, targets }): Workload => {
   const metrics = EVERYDAY_MEASURES.map(({ key, name, unit, isMoreBetter }): Metric => {
     const metric = { id: `everyday.${job}.${key}`, name: `${jobName}: ${name}`, unit, isMoreBetter };
-    if (key === 'memory' || key === 'heap') {
+    const target = (targets as Readonly<Record<string, number>>)[key];
+    if (target === undefined) {
       return metric;
     }
-    const ratio = isMoreBetter ? targets[key] : Number((1 / targets[key]).toFixed(2));
+    const ratio = isMoreBetter ? target : Number((1 / target).toFixed(2));
     return { ...metric, targets: { '': { peer: { name: 'NATS', ratio } } } };
   });
   return {
     group: GROUP,
     metrics,
     isOursOnly: true,
-    peers: [{ peer: 'NATS', run: (scale) => runJob('nats', job, scale) }],
+    peers: [
+      { peer: 'NATS', run: (scale) => runJob('nats', job, scale) },
+      ...(job === FLOOR_JOB ? [{ peer: 'floor', run: (scale: Scale) => runJob('floor', job, scale) } as const] : []),
+    ],
     run: ({ scale }) => runJob('ours', job, scale),
   };
 });
@@ -69,7 +77,7 @@ const idleSubscriptions: Workload = {
 
 export const everyday: readonly Workload[] = [...jobs, idleSubscriptions];
 
-async function runJob(system: 'ours' | 'nats', job: string, scale: Scale): Promise<Values> {
+async function runJob(system: 'ours' | 'nats' | 'floor', job: string, scale: Scale): Promise<Values> {
   const { warmUpMs, windowMs, settleMs, idleMs } = scale;
   const result = await new Program(
     ours.program('everyday', { role: 'main', system, job, warmUpMs, windowMs, pacedMs: settleMs + idleMs }, {}),

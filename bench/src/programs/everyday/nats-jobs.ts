@@ -15,6 +15,7 @@ export const NATS_JOBS = {
   udp: requests,
   archive: (site: Site) => stored(site, 1),
   cluster: (site: Site) => stored(site, 3),
+  typed: (site: Site) => stored(site, 3),
 };
 
 export async function respondByNats(): Promise<void> {

@@ -3,23 +3,40 @@
 import { ArchiveClient } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
+import * as typedCluster from '@aeron/cluster/typed';
+import * as v from 'valibot';
 import { aeronArchive, ours } from '../../contenders/contender.ts';
 import { freePort } from '../../contenders/places.ts';
 import { connect, text } from '../arguments.ts';
-import type { Call, Site } from './site.ts';
+import { type Call, onceStarted, type Site } from './site.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
+/** `serve` also uses the ports after its own, so these can't be chosen by the system. */
+const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
+
+const echo = typedCluster
+  .defineService({ version: 1, state: { last: typedCluster.table<Uint8Array, number>() } })
+  .command('echo', v.instance(Uint8Array), ({ state }, bytes) => {
+    state.last.set(0, bytes);
+    return bytes;
+  });
 
 export const OUR_JOBS = {
   ipc: (site: Site) => requests(site, false),
   udp: (site: Site) => requests(site, true),
   archive,
   cluster,
+  typed,
 };
 
 export async function respond(): Promise<void> {
   await (await connect()).addResponder(JSON.parse(text('channels')), (request) => request.data);
+}
+
+export async function serveEcho(): Promise<void> {
+  const member = await typedCluster.serve(echo, { self: text('self'), peers: TYPED_PEERS, directory: text('data') });
+  process.once('SIGTERM', member.close);
 }
 
 async function requests(site: Site, isUdp: boolean): Promise<Call> {
@@ -69,6 +86,14 @@ async function cluster(site: Site): Promise<Call> {
   });
   site.own(client);
   return (message) => client.request(message, message.readUInt32LE());
+}
+
+async function typed(site: Site): Promise<Call> {
+  for (const [id, self] of TYPED_PEERS.entries()) {
+    site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });
+  }
+  const client = site.own(await onceStarted(() => typedCluster.connect(echo, { peers: TYPED_PEERS })));
+  return (message) => client.echo(new Uint8Array(message));
 }
 
 async function freeEndpoint(): Promise<string> {
