@@ -43,8 +43,11 @@ const QUIET_WATCH_INTERVAL_NS = 500_000_000;
  * would delay each write.
  */
 const BUSY_CYCLE_NS = 500_000;
-/** The cycle ends after this many polls in a row without a frame: about two microseconds. */
-const EMPTY_POLLS_MAX = 100;
+/**
+ * The cycle ends after this many polls in a row without a frame. They take a few microseconds, in which a publisher that
+ * awaits each message can send the next one.
+ */
+const EMPTY_POLLS_MAX = 400;
 
 /** The dependencies that the recorder's thread provides. */
 export interface RecorderDependencies extends Omit<RecordingDependencies, 'store' | 'checksum' | 'copyBuffer'> {
