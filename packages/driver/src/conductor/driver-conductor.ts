@@ -53,7 +53,8 @@ export class DriverConductor implements Agent {
     natives.wakes(dependencies.duty);
     if (this.schedule.watches !== undefined) {
       // A client of the reference does not signal its first command. From then on the conductor polls for it.
-      const intervalNs = Math.max(dependencies.timerSlackNs, NS_PER_MS);
+      // These looks are most of what an idle driver costs.
+      const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, look: () => this.#lookForCommand() };
     }
     // The answers come before the command that waits for them.
