@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Measures one workload after the other, alternating between this implementation and the reference, so that disturbances affect both. */
+import { execFileSync } from 'node:child_process';
+import { freemem } from 'node:os';
 import { type Contender, OURS, ours, withOurProgram } from './contenders/contender.ts';
 import { missingPeer, type PeerName, runPeer } from './contenders/peers.ts';
 import type { Values } from './contenders/program.ts';
@@ -34,6 +36,7 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
       const note = async (column: string, measure: () => Promise<Values>): Promise<void> => {
         process.stderr.write(`${round} of ${scale.rounds}, ${column}: ${workload.metrics[0]?.id}\n`);
         try {
+          touchMemory(scale.touchedBytes);
           samples.add(column, await measure());
         } catch (error) {
           const message = (error as Error).message;
@@ -64,5 +67,15 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
         }
       }
     }
+  }
+}
+
+/**
+ * A virtual machine may give its free memory back to the host. The first write to such a page is four times as slow, so a
+ * contender would profit from the pages that the one before it has just freed.
+ */
+function touchMemory(length: number): void {
+  if (length > 0) {
+    execFileSync(process.execPath, ['--eval', `Buffer.alloc(${Math.floor(Math.min(length, freemem() / 2))}, 1)`]);
   }
 }

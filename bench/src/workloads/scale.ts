@@ -12,6 +12,8 @@ export interface Scale {
   /** How long an idle driver runs before the measurement, and how long the measurement takes. */
   readonly settleMs: number;
   readonly idleMs: number;
+  /** Memory that is written and freed before each measurement. */
+  readonly touchedBytes: number;
 }
 
 export const FULL: Scale = {
@@ -23,6 +25,7 @@ export const FULL: Scale = {
   pings: 300_000,
   settleMs: 12_000,
   idleMs: 8_000,
+  touchedBytes: 2 * 1024 ** 3,
 };
 
 export const QUICK: Scale = {
@@ -34,4 +37,5 @@ export const QUICK: Scale = {
   pings: 50_000,
   settleMs: 2_000,
   idleMs: 4_000,
+  touchedBytes: 0,
 };
