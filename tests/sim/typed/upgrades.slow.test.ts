@@ -162,7 +162,8 @@ describe('an upgrade', () => {
             deploy(node, release);
             await cluster.settle();
           }
-          await cluster.advance(2000);
+          // A member that has asked the killed leader for a session asks the next one after 3 s.
+          await cluster.advance(4000);
           expect((await client.status()).readyMembers).toHaveLength(readyCount);
         };
         await rollOut(second, 3);
