@@ -113,6 +113,11 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       expect((await publisher.describe('p')).isConnected).toBe(false);
       await publisher.closePublication('p');
       await publisher.awaitImages('spy', 0);
+      // Otherwise the receiver could join the first publication, which has the same channel and stream.
+      await eventually(
+        'the first publication is gone',
+        async () => (await streamCounter(publisher, 'SENDER_POSITION', streamId)) === undefined,
+      );
       await publish('p', '|ssc=true');
       await publisher.awaitImages('spy', 1);
       await publisher.awaitConnected('p');
