@@ -12,6 +12,8 @@ export interface Footprint {
   readonly residentBytes: number;
   /** Memory without mapped files: heap, stacks and compiled code. */
   readonly privateBytes: number;
+  /** The resident memory, with each shared page divided by the number of processes that map it. */
+  readonly proportionalBytes: number;
 }
 
 export function processFootprint(pid: number): Footprint {
@@ -21,18 +23,13 @@ export function processFootprint(pid: number): Footprint {
       cpuMs: exactCpuMs(pid) ?? cpuMsByTicks(pid),
       residentBytes: bytesOf(status, 'VmRSS'),
       privateBytes: bytesOf(status, 'RssAnon'),
+      // Read only on demand, because the kernel walks through all pages for it.
+      get proportionalBytes() {
+        return bytesOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), 'Pss');
+      },
     };
   } catch {
-    return { cpuMs: Number.NaN, residentBytes: Number.NaN, privateBytes: Number.NaN };
-  }
-}
-
-/** The resident memory, with each shared page divided by the number of processes that map it. */
-export function proportionalBytes(pid: number): number {
-  try {
-    return bytesOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'), 'Pss');
-  } catch {
-    return Number.NaN;
+    return { cpuMs: Number.NaN, residentBytes: Number.NaN, privateBytes: Number.NaN, proportionalBytes: Number.NaN };
   }
 }
 

@@ -30,7 +30,7 @@ async function measure(site: Site): Promise<void> {
   const rate = (await timeCalls(call, 1000, windowMs)).perSecond / 1000;
   const cpuMs = site.total('cpuMs');
   const paced = (await timeCalls(call, 1, 2 * windowMs, PAUSE_MS)).p50Us;
-  const [memory, heap] = [site.proportionalBytes() / 2 ** 20, site.total('privateBytes') / 2 ** 20];
+  const [memory, heap] = [site.total('proportionalBytes') / 2 ** 20, site.total('privateBytes') / 2 ** 20];
   // Some seconds after a load, V8 compacts each heap once. That would be half of the CPU time of a short window.
   const pacedMs = Math.max(integer('pacedMs'), 2 * windowMs);
   await timeCalls(call, 1, pacedMs - 2 * windowMs, PAUSE_MS);

@@ -46,13 +46,14 @@ function underLoad({ scale: { warmUpMs, windowMs }, withDriver }: Stage): Promis
   });
 }
 
-async function greatestFootprint(driver: Program, until: Program): Promise<Footprint> {
-  let most = processFootprint(driver.pid);
+type Memory = Pick<Footprint, 'residentBytes' | 'privateBytes'>;
+
+async function greatestFootprint(driver: Program, until: Program): Promise<Memory> {
+  let most: Memory = processFootprint(driver.pid);
   while (!until.hasEnded) {
     await sleep(LOOK_MS);
     const now = processFootprint(driver.pid);
     most = {
-      cpuMs: now.cpuMs,
       residentBytes: Math.max(most.residentBytes, now.residentBytes),
       privateBytes: Math.max(most.privateBytes, now.privateBytes),
     };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ours, type ProgramArguments } from '../../contenders/contender.ts';
-import { type Footprint, processFootprint, proportionalBytes } from '../../contenders/footprint.ts';
+import { type Footprint, processFootprint } from '../../contenders/footprint.ts';
 import { newDirectory } from '../../contenders/places.ts';
 import { type Command, Program } from '../../contenders/program.ts';
 
@@ -49,11 +49,6 @@ export class Site {
   /** The sum over all processes, this one included. */
   total(name: keyof Footprint): number {
     return [process, ...this.#programs].reduce((sum, { pid }) => sum + processFootprint(pid)[name], 0);
-  }
-
-  /** The memory of all processes. A page that they share counts once. */
-  proportionalBytes(): number {
-    return [process, ...this.#programs].reduce((sum, { pid }) => sum + proportionalBytes(pid), 0);
   }
 
   async close(): Promise<void> {
