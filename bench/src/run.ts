@@ -71,8 +71,8 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
 }
 
 /**
- * A virtual machine may give its free memory back to the host. The first write to such a page is four times as slow, so a
- * contender would profit from the pages that the one before it has just freed.
+ * Writes and frees memory, so that all contenders start alike. A virtual machine gives unused pages back to its host, and
+ * the next write to them is about four times as slow. Without this, only the contender that runs first would pay for that.
  */
 function touchMemory(length: number): void {
   if (length > 0) {

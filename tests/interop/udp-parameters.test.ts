@@ -113,7 +113,8 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       expect((await publisher.describe('p')).isConnected).toBe(false);
       await publisher.closePublication('p');
       await publisher.awaitImages('spy', 0);
-      // Otherwise the receiver could join the first publication, which has the same channel and stream.
+      // The closed publication stays in the driver for a moment. It has the same channel and stream as the next one, so
+      // the receiver could join it by mistake.
       await eventually(
         'the first publication is gone',
         async () => (await streamCounter(publisher, 'SENDER_POSITION', streamId)) === undefined,

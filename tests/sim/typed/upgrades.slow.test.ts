@@ -162,7 +162,8 @@ describe('an upgrade', () => {
             deploy(node, release);
             await cluster.settle();
           }
-          // A member that has asked the killed leader for a session asks the next one after 3 s.
+          // Each member announces its version through a client session. If the leader is killed while it connects, the
+          // member tries another one only after 3 s, so the wait must be longer than that.
           await cluster.advance(4000);
           expect((await client.status()).readyMembers).toHaveLength(readyCount);
         };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The least that Node needs for a request that three processes replicate and sync. It has no elections, no sessions
- * and no checks, and it does not survive a lost datagram. Member 0 leads.
+ * A bare cluster of three Node processes, which shows how fast ours could be at best. Member 0 sends each request to
+ * the others, and answers when two members have synced it to disk. There are no elections, sessions or checks, and a
+ * lost datagram is not sent again.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { existsSync, fdatasync, openSync, writevSync } from 'node:fs';
@@ -22,8 +23,10 @@ export async function floorJob(site: Site): Promise<Call> {
     site.startResponder({ system: 'floor', id, log, ports: ports.join() });
   }
   await onceStarted(async () => {
-    if (!logs.every((log) => existsSync(log))) {
-      throw new Error(`the members of the floor have not started: ${logs}`);
+    const memberId = logs.findIndex((log) => !existsSync(log));
+    if (memberId >= 0) {
+      const facts = `memberId=${memberId} path=${logs[memberId]}`;
+      throw new Error(`a member of the bare cluster has not created its log file: ${facts}`);
     }
   });
   const socket = await bind(ports[MEMBER_IDS.length]);
@@ -103,7 +106,7 @@ export async function runFloorMember(): Promise<void> {
 }
 
 async function bind(port: number | undefined): Promise<Socket> {
-  // Node's own lookup would delay each datagram by a turn of the event loop.
+  // By default, `send` resolves even an IP address asynchronously, which delays each datagram. This `lookup` answers at once.
   const socket = createSocket({
     type: 'udp4',
     recvBufferSize: 2 ** 22,

@@ -44,8 +44,8 @@ const QUIET_WATCH_INTERVAL_NS = 500_000_000;
  */
 const BUSY_CYCLE_NS = 500_000;
 /**
- * The cycle ends after this many polls in a row without a frame. They take a few microseconds, in which a publisher that
- * awaits each message can send the next one.
+ * After a write, the recorder polls this often for another frame before it ends its duty cycle. That takes a few
+ * microseconds: long enough for a publisher that awaits each message to send the next one, which is then written at once.
  */
 const EMPTY_POLLS_MAX = 400;
 

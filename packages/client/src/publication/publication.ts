@@ -459,7 +459,7 @@ export abstract class Publication {
     return this.turns.pass(this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options));
   }
 
-  /** Removes a destination by its channel, or by the id that `addDestination` returned. A driver of this project sends it no later message. */
+  /** Removes a destination by its channel, or by the id that `addDestination` returned. With `aeronmd`, no message that is offered afterwards reaches it. */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     await this.turns.pass(
       this.#changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options),

@@ -52,8 +52,8 @@ export class DriverConductor implements Agent {
     dependencies.duty.watch(namedTopic(resources.wakeFile, 'conductor'), 'optional');
     natives.wakes(dependencies.duty);
     if (this.schedule.watches !== undefined) {
-      // A client of the reference does not signal its first command. From then on the conductor polls for it.
-      // These looks are most of what an idle driver costs.
+      // A Java or C client does not wake the driver, so a sleeping driver must look for its first command now and then.
+      // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the slack of the timers.
       const intervalNs = Math.max(2 * dependencies.timerSlackNs, NS_PER_MS);
       this.schedule.watches.probe = { intervalNs, look: () => this.#lookForCommand() };
     }

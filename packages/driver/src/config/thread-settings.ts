@@ -58,7 +58,7 @@ export const threadSettings = settingsTable(
       default: '20ms',
       doc:
         'How late heartbeats and other long timers may be in a thread with the idle strategy `wake`, so that they share their ' +
-        'wake-ups. The first command of a Java or C client waits twice as long, and at least 1 ms.',
+        'wake-ups. The first command of a Java or C client waits up to twice this time, or up to 1 ms if that is longer.',
     }),
     timerIntervalNs: duration({
       property: 'aeron.timer.interval',

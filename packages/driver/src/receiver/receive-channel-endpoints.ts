@@ -104,7 +104,7 @@ export class ReceiveChannelEndpoints {
         this.#images.onDestinationRemoved(endpoint, transport);
       }
     } finally {
-      // The conductor waits for this.
+      // Also after an error, because the conductor runs no other command until it has this answer.
       this.#dependencies.outbox.send({ kind: 'destination-closed', endpointId, destinationId });
     }
   }

@@ -143,9 +143,9 @@ export class Readers {
   }
 
   /**
-   * The sessions of an earlier process have ended with it, and so has the knowledge of where to send a close notice.
-   * Without the rejection, their readers would wait until the stream from that process times out. A voter has no
-   * readers, and rejects nothing: one damaged message must not end the stream of a client.
+   * A restarted standby does not know its earlier readers, so it can't tell them that their sessions have ended. It
+   * rejects their streams instead, which makes them connect again without waiting for a timeout. A voter rejects nothing:
+   * it has no readers, so a reader's id can only come from a damaged message, which must not end a client's stream.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
     const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;
