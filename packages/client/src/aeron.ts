@@ -564,7 +564,7 @@ function subscriptionFields(channel: string, streamId: number): CommandFields<'A
 function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
   const { label, key = NO_KEY } = typeof details === 'string' ? { label: details } : details;
   const fields = { typeId, key: key instanceof AtomicBuffer ? key.bytes : key, label };
-  checkCounter(fields);
+  checkCounter(typeId, fields.key, label);
   return fields;
 }
 

@@ -59,7 +59,6 @@ export type {
   BackgroundSnapshot,
   ClusteredService,
   LeadershipTerm,
-  SessionCloseReason,
   SnapshotContents,
   SnapshotMessages,
   StandbyQuery,
@@ -71,7 +70,7 @@ export type {
 } from './service/config/container-config.ts';
 export { type ContainerSettings, containerSettings } from './service/config/container-settings.ts';
 export type { ContainerDependencies, ContainerOptions } from './service/container-options.ts';
-export type { ClusterTimeUnitName } from './service/log-state.ts';
+export type { ClusterTimeUnitName, SessionCloseReason } from './service/log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './service/log-state.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks of arguments that an application passes. Programs in JavaScript have no compiler that would find these mistakes. */
 import { AeronError, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
-import type { CommandFields } from './driver-proxy.ts';
 import type { WaitOptions } from './ports.ts';
 
 /** @throws AeronError INVALID_ARGUMENT. */
@@ -25,7 +24,7 @@ export function checkStream(channel: string, streamId: number): void {
 }
 
 /** @throws AeronError INVALID_ARGUMENT. */
-export function checkCounter({ typeId, key, label }: CommandFields<'ADD_COUNTER'>): void {
+export function checkCounter(typeId: number, key: Uint8Array, label: string): void {
   checkInt32(typeId, 'typeId');
   if (key.length > MAX_COUNTER_KEY_LENGTH) {
     throw invalid(`key of a counter is too long: keyLength=${key.length} max=${MAX_COUNTER_KEY_LENGTH}`);

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface that an application implements to be replicated. */
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
-import type { CloseReason } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { Cluster } from './cluster.ts';
-import type { ClusterRole, ClusterTimeUnitName } from './log-state.ts';
+import type { ClusterRole, ClusterTimeUnitName, SessionCloseReason } from './log-state.ts';
 import type { ClientSession } from './sessions/client-session.ts';
-
-/** The reason why a session ended. */
-export type SessionCloseReason = keyof typeof CloseReason;
 
 /** A leadership term that begins. */
 export interface LeadershipTerm {

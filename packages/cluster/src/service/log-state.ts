@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The position of a service in the log, and the role of its member. */
-import type { ClusterTimeUnit } from '@aeron/codecs/cluster';
+import type { CloseReason, ClusterTimeUnit } from '@aeron/codecs/cluster';
 
 /** The roles that a member can have. */
 export const CLUSTER_ROLES = ['FOLLOWER', 'CANDIDATE', 'LEADER'] as const;
@@ -31,3 +31,6 @@ export interface LogState {
 
 /** Unit of the cluster's timestamps. */
 export type ClusterTimeUnitName = keyof typeof ClusterTimeUnit;
+
+/** The reason why a session ended. */
+export type SessionCloseReason = keyof typeof CloseReason;

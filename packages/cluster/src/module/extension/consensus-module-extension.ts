@@ -6,8 +6,7 @@ import type { Aeron, AuthorisationService, Header } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import type { SessionCloseReason } from '../../service/clustered-service.ts';
-import type { ClusterRole } from '../../service/log-state.ts';
+import type { ClusterRole, SessionCloseReason } from '../../service/log-state.ts';
 
 /**
  * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members
