@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A copy of a driver's counters, by type. */
+/** A copy of a driver's counters. All tools read the counters through it, because other processes change them at any time. */
 import {
-  type AtomicBuffer,
+  AtomicBuffer,
   COUNTER_KEY_OFFSET,
-  COUNTER_LABEL_LENGTH_OFFSET,
-  COUNTER_LABEL_OFFSET,
+  COUNTER_LENGTH,
   COUNTER_METADATA_LENGTH,
-  COUNTER_OWNER_ID_OFFSET,
-  COUNTER_REFERENCE_ID_OFFSET,
-  COUNTER_TYPE_ID_OFFSET,
   CounterState,
+  CountersReader,
   counterMetadataOffset,
-  counterOffset,
-  MAX_COUNTER_KEY_LENGTH,
-  MAX_COUNTER_LABEL_LENGTH,
+  NULL_COUNTER_ID,
 } from '@aeron/core/internal';
 
 export interface CounterType {
@@ -23,68 +18,95 @@ export interface CounterType {
 /** Decodes only what is asked for, because a driver can have tens of thousands of counters. */
 export class CopiedCounter {
   readonly id: number;
-  readonly #metadata: AtomicBuffer;
-  readonly #values: AtomicBuffer;
+  readonly typeId: number;
+  readonly #copy: CountersReader;
 
-  constructor(id: number, metadata: AtomicBuffer, values: AtomicBuffer) {
+  constructor(id: number, copy: CountersReader) {
     this.id = id;
-    this.#metadata = metadata;
-    this.#values = values;
+    this.typeId = copy.getCounterTypeId(id);
+    this.#copy = copy;
   }
 
+  /** Rounded beyond 2^53. */
   get value(): number {
-    return this.#values.getInt64(counterOffset(this.id));
+    return this.#copy.getCounterValue(this.id);
+  }
+
+  /** The value with all 64 bits. */
+  get exactValue(): bigint {
+    return this.#copy.getCounterValueBigInt(this.id);
+  }
+
+  get registrationId(): number {
+    return this.#copy.getCounterRegistrationId(this.id);
   }
 
   get ownerId(): number {
-    return this.#values.getInt64(counterOffset(this.id) + COUNTER_OWNER_ID_OFFSET);
+    return this.#copy.getCounterOwnerId(this.id);
   }
 
   get referenceId(): bigint {
-    return this.#values.getBigInt64(counterOffset(this.id) + COUNTER_REFERENCE_ID_OFFSET);
+    return this.#copy.getCounterReferenceIdBigInt(this.id);
   }
 
+  /** Raw text from shared memory. Make it printable before printing. */
   get label(): string {
-    const offset = counterMetadataOffset(this.id);
-    const length = this.#metadata.getInt32(offset + COUNTER_LABEL_LENGTH_OFFSET);
-    return this.#metadata.getAscii(
-      offset + COUNTER_LABEL_OFFSET,
-      Math.min(Math.max(length, 0), MAX_COUNTER_LABEL_LENGTH),
-    );
+    return this.#copy.getCounterLabel(this.id);
   }
 
   get key(): AtomicBuffer {
-    return this.#metadata.slice(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH);
+    return this.#copy.getCounterKey(this.id);
   }
 
   keyInt32(offset: number): number {
-    return this.#metadata.getInt32(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
+    return this.#copy.metadataBuffer.getInt32(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
   }
 
   keyInt64(offset: number): number {
-    return this.#metadata.getInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
+    return this.#copy.metadataBuffer.getInt64(counterMetadataOffset(this.id) + COUNTER_KEY_OFFSET + offset);
   }
 }
 
 export class CounterTable {
+  /** The counters in use, in the order of their ids. */
+  readonly all: CopiedCounter[] = [];
   readonly #byType = new Map<number, CopiedCounter[]>();
 
-  constructor(metadata: AtomicBuffer, values: AtomicBuffer) {
-    for (let id = 0; (id + 1) * COUNTER_METADATA_LENGTH <= metadata.capacity; id++) {
-      const offset = counterMetadataOffset(id);
-      if (metadata.getInt32(offset) === CounterState.ALLOCATED) {
-        addTo(
-          this.#byType,
-          metadata.getInt32(offset + COUNTER_TYPE_ID_OFFSET),
-          new CopiedCounter(id, metadata, values),
-        );
-      }
+  /** @param copy reads memory that nobody else changes. */
+  constructor(copy: CountersReader) {
+    for (let id = copy.nextAllocated(0); id !== NULL_COUNTER_ID; id = copy.nextAllocated(id + 1)) {
+      const counter = new CopiedCounter(id, copy);
+      this.all.push(counter);
+      addTo(this.#byType, counter.typeId, counter);
     }
+  }
+
+  /** Copies the counters of a driver whose file is mapped. */
+  static copyOf(mapped: CountersReader): CounterTable {
+    let count = 0;
+    for (let id = mapped.nextAllocated(0); id !== NULL_COUNTER_ID; id = mapped.nextAllocated(id + 1)) {
+      count = id + 1;
+    }
+    const metadata = copyStart(mapped.metadataBuffer, count * COUNTER_METADATA_LENGTH);
+    const values = copyStart(mapped.valuesBuffer, count * COUNTER_LENGTH);
+    for (let id = 0; id < count; id++) {
+      // A counter that was freed during the copy has lost its key, so it would show a stream that never existed.
+      if (mapped.getCounterState(id) !== CounterState.ALLOCATED) {
+        metadata.putInt32(counterMetadataOffset(id), CounterState.RECLAIMED);
+      }
+      // A copy of bytes may see half of a change.
+      values.putBigInt64(id * COUNTER_LENGTH, mapped.getCounterValueBigInt(id));
+    }
+    return new CounterTable(new CountersReader(metadata, values));
   }
 
   of({ typeId }: CounterType): readonly CopiedCounter[] {
     return this.#byType.get(typeId) ?? [];
   }
+}
+
+function copyStart({ bytes }: AtomicBuffer, length: number): AtomicBuffer {
+  return new AtomicBuffer(new Uint8Array(bytes.subarray(0, length)));
 }
 
 export function addTo<K, V>(groups: Map<K, V[]>, key: K, value: V): void {

@@ -17,6 +17,7 @@ import {
   CONSUMER_HEARTBEAT_OFFSET,
   COUNTER_LENGTH,
   COUNTER_METADATA_LENGTH,
+  CountersReader,
   type OpenFile,
   type Platform,
   RING_BUFFER_TRAILER_LENGTH,
@@ -58,7 +59,8 @@ export function copyCounters(file: OpenFile, header: CncHeader): CounterTable {
   const capacity = Math.min(countersValues.length / COUNTER_LENGTH, COUNTERS_MAX);
   const metadata = copyUsed(file, countersMetadata.offset, capacity * COUNTER_METADATA_LENGTH);
   const count = metadata.capacity / COUNTER_METADATA_LENGTH;
-  return new CounterTable(metadata, copyRange(file, countersValues.offset, count * COUNTER_LENGTH));
+  const values = copyRange(file, countersValues.offset, count * COUNTER_LENGTH);
+  return new CounterTable(new CountersReader(metadata, values));
 }
 
 export function copyErrorLog(file: OpenFile, header: CncHeader): AtomicBuffer {

@@ -21,8 +21,8 @@ import {
   readSystemCounterKey,
   SYSTEM_COUNTER_TYPE_ID,
 } from '@aeron/codecs/internal';
-import type { CounterRow } from '../counters/counter-row.ts';
-import { CHANNEL_STATUS_TYPE_IDS } from '../counters/counter-row.ts';
+import type { CopiedCounter } from '../../observe/counter-table.ts';
+import { CHANNEL_STATUS_TYPE_IDS } from '../counters/counter-facts.ts';
 
 /** Fields to filter by. */
 export const FILTER_NAMES = ['type', 'identity', 'session', 'stream', 'channel'] as const;
@@ -42,7 +42,7 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
 ]);
 
 /** Whether the counter matches `filter`. */
-export function passesFilter(filter: CounterFilter, { typeId, key }: CounterRow): boolean {
+export function passesFilter(filter: CounterFilter, { typeId, key }: CopiedCounter): boolean {
   if (!matches(filter.type, typeId)) {
     return false;
   }

@@ -1,20 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { AtomicBuffer } from '@aeron/core/internal';
+import {
+  AtomicBuffer,
+  COUNTER_LABEL_LENGTH_OFFSET,
+  COUNTER_LABEL_OFFSET,
+  COUNTER_LENGTH,
+  COUNTER_METADATA_LENGTH,
+  COUNTER_REGISTRATION_ID_OFFSET,
+  COUNTER_TYPE_ID_OFFSET,
+  CountersReader,
+} from '@aeron/core/internal';
 import fc from 'fast-check';
-import type { CounterRow } from '../counters/counter-row.ts';
+import { CopiedCounter } from '../../observe/counter-table.ts';
 import type { DriverSnapshot } from '../counters/driver-snapshot.ts';
 import { pageLength, type ScreenView, screenLines, scrolled } from './stat-screen.ts';
 
 const NOW_MS = 1_700_000_000_000;
 
-function row(id: number, value: bigint, changes: Partial<CounterRow> = {}): CounterRow {
-  const label = `counter ${id}`;
-  const key = AtomicBuffer.allocate(112);
-  return { id, typeId: 1001, value, registrationId: 0, ownerId: 0, referenceId: 0, label, key, ...changes };
+function row(
+  id: number,
+  value: bigint,
+  { typeId = 1001, label = `counter ${id}`, registrationId = 0 } = {},
+): CopiedCounter {
+  const metadata = AtomicBuffer.allocate((id + 1) * COUNTER_METADATA_LENGTH);
+  const values = AtomicBuffer.allocate((id + 1) * COUNTER_LENGTH);
+  const start = id * COUNTER_METADATA_LENGTH;
+  metadata.putInt32(start + COUNTER_TYPE_ID_OFFSET, typeId);
+  metadata.putInt32(start + COUNTER_LABEL_LENGTH_OFFSET, metadata.putAscii(start + COUNTER_LABEL_OFFSET, label));
+  values.putBigInt64(id * COUNTER_LENGTH, value);
+  values.putInt64(id * COUNTER_LENGTH + COUNTER_REGISTRATION_ID_OFFSET, registrationId);
+  return new CopiedCounter(id, new CountersReader(metadata, values));
 }
 
-function snapshot(counters: CounterRow[], changes: Partial<DriverSnapshot> = {}): DriverSnapshot {
+function snapshot(counters: CopiedCounter[], changes: Partial<DriverSnapshot> = {}): DriverSnapshot {
   return {
     timestampMs: NOW_MS,
     path: '/dev/shm/aeron/cnc.dat',

@@ -11,7 +11,8 @@
  * ```
  */
 import { SystemCounterId } from '@aeron/codecs/internal';
-import { type CounterRow, isErroredChannel } from '../counters/counter-row.ts';
+import type { CopiedCounter } from '../../observe/counter-table.ts';
+import { isErroredChannel } from '../counters/counter-facts.ts';
 import { type DriverSnapshot, isDriverGone } from '../counters/driver-snapshot.ts';
 import { groupDigits } from '../text/numbers.ts';
 import { type CounterFilter, filterText } from './counter-filter.ts';
@@ -89,23 +90,23 @@ function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
 }
 
 /** The id can have been reused for another counter. */
-function sameCounter(row: CounterRow, old: CounterRow | undefined): CounterRow | undefined {
+function sameCounter(row: CopiedCounter, old: CopiedCounter | undefined): CopiedCounter | undefined {
   return old?.typeId === row.typeId && old.registrationId === row.registrationId ? old : undefined;
 }
 
-function styleOf(row: CounterRow, old: CounterRow | undefined, isLaterFrame: boolean): LineStyle {
-  const isErrorCount = row.typeId === 0 && row.id === SystemCounterId.ERRORS && row.value > 0n;
+function styleOf(row: CopiedCounter, old: CopiedCounter | undefined, isLaterFrame: boolean): LineStyle {
+  const isErrorCount = row.typeId === 0 && row.id === SystemCounterId.ERRORS && row.exactValue > 0n;
   if (isErrorCount || isErroredChannel(row)) {
     return 'alarm';
   }
-  return isLaterFrame && old?.value !== row.value ? 'changed' : 'plain';
+  return isLaterFrame && old?.exactValue !== row.exactValue ? 'changed' : 'plain';
 }
 
-function rateText(row: CounterRow, old: CounterRow | undefined, elapsedMs: number): string {
-  if (old === undefined || elapsedMs <= 0 || old.value === row.value) {
+function rateText(row: CopiedCounter, old: CopiedCounter | undefined, elapsedMs: number): string {
+  if (old === undefined || elapsedMs <= 0 || old.exactValue === row.exactValue) {
     return '';
   }
-  const perSecond = Math.round((Number(row.value - old.value) * MS_PER_S) / elapsedMs);
+  const perSecond = Math.round((Number(row.exactValue - old.exactValue) * MS_PER_S) / elapsedMs);
   return `${perSecond > 0 ? '+' : ''}${groupDigits(perSecond)}/s`;
 }
 

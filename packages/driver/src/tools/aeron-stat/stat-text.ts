@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Formats a snapshot of a driver's counters for aeron-stat. Pure. @source aeron-samples/AeronStat */
 import { formatVersion } from '@aeron/codecs/internal';
-import { type CounterRow, counterFacts } from '../counters/counter-row.ts';
+import type { CopiedCounter } from '../../observe/counter-table.ts';
+import { counterFacts } from '../counters/counter-facts.ts';
 import { type DriverSnapshot, heartbeatAgeMs } from '../counters/driver-snapshot.ts';
 import { formatTime } from '../text/dates.ts';
 import { digitCount, groupDigits } from '../text/numbers.ts';
@@ -23,8 +24,8 @@ export function counterIdWidth({ maxCounterId }: DriverSnapshot): number {
 }
 
 /** `<id>: <value> - <label>` */
-export function counterLine({ id, value, label }: CounterRow, idWidth: number): string {
-  return `${String(id).padStart(idWidth)}: ${groupDigits(value).padStart(VALUE_WIDTH)} - ${printable(label)}`;
+export function counterLine({ id, exactValue, label }: CopiedCounter, idWidth: number): string {
+  return `${String(id).padStart(idWidth)}: ${groupDigits(exactValue).padStart(VALUE_WIDTH)} - ${printable(label)}`;
 }
 
 /** All lines of a snapshot. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Calculates how far each part of a stream is behind the previous one. Pure. @source aeron-samples/BacklogStat */
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import type { CounterRow } from '../counters/counter-row.ts';
-import { groupByStream, type StreamCounterRow, type StreamGroup } from '../counters/stream-key.ts';
+import type { CopiedCounter } from '../../observe/counter-table.ts';
+import { groupByStream, type StreamCounter, type StreamGroup } from '../counters/counter-facts.ts';
 
 /** All positions are stream positions in bytes. */
 export interface PublisherBacklog {
@@ -59,7 +59,7 @@ const TYPE = {
 const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(TYPE));
 
 /** By session, stream and channel. */
-export function streamBacklogs(counters: readonly CounterRow[]): StreamBacklog[] {
+export function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
   const groups = groupByStream(counters, STREAM_TYPE_IDS);
   const publishers = groups.flatMap(
     (group) => pairOf(group.counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT) ?? [],
@@ -103,12 +103,14 @@ function backlogOf(
 
 /** The counter of a subscriber refers to an image or a publication. The URI of that publication can differ from the subscriber's. */
 function subscriberOf(
-  { stream, value, referenceId }: StreamCounterRow,
+  { stream, value, referenceId }: StreamCounter,
   receiver: Pair | undefined,
   publishers: readonly Pair[],
 ): SubscriberBacklog {
   const publication =
-    receiver === undefined ? publishers.find(({ registrationId }) => registrationId === referenceId) : undefined;
+    receiver === undefined
+      ? publishers.find(({ registrationId }) => registrationId === Number(referenceId))
+      : undefined;
   const ahead = receiver?.bound ?? publication?.position;
   return {
     registrationId: stream.registrationId,
@@ -126,7 +128,7 @@ interface Pair {
 }
 
 /** A position and its bound. A missing one is 0. If there are several counters of a type, the last one is used. */
-function pairOf(counters: readonly StreamCounterRow[], positionType: number, boundType: number): Pair | undefined {
+function pairOf(counters: readonly StreamCounter[], positionType: number, boundType: number): Pair | undefined {
   const position = counters.findLast(({ typeId }) => typeId === positionType);
   const bound = counters.findLast(({ typeId }) => typeId === boundType);
   const registrationId = (position ?? bound)?.stream.registrationId;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS, localSocketAddressCounter } from '@aeron/codecs/internal';
 import { type DriverOfTest, ToolHarness } from '../testing/tool-harness.ts';
-import { counterFacts } from './counter-row.ts';
+import { counterFacts, groupByStream } from './counter-facts.ts';
 import { DriverView, heartbeatAgeMs, isDriverGone, takeSnapshot } from './driver-snapshot.ts';
-import { groupByStream } from './stream-key.ts';
 
 const STREAM = { registrationId: 5, sessionId: -7, streamId: 1001, channel: 'aeron:ipc' };
 

@@ -4,9 +4,9 @@
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
+import { type CopiedCounter, CounterTable } from '../../observe/counter-table.ts';
 import { type DriverFileCall, goneText, openCncFile } from '../driver-files.ts';
 import type { ToolCall, ToolPorts } from '../tool-call.ts';
-import { type CounterRow, readCounterRows } from './counter-row.ts';
 
 /** The facts in a driver's file at one moment. Times are epoch ms. */
 export interface DriverFacts {
@@ -23,7 +23,7 @@ export interface DriverFacts {
 
 export interface DriverSnapshot extends DriverFacts {
   readonly maxCounterId: number;
-  readonly counters: readonly CounterRow[];
+  readonly counters: readonly CopiedCounter[];
 }
 
 /** If the heartbeat is older than this, check whether another driver uses the directory. */
@@ -53,7 +53,7 @@ export class DriverView {
     return {
       ...driverFacts(cnc, this.#ports),
       maxCounterId: counters.maxCounterId,
-      counters: readCounterRows(counters),
+      counters: CounterTable.copyOf(counters).all,
     };
   }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Groups the position counters by stream. Pure. @source aeron-samples/StreamStat */
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import type { CounterRow } from '../counters/counter-row.ts';
-import { groupByStream, type StreamCounterRow } from '../counters/stream-key.ts';
+import type { CopiedCounter } from '../../observe/counter-table.ts';
+import { groupByStream, type StreamCounter } from '../counters/counter-facts.ts';
 
 export interface StreamPosition {
   /** Start of the counter's label, such as `pub-lmt`. */
@@ -33,7 +33,7 @@ const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
 ]);
 
 /** Sorted by session, stream and channel. */
-export function streamPositions(counters: readonly CounterRow[]): StreamPositions[] {
+export function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] {
   return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
     sessionId,
     streamId,
@@ -52,7 +52,7 @@ function nameOfLabel(label: string): string {
 }
 
 /** Labels truncate channels later than keys do. The label of a subscriber ends with the join position. */
-function channelOfLabel({ typeId, label }: StreamCounterRow): string {
+function channelOfLabel({ typeId, label }: StreamCounter): string {
   const start = label.indexOf('aeron:');
   if (start < 0) {
     return '';
