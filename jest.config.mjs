@@ -34,6 +34,7 @@ const onSources = {
   },
   setupFilesAfterEnv: ['<rootDir>/tools/jest/long-time-limit.ts'],
 };
+const inRealTime = { setupFilesAfterEnv: ['<rootDir>/tools/jest/long-timeouts.ts'] };
 const common = {
   rootDir,
   transform,
@@ -63,17 +64,17 @@ const projects = {
     testEnvironment: 'node',
   },
   sim: { ...onSources, testMatch: ['<rootDir>/tests/sim/**/*.test.ts'] },
-  system: { testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
+  system: { ...inRealTime, testMatch: ['<rootDir>/tests/system/**/*.test.ts'] },
   /** Whole clusters in processes. */
-  cluster: { testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
+  cluster: { ...inRealTime, testMatch: ['<rootDir>/tests/cluster/**/*.test.ts'] },
   /** aeron-view in Chromium, also beside the reference's driver. */
-  browser: { testMatch: ['<rootDir>/tests/browser/**/*.test.ts'] },
+  browser: { ...inRealTime, testMatch: ['<rootDir>/tests/browser/**/*.test.ts'] },
   packaging: {
     testMatch: ['<rootDir>/tests/packaging/**/*.test.ts'],
     globalSetup: '<rootDir>/tests/packaging/support/global-setup.ts',
     testEnvironmentOptions: { usesRegistry: true },
   },
-  interop: { testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
+  interop: { ...inRealTime, testMatch: ['<rootDir>/tests/interop/**/*.test.ts'] },
   readme: { testMatch: ['<rootDir>/tests/readme/**/*.test.ts'], testEnvironmentOptions: { usesRegistry: true } },
 };
 // These take minutes, or need options of V8, or more than Node and npm.

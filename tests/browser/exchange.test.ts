@@ -8,7 +8,6 @@ import { connect } from '@aeron/cluster/typed';
 import Database from 'libsql';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
-import { PATIENCE } from '../support/patience.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
@@ -35,7 +34,7 @@ afterAll(async () => {
 
 function start(name: string, ...args: string[]): Child {
   const program = join(ROOT, 'samples', 'dist', `exchange-${name}.js`);
-  return children[children.push(new Child(program, args, { env: { ...process.env, ...PATIENCE } })) - 1] as Child;
+  return children[children.push(new Child(program, args)) - 1] as Child;
 }
 
 function newKeys(...args: string[]): void {

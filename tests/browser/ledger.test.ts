@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
-import { PATIENCE } from '../support/patience.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 import { Viewer } from './support/viewer.ts';
@@ -32,7 +31,7 @@ async function submit(button: string, fields: Readonly<Record<string, string>>):
 
 it('opens accounts, transfers, explains a refusal, and shows what others do', async () => {
   const args = ['--directory', directory, '--self', await freeAddress(), '--http', '127.0.0.1:0'];
-  member = new Child(PROGRAM, args, { env: { ...process.env, ...PATIENCE } });
+  member = new Child(PROGRAM, args);
   viewer = await Viewer.launch();
   const url = await until(
     () => /ledger: (\S+)\n/.exec(member.stdout)?.[1],

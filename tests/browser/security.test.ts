@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
 import { freePort } from '../support/ports.ts';
-import { PATIENT_DRIVER, Traffic } from './support/traffic.ts';
+import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
@@ -19,7 +19,7 @@ async function start(name: string | undefined) {
   const keys = name && { securityKeyFile: join(folder, `${name}.key`), securityPeersFile: join(folder, `${name}.txt`) };
   const driver = await MediaDriver.launchEmbedded({
     ...keys,
-    properties: PATIENT_DRIVER,
+    properties: DRIVER_PROPERTIES,
     errorHandler: () => undefined,
   });
   const traffic = new Traffic(driver.aeronDirectoryName);

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page beside an archive, and beside a cluster that loses its leader. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Archive, ArchiveClient } from '@aeron/archive';
 import { MediaDriver } from '@aeron/driver';
-import { ClusterNodes } from '../cluster/support/cluster-nodes.ts';
 import { LedgerClient } from '../cluster/support/ledger-client.ts';
-import { CLUSTER_VERSION, ReferenceCluster } from '../interop/cluster/support/reference-cluster.ts';
+import { CLUSTER_VERSION, startReferenceNodes } from '../interop/cluster/support/reference-nodes.ts';
 import { compilePeer } from '../interop/support/reference-jar.ts';
-import { PATIENT_DRIVER, Traffic } from './support/traffic.ts';
+import { ReferencePeer } from '../interop/support/reference-peer.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
 let viewer: Viewer;
@@ -35,7 +38,7 @@ afterAll(() => viewer?.close());
 it('shows recordings, the disk, and a replay with its reader', async () => {
   const archiveDirectoryName = mkdtempSync(join(tmpdir(), 'aeron-archive-'));
   cleanUps.push(() => rmSync(archiveDirectoryName, { recursive: true, force: true }));
-  const { aeronDirectoryName } = closedAfterwards(await MediaDriver.launchEmbedded({ properties: PATIENT_DRIVER }));
+  const { aeronDirectoryName } = closedAfterwards(await MediaDriver.launchEmbedded({ properties: DRIVER_PROPERTIES }));
   closedAfterwards(await Archive.launch({ aeronDirectoryName, archiveDirectoryName, controlChannelEnabled: false }));
   const traffic = closedAfterwards(new Traffic(aeronDirectoryName));
   const archive = closedAfterwards(await ArchiveClient.connect({ aeron: await traffic.client('auditor') }));
@@ -55,7 +58,7 @@ it('shows recordings, the disk, and a replay with its reader', async () => {
 });
 
 it('shows members, sessions, and an election on the timeline', async () => {
-  await using nodes = await ClusterNodes.start();
+  await using nodes = await ClusterNodes.start({ properties: SHORT_TIMEOUTS.leader });
   await viewer.open(nodes.folder);
   await viewer.press(/^Clusters/);
   {
@@ -83,8 +86,10 @@ it('shows members, sessions, and an election on the timeline', async () => {
 
 it('shows the member and the archive of a Java node', async () => {
   compilePeer(CLUSTER_VERSION);
-  const { nodes } = closedAfterwards(await ReferenceCluster.start({ memberCount: 1 }));
-  await viewer.open(...nodes.map(({ directory }) => directory));
+  const peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
+  closedAfterwards({ close: () => peer.stop() });
+  await using nodes = await startReferenceNodes(peer);
+  await viewer.open(nodes.folder);
   await viewer.press(/^Clusters/);
   await viewer.sees(/Member 0 leader Term \d+ Appended [1-9]\d* Committed [1-9]\d* State active/);
   await viewer.press(/^Archives/);

@@ -7,7 +7,7 @@ import { compilePeer, missingTools } from '../interop/support/reference-jar.ts';
 import { REFERENCE_VERSIONS } from '../interop/support/reference-versions.ts';
 import { freePort } from '../support/ports.ts';
 import { runTool } from '../support/tools.ts';
-import { PATIENT_DRIVER, Traffic } from './support/traffic.ts';
+import { DRIVER_PROPERTIES, Traffic } from './support/traffic.ts';
 import { Viewer } from './support/viewer.ts';
 
 const [VERSION = ''] = REFERENCE_VERSIONS;
@@ -35,7 +35,7 @@ describe.each(['aeronmd', 'reference'] as const)('with the driver %s', (kind) =>
   let traffic: Traffic;
 
   beforeAll(async () => {
-    driver = await startDriver(kind, VERSION, PATIENT_DRIVER);
+    driver = await startDriver(kind, VERSION, DRIVER_PROPERTIES);
     traffic = new Traffic(driver.directory);
     const udp = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|alias=`;
     const streams = [
@@ -91,7 +91,7 @@ describe.each(['aeronmd', 'reference'] as const)('with the driver %s', (kind) =>
   });
 
   it('shows packet loss on the way to another machine', async () => {
-    const far = await startDriver(kind, VERSION, { ...PATIENT_DRIVER, ...LOSSES });
+    const far = await startDriver(kind, VERSION, { ...DRIVER_PROPERTIES, ...LOSSES });
     const farTraffic = new Traffic(far.directory);
     try {
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|alias=quotes`;

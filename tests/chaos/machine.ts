@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A machine with one member: a network namespace, an ext4 disk, and a supervisor that restarts a failed process. */
-import { type ChildProcess, execSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execSync } from 'node:child_process';
 import { appendFileSync, closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import koffi from 'koffi';
+import type { ClusterNodes } from '../support/cluster-nodes.ts';
+import { until } from '../support/until.ts';
 
 export const CLIENT_ADDRESS = '10.78.0.1';
 export const HEALTH_PORT = 8080;
@@ -43,11 +44,12 @@ export class Machine {
   /** How often the process has ended by itself. */
   exitCount = 0;
   readonly #outputFile: string;
-  #child: ChildProcess | undefined;
+  readonly #nodes: ClusterNodes;
   #restart: NodeJS.Timeout | undefined;
 
-  constructor(id: number, directory: string) {
+  constructor(id: number, directory: string, nodes: ClusterNodes) {
     const name = `m${id}`;
+    this.#nodes = nodes;
     this.id = id;
     this.name = name;
     this.address = `10.78.0.${10 + id}`;
@@ -64,45 +66,47 @@ export class Machine {
 
   /** No effect if the process runs. */
   start(): void {
-    if (this.#child !== undefined) {
+    if (this.#isRunning) {
       return;
     }
     clearTimeout(this.#restart);
     const env = {
-      ...process.env,
       AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER: 'ALLOW_ALL', // so that a replaced member may add itself
       ...this.environment,
       AERON_DIR: `/dev/shm/${this.name}`,
       CHAOS_REPORT_FILE: this.reportFile,
     };
-    const child = spawn('nsenter', [`--net=/run/netns/${this.name}`, process.execPath, ...this.program], { env });
-    this.#child = child;
-    for (const input of [child.stdout, child.stderr]) {
+    const [script = '', ...args] = this.program;
+    const command = ['nsenter', `--net=/run/netns/${this.name}`];
+    const child = this.#nodes.run(this.id, script, args, { env, command });
+    for (const input of [child.process.stdout, child.process.stderr].filter((each) => each !== null)) {
       createInterface({ input }).on('line', (line) =>
         appendFileSync(this.#outputFile, timed(`${this.name} ${line}\n`)),
       );
     }
-    child.on('exit', (status, signal) => {
-      if (this.#child === child) {
+    child.process.on('exit', (status, signal) => {
+      if (this.#isRunning && this.#nodes.node(this.id) === child) {
         console.log(timed(`${this.name} has ended by itself: status=${status ?? signal}`));
         this.exitCount++;
-        this.#child = undefined;
+        void this.#nodes.expectEnd(this.id);
         this.#restart = setTimeout(() => this.start(), RESTART_DELAY_MS);
       }
     });
   }
 
   signal(signal: NodeJS.Signals): void {
-    this.#child?.kill(signal);
+    if (this.#isRunning) {
+      this.#nodes.node(this.id).signal(signal);
+    }
   }
 
-  async stop(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    const child = this.#child;
-    this.#child = undefined;
+  /** @throws Error if the process does not end within a minute. */
+  async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     clearTimeout(this.#restart);
-    if (child !== undefined) {
-      child.kill(signal);
-      await once(child, 'exit', { signal: AbortSignal.timeout(60_000) });
+    if (this.#isRunning) {
+      const child = this.#nodes.node(this.id);
+      const ending = signal === 'SIGKILL' ? this.#nodes.kill(this.id) : this.#nodes.stop(this.id);
+      await Promise.race([ending, until(() => !child.isRunning, `${this.name} ends after ${signal}`)]);
     }
   }
 
@@ -138,6 +142,10 @@ export class Machine {
     } catch {
       return { isReady: false };
     }
+  }
+
+  get #isRunning(): boolean {
+    return this.#nodes.runningIds.includes(this.id);
   }
 
   #nft(command: string): void {

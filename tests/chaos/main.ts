@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SeededRandom } from '@aeron/core/testing';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { ExchangeWorkload } from './exchange-workload.ts';
 import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
@@ -83,7 +84,8 @@ async function run(directory: string): Promise<void> {
   console.log(`chaos: seed=${options.seed} members=${options.members} directory=${directory}`);
   createNetwork();
   const random = new SeededRandom(options.seed);
-  const machines = Array.from({ length: options.members }, (_, id) => new Machine(id, directory));
+  const nodes = await ClusterNodes.plan({ count: options.members });
+  const machines = nodes.memberIds.map((id) => new Machine(id, directory, nodes));
   const workload = new ChosenWorkload(machines, directory);
   for (const machine of machines) {
     machine.program = workload.program(machine);

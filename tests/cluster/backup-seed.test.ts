@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** With a real process, because a simulation takes a log that begins anew for a lost one. */
-import { ClusterNodes } from './support/cluster-nodes.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { clusterTool } from './support/cluster-tool.ts';
 
 it('reconfigure changes term length and MTU of the log, and keeps the state', async () => {
@@ -24,7 +24,7 @@ it('reconfigure changes term length and MTU of the log, and keeps the state', as
   expect(await tool('reconfigure')).toMatch(/^0 .*is prepared for a new log/s);
   await ended;
   expect(await tool('reconfigure')).toMatch(/^0 .*already prepared/);
-  await nodes.startNode(0, { 'aeron.cluster.log.channel': 'aeron:udp?term-length=128k|mtu=1024' });
+  await nodes.runProgram(0, { 'aeron.cluster.log.channel': 'aeron:udp?term-length=128k|mtu=1024' });
   expect(await ask('8')).toBe('8@2');
   expect(await tool('recovery-plan', '1')).toContain('termBufferLength=131072, mtuLength=1024');
   expect(await tool('no-such-command')).toMatch(/^255 Unknown command/);

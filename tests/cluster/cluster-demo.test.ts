@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs `npm start -- cluster`, and the clients of the samples against their services, as users do. */
+
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
 import { Child } from '../support/child.ts';
-import { freePort } from '../support/ports.ts';
+import { freeAddress } from '../support/ports.ts';
 import { killSamples, SAMPLES_FOLDER, Sample } from '../support/sample.ts';
+import { SHORT_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+// The demo kills a leader.
+useTimeouts(SHORT_TIMEOUTS.leader);
 
 const PROGRAM = join(__dirname, '..', '..', 'packages', 'cluster', 'dist', 'bin', 'aeron-cluster.js');
 /** Default size of a terminal. */
@@ -45,12 +50,7 @@ function isAlive(pid: number): boolean {
 }
 
 it('npm start -- cluster loses nothing when it kills the leader, and leaves nothing behind', async () => {
-  const demo = start(
-    join(SAMPLES_FOLDER, 'cluster-demo.js'),
-    // A busy machine must not look like a dead leader.
-    ['--messages', '1000', '-Daeron.cluster.leader.heartbeat.timeout=10s'],
-    { TMPDIR: folder },
-  );
+  const demo = start(join(SAMPLES_FOLDER, 'cluster-demo.js'), ['--messages', '1000'], { TMPDIR: folder });
   const { code, stdout, stderr } = await demo.ended;
   expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
   const killed = Number(/^Half of them .* kill -9 (\d+)$/m.exec(stdout)?.[1]);
@@ -73,7 +73,7 @@ describe('the samples on one node', () => {
 
   /** @returns options for clients. */
   async function startNode(service: string): Promise<{ readonly node: Child; readonly options: readonly string[] }> {
-    const basePort = await freePort();
+    const basePort = Number((await freeAddress()).split(':')[1]);
     const options = ['--nodes', '1', '--base-port', `${basePort}`, '--directory', join(folder, service)];
     const node = start(PROGRAM, ['dev', ...options, join(SAMPLES_FOLDER, `${service}.js`)]);
     await until(
@@ -82,7 +82,7 @@ describe('the samples on one node', () => {
       LIMIT_MS,
     );
     const ingress = `0=localhost:${basePort + INGRESS_OFFSET}`;
-    return { node, options: ['-p', driver.aeronDirectoryName, '-i', ingress, '-Daeron.cluster.message.timeout=60s'] };
+    return { node, options: ['-p', driver.aeronDirectoryName, '-i', ingress] };
   }
 
   async function pressCtrlC(node: Child, service: string): Promise<void> {

@@ -3,7 +3,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterClient } from '@aeron/cluster';
-import { ClusterNodes } from './support/cluster-nodes.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 const service = join(__dirname, 'programs', 'trial-service.mjs');
 const ENDED_BY_SIGTERM = 143;
@@ -36,7 +36,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
 
 it('runs several services, gives the archive its own thread on request, and ends in order', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
-  await nodes.startNode(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
+  await nodes.runProgram(0, { 'aeron.archive.threading.mode': 'SHARED' }, [service]);
   const client = await nodes.connect();
   await ask(client, 'describe', 'serviceId=0');
   await ask(client, 'describe', 'serviceId=1');
@@ -48,15 +48,17 @@ it('runs several services, gives the archive its own thread on request, and ends
 
 it('takes properties files and presets, and names sync level 0', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
-  await nodes.startNode(0, {}, ['reference.properties']);
+  await nodes.runProgram(0, {}, ['reference.properties']);
   await ask(await nodes.connect(), 'hello');
-  const { stdout, stderr } = await nodes.stop(0);
+  const node = nodes.node(0);
+  await nodes.stop(0);
+  const { stdout, stderr } = node;
   expect(stdout + stderr).toContain('WARNING: aeron.archive.file.sync.level=0');
 });
 
 it('deletes old snapshots by default, because its service takes snapshots', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
-  await nodes.startNode(0, {
+  await nodes.runProgram(0, {
     'aeron.cluster.snapshot.log.length': '32',
     'aeron.cluster.retention.interval': '100ms',
   });
@@ -69,7 +71,7 @@ it('deletes old snapshots by default, because its service takes snapshots', asyn
 
 it('runs each part in a process of its own, and reports the end of a service in the words of the reference', async () => {
   await using nodes = await ClusterNodes.plan(OPTIONS);
-  await nodes.startNode(0, {}, ['--parts', 'driver']);
+  await nodes.runProgram(0, {}, ['--parts', 'driver']);
   const children = [];
   for (const part of ['archive', 'module', 'service']) {
     const child = nodes.spawn(0, {}, ['--parts', part]);

@@ -4,14 +4,10 @@
  * prints the pauses.
  */
 import { ClusterTool } from '@aeron/cluster';
-import { ClusterNodes } from './support/cluster-nodes.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 import { LedgerClient } from './support/ledger-client.ts';
 
 const PROPERTIES = {
-  // No member fails here, so a busy machine need not cause an election or end a leadership transfer.
-  'aeron.cluster.leader.heartbeat.timeout': '15s',
-  'aeron.cluster.startup.canvass.timeout': '30s',
-  'aeron.cluster.leadership.transfer.timeout': '15s',
   'aeron.cluster.retention.snapshots': '1',
   'aeron.cluster.retention.interval': '200ms',
   'aeron.archive.segment.file.length': '262144',

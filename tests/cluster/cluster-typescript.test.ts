@@ -2,7 +2,7 @@
 /** `aeron-cluster` loads TypeScript that Node can't load, and says why a module fails. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClusterNodes } from './support/cluster-nodes.ts';
+import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 jest.setTimeout(300_000);
 
@@ -35,7 +35,7 @@ it('runs a service with an enum and an import by its compiled name, and its stac
   client.offerQuery('');
   const answers = await Promise.all([client.request('a', () => true), client.query('b', () => true)]);
   expect(answers.map((answer) => answer.text())).toEqual(['log', 'barrier']);
-  expect((await nodes.stop(0)).stderr).toMatch(/in onQuery: empty query.*service\.ts:7/s);
+  expect((await nodes.stop(0))?.stderr).toMatch(/in onQuery: empty query.*service\.ts:7/s);
 });
 
 it.each([

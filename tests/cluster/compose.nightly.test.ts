@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by packaging/container, and sim/cluster-nodes/traps for a member that returns at a new address.
 /** The commands and settings of container/compose.cluster.yaml and of the Dockerfile, in network namespaces. Needs Linux, root and iproute2. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Child } from '../support/child.ts';
 import { namespacesProblem } from '../support/namespaces.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { ComposeEngine } from './support/compose-engine.ts';
+
+useShippedTimeouts();
 
 const NODES = ['node0', 'node1', 'node2'];
 const DOCTOR = ['aeron-cluster', 'config', 'doctor'];

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, sim/cluster-nodes/budgets proves the limits. This test measures what is left for an honest client, with default settings.
+
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,9 @@ import { testKey } from '../../packages/driver/src/testing/security-harness.ts';
 import { Child } from '../support/child.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freeAddress, freePort } from '../support/ports.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
+
+useShippedTimeouts();
 
 const ROOT = join(__dirname, '..', '..');
 const WARM_UP_MS = 5000;

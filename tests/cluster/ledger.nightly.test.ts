@@ -7,13 +7,11 @@ import { join } from 'node:path';
 import { connect } from '@aeron/cluster/typed';
 import { v2 } from '../../samples/src/ledger/ledger.ts';
 import { Child } from '../support/child.ts';
-import { PATIENCE } from '../support/patience.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
 const ROOT = join(__dirname, '..', '..');
 const LIMIT_MS = 240_000;
-const SETTINGS = { ...PATIENCE, AERON_CLUSTER_SESSION_TIMEOUT: '60s' };
 
 jest.setTimeout(900_000);
 
@@ -31,7 +29,7 @@ afterEach(async () => {
 });
 
 function start(program: string, ...args: string[]): Child {
-  const child = new Child(join(ROOT, program), args, { env: { ...process.env, ...SETTINGS } });
+  const child = new Child(join(ROOT, program), args);
   children.push(child);
   return child;
 }

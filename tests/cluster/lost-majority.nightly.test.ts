@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, sim/cluster-nodes/lost-majority proves the same.
-import { ChangingCluster, LIMIT_MS } from './support/changing-cluster.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
+import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';
+
+useShippedTimeouts();
 
 jest.setTimeout(2 * LIMIT_MS);
 
 it('after the loss of the majority, a member goes on as a new cluster, and grows again', async () => {
-  await using cluster = new ChangingCluster();
+  await using cluster = await MemberChanges.plan();
   await cluster.found();
   await cluster.add(2);
   await cluster.forceNewest();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three members and 1,000 clients on real sockets. Only directories and addresses differ from the defaults.
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Child } from '../support/child.ts';
 import { heldByLogs } from '../support/held-memory.ts';
 import { freeAddress, freePort } from '../support/ports.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useShippedTimeouts();
 
 const CLIENT_COUNT = 1000;
 const DRIVER_COUNT = 2;

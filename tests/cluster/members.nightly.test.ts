@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by cluster/members and sim/cluster-nodes/members.
-import { ChangingCluster, LIMIT_MS } from './support/changing-cluster.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
+import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';
+
+useShippedTimeouts();
 
 jest.setTimeout(4 * LIMIT_MS);
 
 it('a cluster grows from 1 to 3 to 5, gets five new machines and shrinks to 3, and no call waits for 3 s', async () => {
-  await using cluster = new ChangingCluster();
+  await using cluster = await MemberChanges.plan();
   await cluster.found();
   await cluster.add(2);
   await cluster.add(2);

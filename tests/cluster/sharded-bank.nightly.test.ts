@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands of docs/guides/cluster-sharding.md. In CI, sim/typed/shards tests the same rules under faults.
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useShippedTimeouts();
 
 const PROGRAM = join(__dirname, '..', '..', 'samples', 'dist', 'sharded-bank.js');
 const LIMIT_MS = 120_000;

@@ -7,10 +7,9 @@ import { ClusterTool } from '@aeron/cluster';
 import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 import { Child } from '../support/child.ts';
-import { PATIENCE } from '../support/patience.ts';
 import { freeAddress } from '../support/ports.ts';
 import { until } from '../support/until.ts';
-import { LIMIT_MS } from './support/changing-cluster.ts';
+import { LIMIT_MS } from './support/member-changes.ts';
 
 jest.setTimeout(LIMIT_MS);
 
@@ -30,7 +29,7 @@ function start(self: string, more: Partial<ServeOptions> = {}): void {
   const directory = join(folder, String(members.length));
   const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, ...more };
   const program = join(__dirname, 'programs', 'ledger-member.mjs');
-  members.push(new Child(program, [JSON.stringify(options)], { env: { ...process.env, ...PATIENCE } }));
+  members.push(new Child(program, [JSON.stringify(options)]));
 }
 
 it('a standby serves queries and events, also after its leader has died', async () => {

@@ -13,13 +13,6 @@ const MIB = 1024 ** 2;
 const SNAPSHOT_LOG_LENGTH = 128 * MIB;
 const TEXT = 'x'.repeat(400_000);
 
-/** Longer than any pause of a busy machine. */
-const PATIENCE = {
-  'aeron.client.liveness.timeout': '60s',
-  'aeron.publication.unblock.timeout': '70s',
-  'aeron.driver.timeout': '60000',
-};
-
 const directory = mkdtempSync(join(tmpdir(), 'aeron-typed-'));
 
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -31,7 +24,7 @@ function diskUse(): number {
 
 it('disk use stays bounded by default', async () => {
   const service = defineService({ version: 1 }).command('take', v.string(), () => undefined);
-  await using member = await serve(service, { directory, self: await freeAddress(), properties: PATIENCE });
+  await using member = await serve(service, { directory, self: await freeAddress() });
   const client = await member.connect({ connectTimeoutMs: 120_000 });
   for (let round = 1; round <= 4; round++) {
     for (let length = 0; length < 1.02 * SNAPSHOT_LOG_LENGTH; length += 4 * TEXT.length) {

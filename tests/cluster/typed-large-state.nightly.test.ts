@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Typed services with millions of rows, in real processes with default settings. */
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,10 @@ import { connect } from '@aeron/cluster/typed';
 import { CASH, v2 } from '../../samples/src/exchange/exchange.ts';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useShippedTimeouts();
 
 const ROOT = join(__dirname, '..', '..');
 const LIMIT_MS = 600_000;

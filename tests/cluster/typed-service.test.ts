@@ -29,10 +29,6 @@ afterAll(async () => {
 function propertiesOf(directory: string) {
   return {
     'aeron.dir': join(directory, 'driver'),
-    // Longer than any pause of a busy machine.
-    'aeron.client.liveness.timeout': '60s',
-    'aeron.publication.unblock.timeout': '70s',
-    'aeron.driver.timeout': '60000',
     'aeron.term.buffer.length': '1m',
     'aeron.ipc.term.buffer.length': '1m',
     'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',

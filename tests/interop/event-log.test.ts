@@ -3,6 +3,7 @@
  * Our event log and that of the reference up to 1.52: records and text lines in both directions, and what drivers of both
  * implementations log for the same actions.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,6 +22,7 @@ import {
 import { EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { freshDirectory } from './support/driver-directories.ts';
 import { startDriver } from './support/drivers.ts';
 import {
@@ -127,9 +129,10 @@ async function recordsOf(
     'aeron.ReceiveChannelEndpoint.supplier': 'io.aeron.driver.ext.DebugReceiveChannelEndpointSupplier',
     'aeron.debug.receive.data.loss.rate': '0.3',
     'aeron.debug.receive.data.loss.seed': '4711',
-    'aeron.image.liveness.timeout': '500ms',
+    // The events of both timeouts are among those that are compared.
+    ...SHORT_TIMEOUTS.client,
+    ...SHORT_TIMEOUTS.sender,
     'aeron.publication.linger.timeout': '2s',
-    'aeron.client.liveness.timeout': '3s',
     'aeron.ipc.term.buffer.length': '64k',
   });
   const ended = new Promise((resolve) => driver.once('exit', resolve));

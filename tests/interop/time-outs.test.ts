@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients and drivers of both implementations that stop: how the other side reacts, and what it reports. */
+import { LONG_TIMEOUT_MS, SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
@@ -8,8 +9,8 @@ import { Setting } from './support/setting.ts';
 
 const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
-const LIVENESS_TIMEOUT_MS = 2000;
-const QUICK = { 'aeron.timer.interval': '100ms', 'aeron.client.liveness.timeout': `${LIVENESS_TIMEOUT_MS}ms` };
+const TIMER = { 'aeron.timer.interval': '100ms' };
+const QUICK = { ...TIMER, ...SHORT_TIMEOUTS.client };
 const DRIVER_TIMEOUT_MS = 1500;
 const CLIENT_TIMEOUTS_COUNTER = 24;
 
@@ -48,14 +49,14 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
         await eventually('counter gone', async () => !(await observer.counters()).has(counterId));
         expect((await observer.counters()).get(CLIENT_TIMEOUTS_COUNTER)?.value).toBe(1);
         // The driver counts from the last heartbeat, and the client from its last duty cycle, which is later.
-        await eventually('the timeout of the client', () => Date.now() - suspendedMs > LIVENESS_TIMEOUT_MS + 100);
+        await eventually('the timeout of the client', () => Date.now() - suspendedMs > SHORT_TIMEOUT_MS + 100);
         await client.resume();
         await awaitEvent(client, /^error (ClientTimeout|ConductorServiceTimeout)(Exception|Error)$/);
         await expectClosed(client);
       });
 
       it('a client that closes is removed at once, and no timeout is counted', async () => {
-        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const driver = await setting.driver(driverKind, TIMER);
         const [client, observer] = [await setting.client(clientKind, driver), await setting.client('node', driver)];
         await observer.addSubscription('s', CHANNEL, 1);
         await client.addExclusivePublication('p', CHANNEL, 1);
@@ -68,7 +69,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       });
 
       it('a killed driver is noticed after the timeout', async () => {
-        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const driver = await setting.driver(driverKind, TIMER);
         const client = await setting.client(clientKind, driver, DRIVER_TIMEOUT_MS);
         await client.addPublication('p', CHANNEL, 1);
         await driver.kill();
@@ -77,13 +78,13 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
       });
 
       it('a driver that shuts down is noticed at once', async () => {
-        const driver = await setting.driver(driverKind, { ...QUICK, 'aeron.client.liveness.timeout': '10s' });
+        const driver = await setting.driver(driverKind, TIMER);
         const client = await setting.client(clientKind, driver);
         await client.addPublication('p', CHANNEL, 1);
         const endedMs = Date.now();
         await driver.close();
         await awaitEvent(client, /^error DriverTimeout(Exception|Error)$/);
-        expect(Date.now() - endedMs).toBeLessThan(8 * SECONDS); // the driver timeout is 10 s
+        expect(Date.now() - endedMs).toBeLessThan(LONG_TIMEOUT_MS / 2); // not by the driver timeout
         await expectClosed(client);
       });
     },

@@ -10,7 +10,7 @@ import { clientOf, Setting } from './support/setting.ts';
 import { eventually } from './support/wait.ts';
 
 const SECONDS = 1000;
-const SETTINGS = { 'aeron.timer.interval': '100ms', 'aeron.image.liveness.timeout': '2s' };
+const SETTINGS = { 'aeron.timer.interval': '100ms' };
 const TERM_LIMIT = 'aeron.driver.peer.max.term.length';
 const SEND_CHANNEL_STATUS_TYPE_ID = 6;
 const IMAGE_REJECTED = 13;

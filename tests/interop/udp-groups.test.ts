@@ -20,9 +20,6 @@ const TAG = -7;
 
 const TIMES = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '2s',
-  'aeron.publication.connection.timeout': '2s',
-  'aeron.flow.control.receiver.timeout': '2s',
   // An ended image is kept for five timer intervals.
   'aeron.rcv.status.message.timeout': '50ms',
 };

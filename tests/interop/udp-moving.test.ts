@@ -2,6 +2,7 @@
 /** Drivers that move to another address with the same name, in both directions. */
 
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { systemCounter } from './support/driver-counters.ts';
@@ -13,8 +14,8 @@ import { eventually } from './support/wait.ts';
 const SECONDS = 1000;
 const SETTINGS = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '1s',
-  'aeron.publication.connection.timeout': '1s',
+  ...SHORT_TIMEOUTS.sender,
+  ...SHORT_TIMEOUTS.receiver,
 };
 const RESOLVER_CACHE_TYPE_ID = 16;
 

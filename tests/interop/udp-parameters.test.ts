@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import { boundAddress, streamCounter, systemCounter } from './support/driver-counters.ts';
 import type { DriverKind } from './support/drivers.ts';
@@ -15,8 +16,6 @@ import { eventually } from './support/wait.ts';
 const SECONDS = 1000;
 const TIMES = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '1s',
-  'aeron.publication.connection.timeout': '2s',
   // An ended image is kept for five timer intervals.
   'aeron.rcv.status.message.timeout': '50ms',
 };
@@ -203,36 +202,48 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
         [...(await subscriber.counters()).values()].every(({ label }) => !label.includes(start)),
       );
 
-    it('eos=false: no end of stream, the image ends with its timeout', async () => {
-      await subscribe('s');
-      await publish('p', '|eos=false');
-      await connected();
-      await exchange(0, 50);
-      const startMs = performance.now();
-      await publisher.closePublication('p');
-      await eventually('image gone', async () => {
-        const [image] = await subscriber.images('s');
-        expect(image?.isEndOfStream ?? false).toBe(false);
-        return image === undefined;
-      });
-      expect(performance.now() - startMs).toBeGreaterThan(500);
-      await subscriber.closeSubscription('s');
-    });
+    describe('with a receiver that soon gives up a silent sender', () => {
+      let patient: InteropClient;
 
-    it.each([true, false])('rejoin=%s: whether a session can join again after a timeout', async (isRejoin) => {
-      await subscribe('s', `|rejoin=${isRejoin}`);
-      await publish('p', '|eos=false|session-id=421');
-      await connected();
-      await publisher.closePublication('p');
-      await subscriber.awaitImages('s', 0);
-      await again(() => publish('p', '|session-id=421'));
-      // Its SETUP frames follow those of the first session, so the first one was handled when this image exists.
-      await publish('later', '|session-id=422');
-      await eventually('later image', async () => (await sessions()).includes(422));
-      await (isRejoin ? subscriber.awaitImages('s', 2) : Promise.resolve());
-      expect((await sessions()).includes(421)).toBe(isRejoin);
-      await publisher.closePublication('later');
-      await closeAll();
+      beforeAll(async () => {
+        patient = subscriber;
+        subscriber = await setting.client('node', await setting.driver(to, { ...TIMES, ...SHORT_TIMEOUTS.sender }));
+      }, 60 * SECONDS);
+      afterAll(() => {
+        subscriber = patient;
+      });
+
+      it('eos=false: no end of stream, the image ends with its timeout', async () => {
+        await subscribe('s');
+        await publish('p', '|eos=false');
+        await connected();
+        await exchange(0, 50);
+        const startMs = performance.now();
+        await publisher.closePublication('p');
+        await eventually('image gone', async () => {
+          const [image] = await subscriber.images('s');
+          expect(image?.isEndOfStream ?? false).toBe(false);
+          return image === undefined;
+        });
+        expect(performance.now() - startMs).toBeGreaterThan(500);
+        await subscriber.closeSubscription('s');
+      });
+
+      it.each([true, false])('rejoin=%s: whether a session can join again after a timeout', async (isRejoin) => {
+        await subscribe('s', `|rejoin=${isRejoin}`);
+        await publish('p', '|eos=false|session-id=421');
+        await connected();
+        await publisher.closePublication('p');
+        await subscriber.awaitImages('s', 0);
+        await again(() => publish('p', '|session-id=421'));
+        // Its SETUP frames follow those of the first session, so the first one was handled when this image exists.
+        await publish('later', '|session-id=422');
+        await eventually('later image', async () => (await sessions()).includes(422));
+        await (isRejoin ? subscriber.awaitImages('s', 2) : Promise.resolve());
+        expect((await sessions()).includes(421)).toBe(isRejoin);
+        await publisher.closePublication('later');
+        await closeAll();
+      });
     });
 
     const sessions = async (): Promise<number[]> => (await subscriber.images('s')).map(({ sessionId }) => sessionId);

@@ -2,6 +2,7 @@
 /** Drivers that restart with the same session, in both directions. */
 
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';
@@ -11,8 +12,8 @@ import { eventually } from './support/wait.ts';
 const SECONDS = 1000;
 const SETTINGS = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '1s',
-  'aeron.publication.connection.timeout': '1s',
+  ...SHORT_TIMEOUTS.sender,
+  ...SHORT_TIMEOUTS.receiver,
 };
 const SESSION_ID = 501;
 

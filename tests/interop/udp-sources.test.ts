@@ -15,8 +15,6 @@ import { eventually } from './support/wait.ts';
 const SECONDS = 1000;
 const SETTINGS = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '2s',
-  'aeron.publication.connection.timeout': '2s',
   // An ended image is kept for five timer intervals.
   'aeron.rcv.status.message.timeout': '50ms',
   // 1.46.9 includes response channels.

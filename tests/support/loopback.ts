@@ -37,7 +37,6 @@ export class Loopback {
       publicationTermBufferLength: '64k',
       ipcTermBufferLength: '64k',
       timerIntervalNs: '20ms',
-      imageLivenessTimeoutNs: process.env['AERON_IMAGE_LIVENESS_TIMEOUT'] ?? '2s', // see long-timeouts.ts
       publicationLingerTimeoutNs: '100ms',
       notice: (_stream, text) => errors.push(new Error(text)),
       errorHandler: report,

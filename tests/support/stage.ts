@@ -17,18 +17,10 @@ export const PROGRAMS = join(ROOT, 'tests', 'system', 'programs');
 const SHARED_MEMORY = '/dev/shm';
 const PREFIX = 'aeron-system-';
 
-/** Timeouts of the drivers for silent clients and for their claims. They are longer than any pause of a busy machine. */
-export const CLIENT_LIVENESS_MS = 3000;
-export const UNBLOCK_MS = 3500;
-export const DRIVER_TIMEOUT_MS = 3000;
-
 const SETTINGS: Readonly<Record<string, string>> = {
   'aeron.timer.interval': '20ms',
-  'aeron.client.liveness.timeout': `${CLIENT_LIVENESS_MS}ms`,
-  'aeron.publication.unblock.timeout': `${UNBLOCK_MS}ms`,
   'aeron.publication.linger.timeout': '100ms',
   'aeron.counters.free.to.reuse.timeout': '500ms',
-  'aeron.driver.timeout': String(DRIVER_TIMEOUT_MS),
   'aeron.ipc.term.buffer.length': '64k',
   'aeron.dir.delete.on.shutdown': 'true',
 };
@@ -58,7 +50,7 @@ export class Stage {
     return folder;
   }
 
-  /** Starts aeronmd and waits until it is ready. `settings` are added to short timeouts and terms of 64 KiB. */
+  /** Starts aeronmd and waits until it is ready. `settings` are added to short timer intervals and terms of 64 KiB. */
   async startDriver(directory: string, settings: DriverSettings = {}, options: ChildOptions = {}): Promise<Child> {
     return untilServing(this.launchDriver(directory, settings, options), directory);
   }

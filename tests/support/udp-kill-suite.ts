@@ -5,6 +5,7 @@
  */
 
 import { freePort } from './ports.ts';
+import { SHORT_TIMEOUTS } from './timeouts.ts';
 import { Flow, type PublishingEnd } from './udp-flow.ts';
 import { type Peer, Scene } from './udp-scene.ts';
 
@@ -12,9 +13,8 @@ jest.setTimeout(120_000);
 
 const REPLACEMENT = { 'aeron.dir.delete.on.start': 'true' }; // otherwise it would wait until the heartbeat of the killed driver has expired
 const TIMEOUTS = {
-  'aeron.publication.connection.timeout': '1s',
-  'aeron.image.liveness.timeout': '2s',
-  'aeron.flow.control.receiver.timeout': '1s',
+  ...SHORT_TIMEOUTS.sender,
+  ...SHORT_TIMEOUTS.receiver,
 };
 
 async function disconnected({ client, handle }: PublishingEnd): Promise<void> {

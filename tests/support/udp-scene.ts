@@ -47,9 +47,6 @@ const SETTINGS: DriverSettings = {
   'aeron.untethered.window.limit.timeout': '200ms',
   'aeron.untethered.linger.timeout': '100ms',
   'aeron.untethered.resting.timeout': '200ms',
-  // No process dies here, so long timeouts are safe on a busy machine.
-  'aeron.client.liveness.timeout': '30s',
-  'aeron.publication.unblock.timeout': '40s',
 };
 
 export class Scene {

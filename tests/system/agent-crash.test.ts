@@ -3,6 +3,7 @@
  * Crashes each agent of a driver in each threading mode. The crash must be reported, the rest of the driver must shut down, its clients
  * must notice at once, and the next driver must be able to start.
  */
+
 import { createSocket } from 'node:dgram';
 import { existsSync } from 'node:fs';
 import { Aeron } from '@aeron/client';
@@ -10,6 +11,7 @@ import { MediaDriver } from '@aeron/driver';
 import { CELLS, provoke, STREAM, suppliersModule, type Way } from '../support/agent-crashes.ts';
 import { freePort } from '../support/ports.ts';
 import { Stage } from '../support/stage.ts';
+import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -67,7 +69,7 @@ describe('an embedded driver', () => {
       expect(notices.join()).toMatch(/media driver failed/);
       const endedMs = Date.now();
       await until(() => aeron.isClosed, 'the end of the client');
-      expect(Date.now() - endedMs).toBeLessThan(8000); // much less than the driver timeout
+      expect(Date.now() - endedMs).toBeLessThan(LONG_TIMEOUT_MS / 2); // not by the driver timeout
       expect(clientErrors.map(({ message }) => message)).toContainEqual(expect.stringContaining('has been shutdown'));
       expect(existsSync(driver.aeronDirectoryName)).toBe(false);
       expect(await isPortFree(port)).toBe(true);

@@ -27,8 +27,6 @@ async function openArchive(stage: Stage) {
     `-Daeron.archive.dir=${stage.newFolder()}`,
     `-Daeron.archive.control.channel=${controlChannel}`,
     '-Daeron.archive.segment.file.length=128k',
-    '-Daeron.archive.connect.timeout=30s',
-    '-Daeron.archive.message.timeout=60s',
   ];
   const start = async () => {
     const started = stage.start(AERON_ARCHIVE, args);

@@ -2,10 +2,9 @@
 /** A media driver and an archive that were launched together: in the hands of the application, and when one of them ends. */
 import { existsSync } from 'node:fs';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
-import { useLongTimeouts } from '../support/long-timeouts.ts';
 import { onStage, type Stage } from '../support/stage.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 function optionsOn(stage: Stage) {
   return {

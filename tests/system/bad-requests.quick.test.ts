@@ -6,9 +6,8 @@
 import { Aeron, type ConcurrentPublication, RegistrationError, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';
 import { DriverView } from '../support/driver-view.ts';
-import { useLongTimeouts } from '../support/long-timeouts.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 const STREAM = 1001;
 

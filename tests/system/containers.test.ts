@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Programs in containers, with directories that are removed, and with options of Node. */
+
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { servingPid } from '../support/driver-view.ts';
 import { expectToSurviveRestarts, itWithMounts, withMounts } from '../support/own-mounts.ts';
 import { onStage, PROGRAMS, type Stage } from '../support/stage.ts';
 import { describeOnLinux, freePorts, type Start } from '../support/starts.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -130,6 +132,7 @@ describe('options of Node', () => {
 
   it('--inspect lets aeron.debug.timeout replace the timeouts', async () => {
     await onStage(async (stage) => {
+      useShippedTimeouts();
       const launch = "MediaDriver.launchEmbedded({ properties: { 'aeron.debug.timeout': '600s' } })";
       const code = `import('@aeron/driver').then(({ MediaDriver }) => ${launch}).then(({ config }) => {
         console.log(config.clientLivenessTimeoutNs / 1e9 + ' ' + config.publicationUnblockTimeoutNs / 1e9);

@@ -3,12 +3,11 @@
 
 import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { DriverView } from '../support/driver-view.ts';
-import { useLongTimeouts } from '../support/long-timeouts.ts';
 import { Loopback } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 const STREAM_ID = 1001;
 const EXPECTED_TYPE_IDS = [1, 2, 3, 4, 5, 6, 7, 9, 10, 11, 12, 13, 14, 17, 18, 19, 20];

@@ -3,6 +3,7 @@
  * Event logging of real drivers: in each threading mode, to rolling files, and with changes at run time. Also checks that no secret is
  * logged.
  */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import type { Child } from '../support/child.ts';
 import { servingPid } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
 import { onStage, PROGRAMS, type Stage, stopDriver } from '../support/stage.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -97,7 +99,7 @@ describe('the log of a driver', () => {
           'aeron.ReceiveChannelEndpoint.supplier': 'debug',
           'aeron.debug.receive.data.loss.rate': '0.1',
           'aeron.debug.receive.data.loss.seed': '4711',
-          'aeron.image.liveness.timeout': '500ms',
+          ...SHORT_TIMEOUTS.sender,
           'aeron.publication.linger.timeout': '2s', // several heartbeats, because one may be lost
         };
         const driver = await startLogging(stage, directory, settings, { AERON_EVENT_LOG: 'all,NOPE' });

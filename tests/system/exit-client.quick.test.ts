@@ -5,11 +5,10 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { useLongTimeouts } from '../support/long-timeouts.ts';
 import { Loopback, type LoopbackNode } from '../support/loopback.ts';
 import { until } from '../support/until.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 const CHANNEL = 'aeron:ipc';
 

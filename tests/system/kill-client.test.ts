@@ -3,11 +3,15 @@
  * Kills (kill -9) or suspends clients at the worst moments. All other clients must go on: no committed message is lost or reordered,
  * nothing is blocked for longer than the timeouts allow, and all resources of the dead client are released.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RemoteClient } from '../support/remote-client.ts';
-import { CLIENT_LIVENESS_MS, onStage, type Stage, stopDriver, UNBLOCK_MS } from '../support/stage.ts';
+import { onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS, SHORT_UNBLOCK_TIMEOUT_MS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useTimeouts(SHORT_TIMEOUTS.client);
 
 jest.setTimeout(180_000);
 
@@ -70,7 +74,7 @@ describe('a killed publisher', () => {
       const killedMs = Date.now();
       await doomed.child.kill();
       await untilReceived(subscriber, images, { 1: 45, 2: 80 });
-      expect(Date.now() - killedMs).toBeLessThan(10 * UNBLOCK_MS);
+      expect(Date.now() - killedMs).toBeLessThan(10 * SHORT_UNBLOCK_TIMEOUT_MS);
       expect(stage.view(directory).system('UNBLOCKED_PUBLICATIONS')).toBeGreaterThanOrEqual(1);
       await publish(survivor, second, 2, 80, 200);
       await untilReceived(subscriber, images, { 1: 45, 2: 280 });
@@ -235,7 +239,7 @@ describe('a client that was killed while it wrote a command', () => {
       const blockedMs = Date.now();
       await doomed.child.kill();
       const handle = await survivor.publication(STREAM); // waits behind the incomplete command
-      expect(Date.now() - blockedMs).toBeGreaterThan(CLIENT_LIVENESS_MS / 2);
+      expect(Date.now() - blockedMs).toBeGreaterThan(SHORT_TIMEOUT_MS / 2);
       expect(stage.view(directory).system('UNBLOCKED_COMMANDS')).toBe(1);
       await publish(survivor, handle, 1, 0, 100);
       await untilReceived(survivor, images, { 1: 100 });

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Kills or stops a driver that has clients. They must notice, close properly, and be able to use its successor. */
+
 import type { RemoteClient } from '../support/remote-client.ts';
-import { DRIVER_TIMEOUT_MS, onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { onStage, type Stage, stopDriver } from '../support/stage.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useTimeouts(SHORT_TIMEOUTS.driver);
 
 jest.setTimeout(180_000);
 
 const STREAM = 1001;
 const MESSAGES = 60;
 const SHORT = 200;
-const OPTIONS = { driverTimeoutMs: DRIVER_TIMEOUT_MS };
+const OPTIONS = { driverTimeoutMs: SHORT_TIMEOUT_MS };
 
 interface Status {
   readonly isClosed: boolean;

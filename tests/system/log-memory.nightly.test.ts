@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Many slow streams need little memory, with default settings. */
+
 import { heldByLogs } from '../support/held-memory.ts';
 import { onStage } from '../support/stage.ts';
+import { useShippedTimeouts } from '../support/timeouts.ts';
 import { until } from '../support/until.ts';
+
+useShippedTimeouts();
 
 jest.setTimeout(600_000);
 
@@ -10,8 +14,6 @@ const MIB = 1024 * 1024;
 const DEFAULTS = {
   'aeron.timer.interval': '@null',
   'aeron.ipc.term.buffer.length': '@null',
-  'aeron.client.liveness.timeout': '@null',
-  'aeron.publication.unblock.timeout': '@null',
 };
 /** The CnC file and the loss report are reserved in full. */
 const FIXED_LENGTH = 48 * MIB;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Common mistakes that need a separate process or change the machine. The others are in mistakes.test.ts. */
+
 import { spawnSync } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Aeron } from '@aeron/client';
 import { Child } from '../support/child.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { UNPRIVILEGED, whyNoPermissions } from '../support/unprivileged.ts';
 import { until } from '../support/until.ts';
@@ -106,14 +108,14 @@ describe('programs', () => {
   mistake('blocking the event loop', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, { 'aeron.client.liveness.timeout': '1s' });
+      const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
       const text = `${connected(directory, "keepAliveIntervalNs: '200ms'")}
-const end = Date.now() + 1500;
+const end = Date.now() + ${SHORT_TIMEOUT_MS + 500};
 while (Date.now() < end);
 await new Promise((resolve) => aeron.on('close', resolve));
 `;
       const { stderr } = await program(stage.folder, text).ended;
-      expect(stderr).toMatch(/ConductorServiceTimeoutError: service interval exceeded: timeout=1s interval=\d+ms: /);
+      expect(stderr).toMatch(/ConductorServiceTimeoutError: service interval exceeded: timeout=3s interval=\d+ms: /);
       expect(stderr).toMatch(/the event loop was blocked.*Split long work into short steps, run it in a worker thread/);
       await stopDriver(driver);
     });
@@ -140,7 +142,7 @@ console.log('ends');
   mistake('ending without closing the client', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, { 'aeron.client.liveness.timeout': '500ms' });
+      const driver = await stage.startDriver(directory, SHORT_TIMEOUTS.client);
       const counters = stage.view(directory);
       const text = `${connected(directory, "keepAliveIntervalNs: '100ms'")}
 await aeron.addPublication('aeron:ipc', 1);

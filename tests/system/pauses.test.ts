@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.nightly.test.ts has the default timeouts. */
+
 import { onStage } from '../support/stage.ts';
 import { describeOnLinux, expectToSurvivePauses } from '../support/starts.ts';
+import { SHORT_TIMEOUT_MS, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 
-const SHORT = { 'aeron.client.liveness.timeout': '2500ms', 'aeron.timer.interval': '100ms' };
+const SHORT = { ...SHORT_TIMEOUTS.client, 'aeron.timer.interval': '100ms' };
 
 describeOnLinux('a pause beyond the liveness timeout', () => {
   it('ends neither an archiving driver nor a member', async () => {
     const starts = ['ArchivingMediaDriver.launchEmbedded', 'serve and connect'] as const;
     await onStage(async (stage) => {
-      await Promise.all(starts.map((start) => expectToSurvivePauses(stage, start, 3200, SHORT)));
+      await Promise.all(starts.map((start) => expectToSurvivePauses(stage, start, SHORT_TIMEOUT_MS + 700, SHORT)));
     });
   }, 120_000);
 });

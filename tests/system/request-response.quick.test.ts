@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { RequestChannels } from '@aeron/client';
-import { LONG_TIMEOUT_MS, useLongTimeouts } from '../support/long-timeouts.ts';
 import { Loopback, type LoopbackNode, turnsUntil } from '../support/loopback.ts';
 import { freePort } from '../support/ports.ts';
+import { LONG_TIMEOUT_MS } from '../support/timeouts.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 const LONG_LENGTH = 5000; // several fragments
 const PATIENT = { timeoutMs: LONG_TIMEOUT_MS };

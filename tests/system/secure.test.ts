@@ -43,7 +43,6 @@ const aeronKey = async (...words: string[]): Promise<string> =>
 const keysOf = (name: string) => ({
   securityKeyFile: path(`${name}.key`),
   securityPeersFile: path('peers.txt'),
-  imageLivenessTimeoutNs: '30s' as const,
 });
 
 function securityCounter({ aeron: { countersReader } }: LoopbackNode, label: string): number {

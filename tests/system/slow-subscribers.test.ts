@@ -17,8 +17,6 @@ beforeAll(async () => {
   // A timer tick would come too late for these tests: timeouts that are shorter must not wait for it.
   node = await loopback.node({
     timerIntervalNs: '100s',
-    clientLivenessTimeoutNs: '600s',
-    publicationUnblockTimeoutNs: '700s',
   });
 });
 

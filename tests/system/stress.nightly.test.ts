@@ -17,8 +17,6 @@ const MESSAGES = 1500;
 /** Minimum payload of a publisher, in term lengths. */
 const TERMS_MIN = 20;
 const TERM_LENGTH = 64 * 1024;
-/** No client dies here, and the machine is very busy, so the timeout is long. */
-const PATIENT = { 'aeron.client.liveness.timeout': '30s', 'aeron.publication.unblock.timeout': '40s' };
 const WAYS = ['poll', 'controlled', 'messages'] as const;
 
 interface Role {
@@ -74,7 +72,7 @@ describe('several publishers and subscribers in separate processes', () => {
   it('exchange messages of all lengths over many terms, complete and in order', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();
-      const driver = await stage.startDriver(directory, PATIENT);
+      const driver = await stage.startDriver(directory);
       const [mine, others] = [
         await startSubscribers(stage, directory, STREAM),
         await startSubscribers(stage, directory, OTHER_STREAM),

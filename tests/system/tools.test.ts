@@ -51,8 +51,6 @@ beforeAll(async () => {
     `-Daeron.dir=${directory}`,
     '-Daeron.threading.mode=SHARED',
     '-Daeron.ipc.term.buffer.length=64k',
-    '-Daeron.client.liveness.timeout=60s', // the client must survive on a busy machine
-    '-Daeron.publication.unblock.timeout=70s',
     '-Daeron.driver.termination.validator=allow',
   ]);
   await until(() => existsSync(cncFilePath(directory)), 'the driver');

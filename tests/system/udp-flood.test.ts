@@ -3,6 +3,7 @@
  * A socket sends floods of frames and forged frames to a driver process. The driver counts each frame correctly, limits what it stores
  * and sends in response, and keeps serving an unrelated stream.
  */
+
 import { readFileSync } from 'node:fs';
 import type { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
@@ -17,6 +18,7 @@ import {
   statusMessage,
   Type,
 } from '../support/raw-peer.ts';
+import { LONG_IMAGE_TIMEOUT } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
 import { type Peer, Scene, type SceneOptions } from '../support/udp-scene.ts';
@@ -46,8 +48,8 @@ const SENDER_LIMIT_TYPE_ID = 9;
 const RETRANSMIT_LINGER_MS = 1000;
 const SETTINGS = {
   'aeron.driver.stream.session.limit': String(SESSION_LIMIT),
-  // Longer than any test, on any machine. An image that times out makes room for the next one, while its counters exist for longer.
-  'aeron.image.liveness.timeout': '600s',
+  // An image that times out makes room for the next one, while its counters exist for longer.
+  ...LONG_IMAGE_TIMEOUT,
   'aeron.retransmit.unicast.linger': `${RETRANSMIT_LINGER_MS}ms`,
 };
 

@@ -3,9 +3,11 @@
  * Two drivers in separate network namespaces. Tests disconnect and reconnect the link between them, use unreachable addresses, and a
  * link that loses datagrams. Tests are skipped, with the reason, where namespaces are not available.
  */
+
 import { Aeron } from '@aeron/client';
 import { Namespaces, namespacesProblem, type Side } from '../support/namespaces.ts';
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
 import { Scene } from '../support/udp-scene.ts';
@@ -16,10 +18,10 @@ jest.setTimeout(120_000);
 
 const GROUP = 'endpoint=224.20.30.39:40457|interface=10.77.0.0/24';
 const NETEM = ['netem', 'loss', '5%', 'delay', '2ms', '1ms', 'reorder', '95%', 'duplicate', '2%'];
-/** Short where drivers must disconnect; longer than any pause of a busy machine where they must not. */
+/** The drivers must disconnect while a link is down. */
 const SETTINGS = {
-  'aeron.publication.connection.timeout': '3s',
-  'aeron.image.liveness.timeout': '3s',
+  ...SHORT_TIMEOUTS.sender,
+  ...SHORT_TIMEOUTS.receiver,
 };
 const NO_WAY = '203.0.113.9';
 

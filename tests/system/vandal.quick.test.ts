@@ -4,12 +4,11 @@
  * before.
  */
 
-import { LONG_TIMEOUTS, useLongTimeouts } from '../support/long-timeouts.ts';
 import { onStage, stopDriver } from '../support/stage.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
-useLongTimeouts();
+jest.setTimeout(10 * 60_000);
 
 const STREAM = 1001;
 const MESSAGES = 1500;
@@ -21,7 +20,7 @@ describe('a client that writes random data', () => {
     async (seed) => {
       await onStage(async (stage) => {
         const directory = stage.newDirectory();
-        const driver = await stage.startDriver(directory, LONG_TIMEOUTS);
+        const driver = await stage.startDriver(directory);
         const [publisher, subscriber, listener] = await stage.startClients(directory, 3);
         const images = await subscriber.subscription(STREAM);
         const handle = await publisher.publication(STREAM);

@@ -9,13 +9,11 @@ import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
 
-/** No client of a slow machine times out. */
-const SETTINGS = { 'aeron.client.liveness.timeout': '60s', 'aeron.publication.unblock.timeout': '70s' };
 const FIFO_CAPACITY = 64 * 1024;
 
 async function scene(stage: Stage) {
   const directory = stage.newDirectory();
-  await stage.startDriver(directory, SETTINGS);
+  await stage.startDriver(directory);
   const start = async (args: readonly string[], options?: ChildOptions): Promise<Child> => {
     const child = stage.start(join(PROGRAMS, 'wake.mjs'), [directory, ...args], options);
     await until(

@@ -2,11 +2,7 @@
 /** Named clients that publish and read at a moderate rate. */
 import { Aeron } from '@aeron/client';
 
-/** Longer than any pause of a busy machine. */
-export const PATIENT_DRIVER = {
-  'aeron.client.liveness.timeout': '120s',
-  'aeron.publication.unblock.timeout': '130s',
-  'aeron.image.liveness.timeout': '60s',
+export const DRIVER_PROPERTIES = {
   'aeron.term.buffer.length': '1m',
   'aeron.ipc.term.buffer.length': '1m',
 };
@@ -25,8 +21,7 @@ export class Traffic {
 
   async client(clientName: string): Promise<Aeron> {
     const aeron =
-      this.#clients.get(clientName) ??
-      (await Aeron.connect({ aeronDirectoryName: this.#directory, clientName, driverTimeoutMs: 60_000 }));
+      this.#clients.get(clientName) ?? (await Aeron.connect({ aeronDirectoryName: this.#directory, clientName }));
     this.#clients.set(clientName, aeron);
     return aeron;
   }

@@ -5,9 +5,11 @@
  *
  *     npm run script -- tests/cluster/drill/main.ts
  */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { clusterTool } from '../support/cluster-tool.ts';
 import { LedgerClient } from '../support/ledger-client.ts';
 
@@ -16,7 +18,7 @@ const SERVICE = fileURLToPath(new URL('../../system/programs/ledger-service.mjs'
 const MESSAGES_BEFORE_PURGE = 4000;
 
 await using nodes = await ClusterNodes.start({
-  properties: { 'aeron.archive.segment.file.length': '256k', 'aeron.cluster.leadership.transfer.timeout': '60s' },
+  properties: { ...SHORT_TIMEOUTS.leader, 'aeron.archive.segment.file.length': '256k' },
 });
 await using ledger = await LedgerClient.start(nodes);
 const backup = join(nodes.folder, 'backup');

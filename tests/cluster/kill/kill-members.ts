@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Kills members of a cluster of three under load, and checks after each one that no confirmed message is lost, doubled or out of order. */
-import { ClusterNodes, type ClusterNodesOptions } from '../support/cluster-nodes.ts';
+
+import { ClusterNodes, type ClusterNodesOptions } from '../../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { LedgerClient } from '../support/ledger-client.ts';
 
 /** After that the request was lost, or there was no leader. */
@@ -16,7 +18,10 @@ export async function killMembers(
   print: (line: string) => void,
   options: ClusterNodesOptions = {},
 ): Promise<void> {
-  await using nodes = await ClusterNodes.start(options);
+  await using nodes = await ClusterNodes.start({
+    ...options,
+    properties: { ...SHORT_TIMEOUTS.leader, ...options.properties },
+  });
   await using ledger = await LedgerClient.start(nodes);
   ledger.client.on('sessionLost', ({ message }) => print(message));
   for (const [round, victim] of victims.entries()) {

@@ -6,6 +6,7 @@
  *
  * `disks` mounts small volumes, so put `unshare -rm` in front of the command.
  */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -16,8 +17,9 @@ import { fileURLToPath } from 'node:url';
 import { Aeron } from '@aeron/client';
 import { type ClusterClient, SESSION_HEADER_LENGTH } from '@aeron/cluster';
 import { AeronCluster } from '@aeron/cluster/low-level';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { freePort } from '../../support/ports.ts';
-import { ClusterNodes } from '../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 
 const service = fileURLToPath(new URL('../programs/trial-service.mjs', import.meta.url));
 const REQUEST = { timeoutMs: 120_000, isRepeatable: true };
@@ -64,7 +66,11 @@ async function sessions(isShared: boolean): Promise<void> {
   };
   // The heartbeats of all streams come in bursts.
   const environment = { AERON_SOCKET_SO_RCVBUF: '4m' };
-  await using nodes = await ClusterNodes.start({ service, properties, environment });
+  await using nodes = await ClusterNodes.start({
+    service,
+    properties: { ...SHORT_TIMEOUTS.leader, ...properties },
+    environment,
+  });
   await using aeron = await Aeron.connect({ aeronDirectoryName: await nodes.clientDriver() });
   const leaderId = await nodes.untilLeader();
   const options = {
@@ -126,7 +132,10 @@ async function sessions(isShared: boolean): Promise<void> {
 /** The longest message of Aeron, before and after a change of leader. */
 async function message(): Promise<void> {
   const channel = 'aeron:udp?term-length=128m';
-  await using nodes = await ClusterNodes.start({ service, properties: { 'aeron.cluster.log.channel': channel } });
+  await using nodes = await ClusterNodes.start({
+    service,
+    properties: { ...SHORT_TIMEOUTS.leader, 'aeron.cluster.log.channel': channel },
+  });
   const client = await nodes.connect({ ingressChannel: channel, egressChannel: `${channel}|endpoint=localhost:0` });
   const echoLongest = () => echo(client, randomBytes(MAX_MESSAGE_LENGTH - SESSION_HEADER_LENGTH));
   await timed('echoed 16 MiB', echoLongest);
@@ -165,9 +174,12 @@ async function snapshot(mode: 'foreground' | 'background'): Promise<void> {
   assert.equal(answer.text(), `serviceId=0 loadedMiB=${SNAPSHOT_MIB}`);
 }
 
-/** The service of the leader never returns. The liveness timeout has its default. */
+/** The service of the leader never returns. */
 async function hang(): Promise<void> {
-  await using nodes = await ClusterNodes.start({ service, properties: { 'aeron.client.liveness.timeout': '10s' } });
+  await using nodes = await ClusterNodes.start({
+    service,
+    properties: { ...SHORT_TIMEOUTS.leader, ...SHORT_TIMEOUTS.client },
+  });
   const client = await nodes.connect();
   const ended = nodes.expectEnd(await nodes.untilLeader());
   await timed('another leader has answered', () => echo(client, Buffer.from(`block=${join(nodes.folder, 'gate')}`)));
@@ -179,7 +191,7 @@ async function hang(): Promise<void> {
 /** Five and seven members lose as many leaders as they can bear. */
 async function members(): Promise<void> {
   for (const count of [5, 7]) {
-    await using nodes = await ClusterNodes.start({ service, count });
+    await using nodes = await ClusterNodes.start({ service, count, properties: SHORT_TIMEOUTS.leader });
     const client = await nodes.connect();
     await timed(`${count} members have answered without ${count >> 1} leaders, and are complete again`, async () => {
       for (let lost = 0; lost < count >> 1; lost++) {
@@ -195,7 +207,7 @@ async function members(): Promise<void> {
 /** Ten services, each in its thread, restart from their snapshots. */
 async function services(): Promise<void> {
   await using nodes = await ClusterNodes.plan({ service, count: 1, environment: { SNAPSHOT_MIB: '1' } });
-  const start = () => nodes.startNode(0, {}, Array<string>(9).fill(service));
+  const start = () => nodes.runProgram(0, {}, Array<string>(9).fill(service));
   await start();
   await (await nodes.connect()).requestSnapshot();
   await nodes.until(() => nodes.status(0)?.snapshotCount === 1, 'the snapshots');

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterClient, ClusterMessage } from '@aeron/cluster';
-import type { ClusterNodes } from './cluster-nodes.ts';
+import type { ClusterNodes } from '../../support/cluster-nodes.ts';
 
 /** Numbers that may be unanswered. */
 const WINDOW = 64;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when a client dies. */
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { variants } from '../../support/variants.ts';
 import { type ClientKind, eventually } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
@@ -11,8 +12,7 @@ const SECONDS = 1000;
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const QUICK = {
   'aeron.timer.interval': '100ms',
-  'aeron.client.liveness.timeout': '1s',
-  'aeron.publication.unblock.timeout': '1500ms',
+  ...SHORT_TIMEOUTS.client,
 };
 const HEARTBEAT_TYPE_ID = 11;
 const COUNTER_TYPE_ID = 1001;

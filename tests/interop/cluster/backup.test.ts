@@ -8,7 +8,7 @@ import { ClusterBackup, ClusterTool } from '@aeron/cluster';
 import { clusterTool } from '../../cluster/support/cluster-tool.ts';
 import { freePort } from '../../support/ports.ts';
 import { until } from '../../support/until.ts';
-import type { NodeKind } from './support/cluster-stage.ts';
+import { killForRestart, type NodeKind, ofKind } from './support/reference-nodes.ts';
 import { ToolStage } from './support/tool-stage.ts';
 
 const LIMIT_MS = 240_000;
@@ -32,7 +32,7 @@ async function prepare(stage: ToolStage) {
   const { activeMembers } = await new ClusterTool(stage.directory, { timeoutNs: '60s' }).members();
   return {
     endpoints: activeMembers.map(({ consensusEndpoint }) => consensusEndpoint).join(),
-    directory: join(stage.node.directory, 'backup'),
+    directory: join(stage.nodes.directory(0), 'backup'),
   };
 }
 
@@ -45,7 +45,7 @@ async function follow(
 ): Promise<void> {
   const untilLevel = () =>
     until(
-      async () => (await status()) === `BACKING_UP:${stage.cluster.counter(stage.node, 'commitPosition')}`,
+      async () => (await status()) === `BACKING_UP:${stage.nodes.status(0)?.commitPosition}`,
       'the backup is level',
     );
   await untilLevel();
@@ -63,17 +63,17 @@ async function follow(
 }
 
 async function restore(stage: ToolStage, directory: string, kind: NodeKind): Promise<void> {
-  const { cluster, node } = stage;
-  const targets = [stage.directory, join(node.directory, 'archive')];
-  await cluster.kill(node);
-  for (const path of [...targets, node.aeronDirectory]) {
+  const { nodes } = stage;
+  const targets = [stage.directory, nodes.directory(0, 'archive')];
+  await killForRestart(nodes, 0);
+  for (const path of [...targets, nodes.directory(0, 'driver')]) {
     rmSync(path, { recursive: true, force: true });
   }
   expect(await clusterTool([directory, 'verify-backup', SERVICE])).toMatch(
     /^0 .*backup is verified: snapshotPosition=\d/s,
   );
   expect(await clusterTool([directory, 'restore', ...targets])).toMatch(/^0 /);
-  await cluster.startNode(node, kind);
+  await nodes.startNode(0, ofKind(kind));
   expect(await ask(stage, 'four')).toBe('4:four');
 }
 
@@ -87,7 +87,7 @@ it(
     await stage.peer.call('stop-backup');
     await restore(stage, directory, 'ours');
 
-    const broken = join(stage.node.directory, 'broken.mjs');
+    const broken = join(stage.nodes.directory(0), 'broken.mjs');
     const verify = (callbacks: string): Promise<string> => {
       writeFileSync(broken, `export const createService = () => ({ ${callbacks} });`);
       return clusterTool([directory, 'verify-backup', broken]);

@@ -1,25 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Our client with a cluster of the reference. */
+
 import { once } from 'node:events';
 import { ClusterClient } from '@aeron/cluster';
-import { ReferenceCluster } from './support/reference-cluster.ts';
+import type { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
+import { ReferencePeer } from '../support/reference-peer.ts';
+import { CLUSTER_VERSION, startReferenceNodes } from './support/reference-nodes.ts';
 
 const SECONDS = 1000;
 const TIMEOUT = { timeoutMs: 30 * SECONDS };
 
 describe('a ClusterClient of a cluster of the reference', () => {
-  let cluster: ReferenceCluster;
+  let peer: ReferencePeer;
+  let nodes: ClusterNodes;
 
   beforeAll(async () => {
-    cluster = await ReferenceCluster.start({ settings: { 'aeron.cluster.session.timeout': '5s' } });
+    // One test shows that keep-alives outlast the session timeout.
+    peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    nodes = await startReferenceNodes(peer, { properties: SHORT_TIMEOUTS.session });
   }, 60 * SECONDS);
-  afterAll(() => cluster?.close(), 60 * SECONDS);
+  afterAll(async () => {
+    await nodes?.close();
+    await peer?.stop();
+  }, 60 * SECONDS);
 
   const connect = (): Promise<ClusterClient> =>
     ClusterClient.connect({
-      aeronDirectoryName: cluster.nodes[0]?.aeronDirectory,
-      ingressEndpoints: cluster.ingressEndpoints,
-      messageTimeoutNs: '30s',
+      aeronDirectoryName: nodes.directory(0, 'driver'),
+      ingressEndpoints: nodes.ingressEndpoints,
       keepAliveIntervalNs: '200ms',
       errorHandler: () => undefined,
     });
@@ -61,17 +70,13 @@ describe('a ClusterClient of a cluster of the reference', () => {
   });
 
   it('opens another session after the whole cluster was restarted', async () => {
-    const [node] = cluster.nodes;
-    if (node === undefined) {
-      throw new Error('there is no node');
-    }
     await using client = await connect();
     const before = Number.parseInt(await ask(client, 'before'), 10);
     const lost = once(client, 'sessionLost');
     const restored = once(client, 'sessionRestored');
-    await cluster.stopNode(node);
+    await nodes.stop(0);
     await lost;
-    await cluster.startNode(node);
+    await nodes.startNode(0);
     const [session] = await restored;
     expect(session).toEqual(client.session);
     expect(await ask(client, 'after')).toBe(`${before + 1}:after`);
@@ -79,7 +84,7 @@ describe('a ClusterClient of a cluster of the reference', () => {
 
   it('names the step that did not succeed', async () => {
     const options = { ingressEndpoints: '0=localhost:9', messageTimeoutNs: '300ms' };
-    const connecting = ClusterClient.connect({ aeronDirectoryName: cluster.nodes[0]?.aeronDirectory, ...options });
+    const connecting = ClusterClient.connect({ aeronDirectoryName: nodes.directory(0, 'driver'), ...options });
     await expect(connecting).rejects.toMatchObject({
       code: 'TIMEOUT',
       message: expect.stringContaining('no member accepts messages'),

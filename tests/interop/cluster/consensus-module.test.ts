@@ -5,19 +5,16 @@ import { join } from 'node:path';
 import { ClusterClient } from '@aeron/cluster';
 import { until } from '../../support/until.ts';
 import { ReferencePeer } from '../support/reference-peer.ts';
-import { ClusterStage, type NodeKind, type StageNode } from './support/cluster-stage.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { CLUSTER_VERSION } from './support/reference-cluster.ts';
+import { CLUSTER_VERSION, type NodeKind, ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
 
 const SECONDS = 1000;
 
-let stage: ClusterStage | undefined;
 let java: ReferencePeer;
 
 beforeAll(async () => {
   java = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
 });
-afterEach(() => stage?.close());
 afterAll(() => java?.kill());
 
 it.each<[string, NodeKind[]]>([
@@ -26,26 +23,24 @@ it.each<[string, NodeKind[]]>([
 ])(
   'modules and services of both kinds serve both clients, and share snapshots and log: %s clock',
   async (clock, kinds) => {
-    const cluster = await ClusterStage.start(kinds.slice(0, 1), {
-      'aeron.cluster.clock': `io.aeron.cluster.${clock}ClusterClock`,
-    });
-    stage = cluster;
-    const [node] = cluster.nodes as [StageNode];
+    const properties = { 'aeron.cluster.clock': `io.aeron.cluster.${clock}ClusterClock` };
+    await using nodes = await startMixedNodes(kinds.slice(0, 1), { properties });
+    const node = 0;
     let count = 0;
     for (const kind of kinds) {
-      if (node.kind !== kind) {
-        await cluster.stop(node);
-        await cluster.startNode(node, kind);
+      if (kind !== kinds[0]) {
+        await nodes.stop(node);
+        await nodes.startNode(node, ofKind(kind));
       }
-      await cluster.level();
-      expect(cluster.counter(node, 'snapshotCount')).toBe(0); // a replay of the whole log would take the snapshots again
-      await using ours = await CountingClient.connect(cluster.ingressEndpoints);
+      await untilLevel(nodes);
+      expect(nodes.status(node)?.snapshotCount).toBe(0); // a replay of the whole log would take the snapshots again
+      await using ours = await CountingClient.connect(nodes.ingressEndpoints);
       ours.count = count;
       await ours.ask('in the snapshot');
       await ours.client.requestSnapshot();
-      await until(() => cluster.counter(node, 'snapshotCount') === 1, `a snapshot of ${kind}`);
+      await until(() => nodes.status(node)?.snapshotCount === 1, `a snapshot of ${kind}`);
       count = ours.count + 1;
-      await java.call('cluster-connect', 'client', node.aeronDirectory, cluster.ingressEndpoints);
+      await java.call('cluster-connect', 'client', nodes.directory(node, 'driver'), nodes.ingressEndpoints);
       expect(await java.call('cluster-ask', 'client', kind)).toEqual([`${count}:${kind}`]);
       await java.call('cluster-close', 'client');
     }
@@ -56,10 +51,10 @@ it.each<[string, NodeKind[]]>([
 it(
   "our module challenges the reference's client",
   async () => {
-    stage = await ClusterStage.start(['ours'], {
-      'aeron.cluster.authenticator.supplier': join(__dirname, '../archive/support/node-security.mjs'),
+    await using nodes = await startMixedNodes(['ours'], {
+      properties: { 'aeron.cluster.authenticator.supplier': join(__dirname, '../archive/support/node-security.mjs') },
     });
-    const target = ['client', (await stage.level()).aeronDirectory, stage.ingressEndpoints];
+    const target = ['client', nodes.directory(await untilLevel(nodes), 'driver'), nodes.ingressEndpoints];
     await expect(java.call('cluster-connect', ...target, 'guess')).rejects.toThrow('session failed authentication');
     await java.call('cluster-connect', ...target, 'answer');
     expect(await java.call('cluster-ask', 'client', 'hello')).toEqual(['1:hello']);
@@ -71,16 +66,15 @@ it(
 it(
   "the reference's module challenges our client",
   async () => {
-    stage = await ClusterStage.start(['reference'], {
-      'aeron.cluster.authenticator.supplier': 'interop.ArchiveAuthenticator',
+    await using nodes = await startMixedNodes(['reference'], {
+      properties: { 'aeron.cluster.authenticator.supplier': 'interop.ArchiveAuthenticator' },
     });
-    const { aeronDirectory: aeronDirectoryName } = await stage.level();
-    const { ingressEndpoints } = stage;
+    const aeronDirectoryName = nodes.directory(await untilLevel(nodes), 'driver');
+    const { ingressEndpoints } = nodes;
     const connect = (response: string) =>
       ClusterClient.connect({
         aeronDirectoryName,
         ingressEndpoints,
-        messageTimeoutNs: '30s',
         credentialsSupplier: {
           encodedCredentials: () => Buffer.from('admin:challenge'),
           onChallenge: (challenge) => Buffer.from(Buffer.from(challenge).toString() === 'question' ? response : ''),

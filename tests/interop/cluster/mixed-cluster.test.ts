@@ -1,51 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Three members of both implementations, in processes of their own. */
+
+import type { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
-import { ClusterStage, type NodeKind, type StageNode } from './support/cluster-stage.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { repeatingOnKnownStall } from './support/known-stall.ts';
+import {
+  killForRestart,
+  kindOf,
+  type NodeKind,
+  ofKind,
+  startMixedNodes,
+  untilLevel,
+} from './support/reference-nodes.ts';
 
 const SECONDS = 1000;
 
-let stage: ClusterStage;
-
-afterEach(() => stage?.close());
-
-const otherKind = ({ kind }: StageNode): NodeKind => (kind === 'ours' ? 'reference' : 'ours');
+const otherKind = (nodes: ClusterNodes, memberId: number): NodeKind => (nodes.isOurs(memberId) ? 'reference' : 'ours');
 
 /** Restarts followers until the leader is the only one of its kind. Then the next leader is of the other kind. */
-async function singleOutLeader(client: CountingClient): Promise<StageNode> {
+async function singleOutLeader(nodes: ClusterNodes, client: CountingClient): Promise<number> {
   for (;;) {
-    const leader = await stage.level();
-    const twin = stage.nodes.find((node) => node !== leader && node.kind === leader.kind);
+    const leader = await untilLevel(nodes);
+    const twin = nodes.memberIds.find((node) => node !== leader && kindOf(nodes, node) === kindOf(nodes, leader));
     if (twin === undefined) {
       return leader;
     }
-    await stage.stop(twin);
+    await nodes.stop(twin);
     await client.ask('without a follower');
-    await stage.startNode(twin, otherKind(leader));
+    await nodes.startNode(twin, ofKind(otherKind(nodes, leader)));
   }
 }
 
 /** @returns the last number of the service. */
-async function loseLeadersAndTakeSnapshot(): Promise<number> {
-  await using client = await CountingClient.connect(stage.ingressEndpoints);
+async function loseLeadersAndTakeSnapshot(nodes: ClusterNodes): Promise<number> {
+  await using client = await CountingClient.connect(nodes.ingressEndpoints);
   const killed = new Set<NodeKind>();
   while (killed.size < 2) {
-    const leader = await singleOutLeader(client);
-    const kind = leader.kind as NodeKind;
+    const leader = await singleOutLeader(nodes, client);
+    const kind = kindOf(nodes, leader);
     await client.ask('with all members');
-    await stage.level();
-    await stage.kill(leader);
+    await untilLevel(nodes);
+    await killForRestart(nodes, leader);
     killed.add(kind);
     await client.ask(`without the leader of kind ${kind}`);
-    await stage.startNode(leader, kind);
+    await nodes.startNode(leader, ofKind(kind));
   }
-  await stage.level();
+  await untilLevel(nodes);
   await client.ask('in the snapshot');
   await client.client.requestSnapshot();
   await until(
-    () => stage.nodes.every((node) => stage.counter(node, 'snapshotCount') === 1),
+    () => nodes.memberIds.every((node) => nodes.status(node)?.snapshotCount === 1),
     'a snapshot on each member',
   );
   await client.ask('behind the snapshot');
@@ -54,26 +59,21 @@ async function loseLeadersAndTakeSnapshot(): Promise<number> {
 
 it(
   'a mixed cluster loses a leader of each kind, catches up, takes snapshots, and restarts from them',
-  repeatingOnKnownStall(
-    () => stage,
-    async () => {
-      stage = await ClusterStage.start(['reference', 'ours', 'ours'], {
-        'aeron.cluster.leader.heartbeat.timeout': '4s',
-      });
-      await stage.level();
-      const count = await loseLeadersAndTakeSnapshot();
-      await stage.level();
+  async () => {
+    await using nodes = await startMixedNodes(['reference', 'ours', 'ours'], { properties: SHORT_TIMEOUTS.leader });
+    await untilLevel(nodes);
+    const count = await loseLeadersAndTakeSnapshot(nodes);
+    await untilLevel(nodes);
 
-      const swapped = stage.nodes.map(otherKind);
-      await Promise.all(stage.nodes.map((node) => stage.kill(node)));
-      await Promise.all(stage.nodes.map((node) => stage.startNode(node, swapped[node.memberId] as NodeKind)));
-      await stage.level();
-      await using client = await CountingClient.connect(stage.ingressEndpoints);
-      client.count = count;
-      await client.ask('after the restart');
-      // A member that had replayed the whole log would have taken the snapshot again.
-      expect(stage.nodes.map((node) => stage.counter(node, 'snapshotCount'))).toEqual([0, 0, 0]);
-    },
-  ),
+    const swapped = nodes.memberIds.map((node) => otherKind(nodes, node));
+    await Promise.all(nodes.memberIds.map((node) => killForRestart(nodes, node)));
+    await Promise.all(nodes.memberIds.map((node) => nodes.startNode(node, ofKind(swapped[node] as NodeKind))));
+    await untilLevel(nodes);
+    await using client = await CountingClient.connect(nodes.ingressEndpoints);
+    client.count = count;
+    await client.ask('after the restart');
+    // A member that had replayed the whole log would have taken the snapshot again.
+    expect(nodes.memberIds.map((node) => nodes.status(node)?.snapshotCount)).toEqual([0, 0, 0]);
+  },
   400 * SECONDS,
 );

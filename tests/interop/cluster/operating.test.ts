@@ -1,64 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Leadership transfer, retention and disk replacement beside a member of the reference, which knows none of their messages. */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { ClusterTool } from '@aeron/cluster';
+import type { ClusterNodes } from '../../support/cluster-nodes.ts';
+import { LONG_TIMEOUT_MS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
-import { ClusterStage, type StageNode } from './support/cluster-stage.ts';
 import { CountingClient } from './support/counting-client.ts';
-import { repeatingOnKnownStall } from './support/known-stall.ts';
+import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
 
-let stage: ClusterStage;
+const [JAVA, OURS] = [0, 1];
+/**
+ * A Java transferee needs a normal election. Our members leave it alone for one election timeout, so theirs is much longer
+ * than that of the Java member.
+ */
+const PATIENT_VOTER = ofKind('ours', { 'aeron.cluster.election.timeout': '10s' });
 
-afterEach(() => stage?.close());
-
-async function tool({ directory }: StageNode, command: string, ...args: string[]): Promise<string> {
+async function tool(nodes: ClusterNodes, memberId: number, command: string, ...args: string[]): Promise<string> {
   const lines: string[] = [];
-  await new ClusterTool(join(directory, 'cluster'), { print: (line) => lines.push(line) }).run(command, ...args);
+  const options = { timeoutNs: `${LONG_TIMEOUT_MS}ms`, print: (line: string) => lines.push(line) } as const;
+  await new ClusterTool(nodes.directory(memberId, 'cluster'), options).run(command, ...args);
   return lines.join('\n');
 }
 
-/** Another member may win the normal election, so this takes several attempts now and then. */
-async function handTo(java: StageNode): Promise<void> {
-  let output = '';
-  for (let attempt = 0; attempt < 10 && output !== 'member 0 leads'; attempt++) {
-    const leader = await stage.level();
-    if (leader === java) {
-      await stage.stop(java);
-      await stage.level();
-      await stage.startNode(java, 'reference');
-    } else {
-      output = await tool(leader, 'transfer-leadership', '0');
-      expect(output).toMatch(/^member \d leads$|this member was elected again/);
-    }
+/** @returns the leader, which is one of our members. */
+async function makeOursLead(nodes: ClusterNodes): Promise<number> {
+  if ((await untilLevel(nodes)) === JAVA) {
+    await nodes.stop(JAVA);
+    await untilLevel(nodes);
+    await nodes.startNode(JAVA);
   }
-  expect(output).toBe('member 0 leads');
+  return untilLevel(nodes);
 }
 
-it(
-  'transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk',
-  repeatingOnKnownStall(
-    () => stage,
-    async () => {
-      stage = await ClusterStage.start(['reference', 'ours', 'ours']);
-      const [java, ours] = stage.nodes as [StageNode, StageNode];
-      await handTo(java);
-      await stage.level();
-      await using client = await CountingClient.connect(stage.ingressEndpoints);
-      await client.ask('after the leadership transfer');
+it('transfers leadership to a Java member, keeps the log for it, and rejoins it with an empty disk', async () => {
+  await using nodes = await startMixedNodes(['reference', PATIENT_VOTER, PATIENT_VOTER]);
+  const leader = await makeOursLead(nodes);
+  expect(nodes.isOurs(leader)).toBe(true);
+  expect(await tool(nodes, leader, 'transfer-leadership', '0')).toBe('member 0 leads');
+  await untilLevel(nodes);
+  await using client = await CountingClient.connect(nodes.ingressEndpoints);
+  await client.ask('after the leadership transfer');
 
-      await client.client.requestSnapshot();
-      await until(() => stage.counter(ours, 'snapshotCount') === 1, 'a snapshot');
-      expect(await tool(ours, 'purge', '1')).toContain('kept log for member 0');
-      expect(await tool(ours, 'remove-member', '2')).toContain('with Java members');
-      expect(await tool(java, 'errors')).not.toMatch(/schemaId|templateId/);
+  await client.client.requestSnapshot();
+  await until(() => nodes.status(OURS)?.snapshotCount === 1, 'a snapshot');
+  expect(await tool(nodes, OURS, 'purge', '1')).toContain('kept log for member 0');
+  expect(await tool(nodes, OURS, 'remove-member', '2')).toContain('with Java members');
+  expect(await tool(nodes, JAVA, 'errors')).not.toMatch(/schemaId|templateId/);
 
-      await stage.kill(ours);
-      rmSync(ours.directory, { recursive: true });
-      await stage.startNode(ours, 'ours');
-      await client.ask('with a new disk');
-      await stage.level();
-    },
-  ),
-  300_000,
-);
+  await nodes.kill(OURS);
+  nodes.wipe(OURS);
+  await nodes.startNode(OURS);
+  await client.ask('with a new disk');
+  await untilLevel(nodes);
+}, 300_000);

@@ -45,7 +45,7 @@ it.each(['ours', 'reference'] as const)(
   'both tools print and do the same on a node of this kind: %s',
   async (kind) => {
     await using stage = await ToolStage.start(kind);
-    const { cluster, directory, node, ours, reference } = stage;
+    const { nodes, directory, ours, reference } = stage;
     const foreign = kind === 'ours' ? reference : ours;
     const control = async (command: string, action = command.toUpperCase()): Promise<void> => {
       // The state of the module may lag behind the last command.
@@ -83,7 +83,7 @@ it.each(['ours', 'reference'] as const)(
         /logPosition=\d+, timestamp=\d+, serviceId=-1, type=TERM/.test(await ours(directory, 'recording-log')),
       'the end of the term',
     );
-    await cluster.stop(node);
+    await nodes.stop(0);
 
     const file = readFileSync(join(directory, 'recording.log'));
     const results: string[][] = [];
@@ -91,7 +91,7 @@ it.each(['ours', 'reference'] as const)(
       [ours, reference],
       [reference, ours],
     ] as const) {
-      const copy = join(node.directory, `copy${results.length}`);
+      const copy = join(nodes.directory(0), `copy${results.length}`);
       mkdirSync(copy);
       writeFileSync(
         join(copy, 'recording.log'),

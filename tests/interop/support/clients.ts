@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Connects a client of either implementation. */
+import { LONG_TIMEOUT_MS } from '../../support/timeouts.ts';
 import type { ClientKind, InteropClient } from './interop-client.ts';
 import { NodeClient } from './node-client.ts';
 import { connectNodeProcess } from './node-process-client.ts';
@@ -12,7 +13,7 @@ export async function connectClient(
   kind: ClientKind,
   directory: string,
   referenceVersion: string,
-  driverTimeoutMs = 10_000,
+  driverTimeoutMs = LONG_TIMEOUT_MS,
 ): Promise<InteropClient> {
   switch (kind) {
     case 'node':

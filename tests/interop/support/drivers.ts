@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A media driver of either implementation, in a directory of its own. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
 import { servingPid } from '../../support/driver-view.ts';
+import { LONG_TIMEOUTS } from '../../support/timeouts.ts';
 import { freshDirectory } from './driver-directories.ts';
 import { ReferencePeer } from './reference-peer.ts';
 import { eventually } from './wait.ts';
@@ -97,7 +99,7 @@ async function startReference(
     'driver',
     directory,
     settings['aeron.threading.mode'] ?? 'SHARED',
-    ...Object.entries(settings).map(([name, value]) => `${name}=${value}`),
+    ...Object.entries({ ...LONG_TIMEOUTS, ...settings }).map(([name, value]) => `${name}=${value}`),
   );
   return {
     directory,

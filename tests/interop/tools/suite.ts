@@ -3,11 +3,13 @@
  * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for drivers of both
  * implementations.
  */
+
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 import { freePort } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind, InteropDriver } from '../support/drivers.ts';
@@ -23,7 +25,6 @@ const LOSSES = {
   'aeron.debug.receive.data.loss.rate': '0.1',
   'aeron.debug.receive.data.loss.seed': '13',
 };
-const ATTEMPTS = 5;
 
 jest.setTimeout(120 * SECONDS);
 
@@ -51,9 +52,9 @@ export function describeTools(driverKind: DriverKind): void {
     }, 120 * SECONDS);
     afterAll(() => setting.close(), 60 * SECONDS);
 
-    /** Compares the output of both. Repeats this while the driver is still working. */
+    /** Compares the output of both. It waits for a moment at which the driver changes nothing. */
     async function compare(own: Command, theirs: Command, mask: Mask, sort = false): Promise<string[]> {
-      for (let attempt = 1; ; attempt++) {
+      const { ours, expected } = await until(async () => {
         const [before, reference, after] = [
           await ownTool(directory, own),
           await referenceTool(version, directory, theirs),
@@ -65,11 +66,10 @@ export function describeTools(driverKind: DriverKind): void {
             .flatMap((line) => mask(line) ?? []);
         const [ours, expected] = [ordered(before), ordered(reference)];
         const isStill = before === after || ours.join('\n') === expected.join('\n');
-        if (isStill || attempt === ATTEMPTS) {
-          expect(ours).toEqual(expected);
-          return ours;
-        }
-      }
+        return isStill && { ours, expected };
+      }, 'a driver that changes nothing while the tools run');
+      expect(ours).toEqual(expected);
+      return ours;
     }
 
     const asItIs: Mask = (line) => line;

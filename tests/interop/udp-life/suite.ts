@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Drivers that end and are replaced, and drivers that exchange their names, in both directions. */
+
 import { existsSync } from 'node:fs';
 import { freePort } from '../../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import type { InteropClient } from '../support/clients.ts';
 import type { DriverKind } from '../support/drivers.ts';
 import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
@@ -11,8 +13,8 @@ import { eventually } from '../support/wait.ts';
 const SECONDS = 1000;
 const SETTINGS = {
   'aeron.timer.interval': '100ms',
-  'aeron.image.liveness.timeout': '1s',
-  'aeron.publication.connection.timeout': '1s',
+  ...SHORT_TIMEOUTS.sender,
+  ...SHORT_TIMEOUTS.receiver,
 };
 const RESOLVER_CACHE_TYPE_ID = 16;
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An application of either implementation: an Aeron client, and an archive client that shares it. */
+
 import { freePort } from '../../../support/ports.ts';
+import { LONG_TIMEOUT_MS } from '../../../support/timeouts.ts';
 import type { InteropClient } from '../../support/interop-client.ts';
 import { NodeClient } from '../../support/node-client.ts';
 import { ReferenceClient } from '../../support/reference-client.ts';
@@ -10,7 +12,6 @@ import { NodeArchiveClient } from './node-archive-client.ts';
 import { ReferenceArchiveClient } from './reference-archive-client.ts';
 import { sharedHost } from './reference-host.ts';
 
-const DRIVER_TIMEOUT_MS = 40_000;
 const MESSAGE_TIMEOUT_MS = 30_000;
 const IPC_CONTROL_CHANNEL = 'aeron:ipc?term-length=64k';
 
@@ -69,7 +70,7 @@ export async function connectArchiveUser(
 }
 
 async function connectNode(address: ArchiveAddress, options: ArchiveClientOptions): Promise<ArchiveUser> {
-  const client = await NodeClient.connect(address.aeronDirectory, DRIVER_TIMEOUT_MS);
+  const client = await NodeClient.connect(address.aeronDirectory, LONG_TIMEOUT_MS);
   try {
     return { client, archive: await NodeArchiveClient.connect(client, address, options) };
   } catch (error) {
@@ -81,7 +82,7 @@ async function connectNode(address: ArchiveAddress, options: ArchiveClientOption
 async function connectReference(address: ArchiveAddress, options: ArchiveClientOptions): Promise<ArchiveUser> {
   const peer = await (await sharedHost()).connect();
   try {
-    await peer.call('connect', address.aeronDirectory, DRIVER_TIMEOUT_MS);
+    await peer.call('connect', address.aeronDirectory, LONG_TIMEOUT_MS);
     return {
       client: new ReferenceClient(peer),
       archive: await ReferenceArchiveClient.connect(peer, address, options),

@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An archive with its media driver, of either implementation, on directories and ports of its own. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Child } from '../../../support/child.ts';
 import { freePort } from '../../../support/ports.ts';
+import { LONG_TIMEOUTS } from '../../../support/timeouts.ts';
 import { freshDirectory } from '../../support/driver-directories.ts';
 import { eventually } from '../../support/wait.ts';
 import { ReferenceHost, sharedHost } from './reference-host.ts';
 
 export type ArchiveKind = 'node' | 'reference';
 
-/** What both implementations are told with the same property names. The timeouts are for machines that are busy. */
+/** What both implementations are told with the same property names. */
 const DEFAULT_SETTINGS = {
-  'aeron.client.liveness.timeout': '40s',
-  'aeron.publication.unblock.timeout': '50s',
-  'aeron.publication.connection.timeout': '20s',
-  'aeron.archive.connect.timeout': '20s',
-  'aeron.archive.message.timeout': '30s',
+  ...LONG_TIMEOUTS,
   'aeron.archive.segment.file.length': '131072',
   'aeron.archive.catalog.capacity': '65536',
   'aeron.archive.replication.channel': 'aeron:udp?endpoint=localhost:0',

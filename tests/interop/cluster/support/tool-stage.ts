@@ -1,28 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A cluster of one node, with the tools of both implementations. Each returns the exit code, a space, and the output. */
-import { join } from 'node:path';
 import { ClusterClient, type ClusterClientOptions, ClusterTool } from '@aeron/cluster';
+import type { ClusterNodes } from '../../../support/cluster-nodes.ts';
 import { ReferencePeer } from '../../support/reference-peer.ts';
-import { ClusterStage, type NodeKind, type StageNode } from './cluster-stage.ts';
-import { CLUSTER_VERSION } from './reference-cluster.ts';
+import { CLUSTER_VERSION, type NodeKind, startMixedNodes, untilLevel } from './reference-nodes.ts';
 
 export class ToolStage implements AsyncDisposable {
-  readonly cluster: ClusterStage;
+  readonly nodes: ClusterNodes;
   readonly peer: ReferencePeer;
-  readonly node: StageNode;
   /** The cluster directory of the node. */
   readonly directory: string;
 
-  private constructor(cluster: ClusterStage, peer: ReferencePeer) {
-    this.cluster = cluster;
+  private constructor(nodes: ClusterNodes, peer: ReferencePeer) {
+    this.nodes = nodes;
     this.peer = peer;
-    this.node = cluster.nodes[0] as StageNode;
-    this.directory = join(this.node.directory, 'cluster');
+    this.directory = nodes.directory(0, 'cluster');
   }
 
-  static async start(kind: NodeKind, settings: Readonly<Record<string, string>> = {}): Promise<ToolStage> {
+  static async start(kind: NodeKind, properties: Readonly<Record<string, string>> = {}): Promise<ToolStage> {
     return new ToolStage(
-      await ClusterStage.start([kind], settings),
+      await startMixedNodes([kind], { properties }),
       await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer'),
     );
   }
@@ -37,23 +34,28 @@ export class ToolStage implements AsyncDisposable {
   };
 
   readonly reference = async (directory: string, command: string, ...args: string[]): Promise<string> => {
-    const [hex = ''] = await this.peer.call('cluster-tool', this.node.aeronDirectory, directory, command, ...args);
+    const [hex = ''] = await this.peer.call(
+      'cluster-tool',
+      this.nodes.directory(0, 'driver'),
+      directory,
+      command,
+      ...args,
+    );
     return Buffer.from(hex, 'hex').toString().trim();
   };
 
   async connect(options: ClusterClientOptions = {}): Promise<ClusterClient> {
-    await this.cluster.level();
-    const { ingressEndpoints } = this.cluster;
+    await untilLevel(this.nodes);
+    const { ingressEndpoints } = this.nodes;
     return ClusterClient.connect({
-      aeronDirectoryName: this.node.aeronDirectory,
+      aeronDirectoryName: this.nodes.directory(0, 'driver'),
       ingressEndpoints,
-      messageTimeoutNs: '60s',
       ...options,
     });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.peer.stop();
-    await this.cluster.close();
+    await this.nodes.close();
   }
 }

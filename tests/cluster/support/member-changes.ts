@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Members in processes of their own, with default settings, and clients that count all the time. */
-import { mkdtempSync, rmSync } from 'node:fs';
+/** Changes the members of a typed service, while clients count all the time. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterTool } from '@aeron/cluster';
 import { connect, defineService, type ServeOptions } from '@aeron/cluster/typed';
 import * as v from 'valibot';
-import { Child } from '../../support/child.ts';
-import { freeAddress } from '../../support/ports.ts';
+import { ClusterNodes } from '../../support/cluster-nodes.ts';
 import { until } from '../../support/until.ts';
 
 /** Only ends a test that hangs. */
@@ -23,70 +21,67 @@ interface Call {
   readonly count: number;
 }
 
-export class ChangingCluster implements AsyncDisposable {
-  /** The members that were not removed, by their addresses, oldest first. */
-  readonly members = new Map<string, Child>();
-  readonly #folder = mkdtempSync(join(tmpdir(), 'aeron-members-'));
-  readonly #environment: Readonly<Record<string, string>>;
-  readonly #children: Child[] = [];
+export class MemberChanges implements AsyncDisposable {
+  /** The members that were not removed run. The oldest has the lowest id. */
+  readonly #nodes: ClusterNodes;
   readonly #calls: Call[] = [];
   #client!: Awaited<ReturnType<typeof connectTo>>;
   #loops: Promise<unknown> = Promise.resolve();
   #isOver = false;
 
-  constructor(environment: Readonly<Record<string, string>> = {}) {
-    this.#environment = environment;
+  private constructor(nodes: ClusterNodes) {
+    this.#nodes = nodes;
+  }
+
+  /** The members have default settings, but for those of the environment. */
+  static async plan(): Promise<MemberChanges> {
+    return new MemberChanges(await ClusterNodes.plan({ count: 1, parentFolder: tmpdir() }));
   }
 
   /** Starts one member. The client never gets another address. */
   async found(): Promise<void> {
-    this.#client = await connectTo(await this.#start({}));
+    this.#serve(0);
+    this.#client = await connectTo(this.#addressOf(0));
     this.#loops = Promise.all(Array.from({ length: LOOP_COUNT }, () => this.#count()));
     this.#loops.catch(() => undefined); // `check` reports it
   }
 
   /** Starts members that know only the newest one, and waits until they vote. */
   async add(count = 1): Promise<void> {
-    const known = [...this.members.keys()].at(-1) ?? '';
+    const nodes = this.#nodes;
+    const known = this.#newest;
     for (let i = 0; i < count; i++) {
-      const self = await freeAddress();
-      await this.#runTool(known, 'add-member', self);
-      await this.#start({ self, join: known });
+      const added = await nodes.planNode();
+      await this.#runTool(known, 'add-member', this.#addressOf(added));
+      this.#serve(added, { join: this.#addressOf(known) });
     }
     const haveVotes = async (): Promise<boolean> => {
       const members = await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
-      return members.filter(({ isInStep, role }) => role === 'voter' && isInStep).length === this.members.size;
+      return members.filter(({ isInStep, role }) => role === 'voter' && isInStep).length === nodes.runningIds.length;
     };
-    await until(haveVotes, () => this.#children.map(({ stderr }) => stderr).join('\n---\n'), LIMIT_MS);
+    await nodes.until(haveVotes, 'all members vote', LIMIT_MS);
   }
 
   /** Removes the oldest member, by the tool of the newest one. It must end by itself. */
   async removeOldest(): Promise<void> {
-    const addresses = [...this.members.keys()];
-    const [oldest = ''] = addresses;
-    await this.#runTool(addresses.at(-1) ?? '', 'remove-member', oldest);
-    expect(await this.members.get(oldest)?.ended).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining('was removed'),
-    });
-    this.members.delete(oldest);
+    const [oldest = 0] = this.#nodes.runningIds;
+    const ended = this.#nodes.expectEnd(oldest);
+    await this.#runTool(this.#newest, 'remove-member', this.#addressOf(oldest));
+    expect(await ended).toMatchObject({ code: 0, stderr: expect.stringContaining('was removed') });
   }
 
   /** Kills all members between two calls, and makes the newest one a new cluster. */
   async forceNewest(): Promise<void> {
-    const self = [...this.members.keys()].at(-1) ?? '';
-    const directory = join(this.#directoryOf(self), 'cluster');
+    const nodes = this.#nodes;
+    const newest = this.#newest;
     this.#isOver = true;
     await this.#loops;
     // With two voters, each has all that was answered.
     await this.removeOldest();
     await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
-    await Promise.all([...this.members.values()].map((each) => each.kill()));
-    this.members.clear();
-    const lines: string[] = [];
-    const status = await new ClusterTool(directory, { print: (line) => lines.push(line) }).run('force-new-cluster');
-    expect([status, lines.join('\n')]).toEqual([0, expect.stringContaining('may be lost')]);
-    await this.#start({ self });
+    await Promise.all(nodes.runningIds.map((memberId) => nodes.kill(memberId)));
+    expect(await this.#runTool(newest, 'force-new-cluster')).toContain('may be lost');
+    this.#serve(newest);
     await this.#client.cluster.members({ timeoutMs: LIMIT_MS }); // the tool needs a member that has started
     this.#isOver = false;
     this.#loops = this.#count();
@@ -112,16 +107,25 @@ export class ChangingCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isOver = true;
     await this.#client?.close();
-    await Promise.all(this.#children.filter(({ isRunning }) => isRunning).map((child) => child.kill()));
-    rmSync(this.#folder, { recursive: true, force: true });
+    await this.#nodes.close();
   }
 
-  async #runTool(address: string, command: string, argument: string): Promise<void> {
+  get #newest(): number {
+    return this.#nodes.runningIds.at(-1) ?? 0;
+  }
+
+  #addressOf(memberId: number): string {
+    return this.#nodes.addresses[memberId] ?? '';
+  }
+
+  /** @returns its output. */
+  async #runTool(memberId: number, command: string, ...args: string[]): Promise<string> {
     const lines: string[] = [];
-    const tool = new ClusterTool(join(this.#directoryOf(address), 'cluster'), { print: (line) => lines.push(line) });
-    if ((await tool.run(command, argument)) !== 0) {
+    const tool = new ClusterTool(this.#nodes.directory(memberId, 'cluster'), { print: (line) => lines.push(line) });
+    if ((await tool.run(command, ...args)) !== 0) {
       throw new Error(`${command} has failed: ${lines.join('\n')}`);
     }
+    return lines.join('\n');
   }
 
   async #count(): Promise<void> {
@@ -133,19 +137,13 @@ export class ChangingCluster implements AsyncDisposable {
     }
   }
 
-  async #start(more: Partial<ServeOptions>): Promise<string> {
-    const self = more.self ?? (await freeAddress());
-    const directory = this.#directoryOf(self);
-    const options = { self, directory, properties: { 'aeron.dir': join(directory, 'driver') }, step: 1, ...more };
-    const program = join(__dirname, '..', 'programs', 'typed-member.mjs');
-    const child = new Child(program, [JSON.stringify(options)], { env: { ...process.env, ...this.#environment } });
-    this.#children.push(child);
-    this.members.set(self, child);
-    return self;
-  }
-
-  #directoryOf(address: string): string {
-    return join(this.#folder, address.replace(':', '-'));
+  #serve(memberId: number, more: Partial<ServeOptions> = {}): void {
+    const nodes = this.#nodes;
+    const properties = { 'aeron.dir': nodes.directory(memberId, 'driver') };
+    const options = { self: this.#addressOf(memberId), directory: nodes.directory(memberId), properties, step: 1 };
+    nodes.run(memberId, join(__dirname, '..', 'programs', 'typed-member.mjs'), [
+      JSON.stringify({ ...options, ...more }),
+    ]);
   }
 }
 

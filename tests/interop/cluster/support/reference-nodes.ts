@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How `ClusterNodes` starts nodes that are the reference's, wholly or in part. */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ClusterNodes, type ClusterNodesOptions, type Launcher } from '../../../support/cluster-nodes.ts';
+import { readCounters } from '../../../support/member-status.ts';
+import { LONG_LEADER_TIMEOUTS, LONG_TIMEOUTS } from '../../../support/timeouts.ts';
+import { ReferencePeer } from '../../support/reference-peer.ts';
+import { REFERENCE_VERSION } from '../../support/reference-versions.ts';
+
+export const CLUSTER_VERSION = REFERENCE_VERSION;
+
+/** Who runs consensus module and service of a node. */
+export type NodeKind = 'ours' | 'reference' | 'our module, reference service' | 'reference module, our service';
+
+type Properties = Readonly<Record<string, string>>;
+
+const COUNTING_SERVICE = fileURLToPath(new URL('../programs/counting-service.mjs', import.meta.url));
+const MARK_FILES = ['archive/archive-mark.dat', 'cluster/cluster-mark.dat', 'cluster/cluster-mark-service-0.dat'];
+const SETTINGS = { ...LONG_TIMEOUTS, ...LONG_LEADER_TIMEOUTS, 'aeron.archive.segment.file.length': '4194304' };
+/** The label of the position of a subscriber of the log, which has stream id 100 in both implementations. */
+const LOG_READER = /^sub-pos: \d+ -?\d+ 100 /;
+
+/** Starts a node of each kind. Each has processes of its own. They may not have a leader yet. */
+export function startMixedNodes(
+  kinds: readonly (NodeKind | Launcher)[],
+  { properties, service = COUNTING_SERVICE }: Pick<ClusterNodesOptions, 'properties' | 'service'> = {},
+): Promise<ClusterNodes> {
+  return ClusterNodes.start({
+    count: kinds.length,
+    service,
+    properties: { ...SETTINGS, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL', ...properties },
+    launcher(nodes, memberId) {
+      const kind = kinds[memberId] ?? 'ours';
+      return (typeof kind === 'string' ? ofKind(kind) : kind)(nodes, memberId);
+    },
+  });
+}
+
+/** A node that was down need not be of the same kind as before. @param ownProperties for the parts that are ours. */
+export function ofKind(kind: NodeKind, ownProperties: Properties = {}): Launcher {
+  return async (nodes, memberId) => {
+    if (kind === 'ours') {
+      return nodes.runProgram(memberId, ownProperties);
+    }
+    const peer = await ReferencePeer.start(CLUSTER_VERSION, 'ClusterPeer');
+    const hasOurDriver = kind === 'our module, reference service';
+    nodes.attach(memberId, {
+      driverPid: hasOurDriver ? undefined : peer.process.pid,
+      stop: () => peer.stop(),
+      kill: () => peer.kill(),
+    });
+    if (hasOurDriver) {
+      await nodes.runProgram(memberId, ownProperties, ['--parts', 'driver,archive,module']);
+      await peer.call('service', 'service', nodes.directory(memberId, 'driver'), nodes.directory(memberId));
+      return;
+    }
+    await startInPeer(peer, nodes, memberId, kind === 'reference');
+    if (kind !== 'reference') {
+      await nodes.runProgram(memberId, ownProperties, ['--parts', 'service']);
+    }
+  };
+}
+
+/** For clusters in which each node is wholly ours or wholly the reference's. */
+export function kindOf(nodes: ClusterNodes, memberId: number): NodeKind {
+  return nodes.isOurs(memberId) ? 'ours' : 'reference';
+}
+
+/** Kills a node, so that one of the reference can start on its files at once. */
+export async function killForRestart(nodes: ClusterNodes, memberId: number): Promise<void> {
+  await nodes.kill(memberId);
+  // The reference would take them for those of a running node until its driver timeout, and refuse to start.
+  for (const file of MARK_FILES) {
+    rmSync(join(nodes.directory(memberId), file), { force: true });
+  }
+}
+
+/**
+ * Waits until all running nodes have committed the same log, and their services have read it. A service of the reference
+ * that is behind when its leader goes never joins the next log (docs/interop.md).
+ *
+ * @returns the id of the leader.
+ */
+export function untilLevel(nodes: ClusterNodes): Promise<number> {
+  return nodes.until(() => {
+    const leaderId = nodes.settledLeader();
+    if (leaderId === undefined) {
+      return undefined;
+    }
+    const position = nodes.status(leaderId)?.commitPosition;
+    const isLevel = (memberId: number): boolean =>
+      nodes.status(memberId)?.commitPosition === position &&
+      readCounters(nodes.directory(memberId, 'driver')).every(
+        ({ label, value }) => !LOG_READER.test(label) || value >= (position ?? 0),
+      );
+    return nodes.runningIds.every(isLevel) ? leaderId : undefined;
+  }, 'all nodes have the same log');
+}
+
+export interface ReferenceNodesOptions extends Pick<ClusterNodesOptions, 'count' | 'properties'> {
+  /** Whether the nodes run the reference's echo service, which answers `number:text`. Default true. */
+  readonly hasService?: boolean;
+}
+
+/** Starts nodes of the reference in one Java process, which knows each by its member id. Default: one node. */
+export function startReferenceNodes(
+  peer: ReferencePeer,
+  { count = 1, hasService = true, properties }: ReferenceNodesOptions = {},
+): Promise<ClusterNodes> {
+  const launcher: Launcher = async (nodes, memberId) => {
+    await startInPeer(peer, nodes, memberId, hasService);
+    const stop = () => peer.call('stop-node', String(memberId));
+    nodes.attach(memberId, { driverPid: peer.process.pid, stop, kill: stop });
+  };
+  return ClusterNodes.start({ count, properties: { ...SETTINGS, ...properties }, launcher });
+}
+
+async function startInPeer(
+  peer: ReferencePeer,
+  nodes: ClusterNodes,
+  memberId: number,
+  hasService: boolean,
+): Promise<void> {
+  const directories = [nodes.directory(memberId, 'driver'), nodes.directory(memberId)];
+  const settings = Object.entries(nodes.properties).map(([name, value]) => `${name}=${value}`);
+  await peer.call('node', String(memberId), ...directories, memberId, nodes.members, hasService ? 1 : 0, ...settings);
+}

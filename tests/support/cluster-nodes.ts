@@ -1,0 +1,363 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The one class that starts real clusters for tests. It owns their ports, directories and processes. A `Launcher` says what
+ * runs for a node. By default that is the program aeron-cluster with all its parts.
+ */
+
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ClusterClient, type ClusterClientOptions } from '@aeron/cluster';
+import { Child, type ChildOptions, type Ended } from './child.ts';
+import { servingPid } from './driver-view.ts';
+import { type MemberStatus, memberStatus, readCounters } from './member-status.ts';
+import { freeAddress } from './ports.ts';
+import { LONG_LEADER_TIMEOUTS, LONG_TIMEOUT_MS, LONG_TIMEOUTS } from './timeouts.ts';
+import { until } from './until.ts';
+
+const PROGRAM = fileURLToPath(new URL('../../packages/cluster/dist/bin/aeron-cluster.js', import.meta.url));
+const AERONMD = fileURLToPath(new URL('../../packages/driver/dist/bin/aeronmd.js', import.meta.url));
+const SERVICE = fileURLToPath(new URL('../system/programs/ledger-service.mjs', import.meta.url));
+const SHARED_MEMORY = '/dev/shm';
+/** Where ingress, consensus, log, catch-up and archive lie above the address of a member, as `serve` has them. */
+const PORT_OFFSETS = [2, 3, 4, 5, 1];
+/** Only ends a test that hangs. */
+const LIMIT_MS = 120_000;
+const REPORTED_LINES = 40;
+
+const DRIVER_SETTINGS = {
+  ...LONG_TIMEOUTS,
+  'aeron.term.buffer.sparse.file': 'true',
+  'aeron.dir.delete.on.start': 'true',
+} as const;
+
+const SETTINGS = {
+  ...DRIVER_SETTINGS,
+  ...LONG_LEADER_TIMEOUTS,
+  'aeron.cluster.log.channel': 'aeron:udp?term-length=256k',
+  'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
+  'aeron.archive.segment.file.length': '1048576',
+} as const;
+
+type Properties = Readonly<Record<string, string>>;
+
+export interface ClusterNodesOptions {
+  /** Default: 3. */
+  readonly count?: number;
+  /** Path of the service's module. Default: the ledger, which `LedgerClient` checks. */
+  readonly service?: string;
+  /** For all members. They replace the settings above. */
+  readonly properties?: Properties;
+  readonly environment?: Properties;
+  /** Where the files go. Default: shared memory. */
+  readonly parentFolder?: string;
+  /** Default: `runProgram`. */
+  readonly launcher?: Launcher;
+}
+
+/** Starts a node by `runProgram`, `run` or `attach`. */
+export type Launcher = (nodes: ClusterNodes, memberId: number) => Promise<void>;
+
+/** The parts of a node that run in a process which `ClusterNodes` has not started, such as a JVM. */
+export interface AttachedParts {
+  /** Undefined unless the media driver is among them. */
+  readonly driverPid: number | undefined;
+  stop(): Promise<unknown>;
+  kill(): Promise<unknown>;
+}
+
+interface RunningNode {
+  readonly child?: Child;
+  readonly attached?: AttachedParts;
+}
+
+export class ClusterNodes implements AsyncDisposable {
+  /** For each member: the address by which `serve` knows it. */
+  readonly addresses: string[] = [];
+  /** Contains everything that the processes write. */
+  readonly folder: string;
+  /** Where the services write their ledgers. */
+  readonly ledgerFolder: string;
+  readonly #options: ClusterNodesOptions;
+  readonly #nodes = new Map<number, RunningNode>();
+  readonly #children: Child[] = [];
+  readonly #clients: ClusterClient[] = [];
+  #clientDriver: Promise<string> | undefined;
+
+  private constructor(options: ClusterNodesOptions) {
+    const { parentFolder = existsSync(SHARED_MEMORY) ? SHARED_MEMORY : tmpdir() } = options;
+    this.#options = options;
+    this.folder = mkdtempSync(join(parentFolder, 'aeron-cluster-test-'));
+    this.ledgerFolder = join(this.folder, 'ledgers');
+    mkdirSync(this.ledgerFolder);
+  }
+
+  /** Chooses ports and directories, and starts nothing. */
+  static async plan(options: ClusterNodesOptions = {}): Promise<ClusterNodes> {
+    const nodes = new ClusterNodes(options);
+    while (nodes.addresses.length < (options.count ?? 3)) {
+      await nodes.planNode();
+    }
+    return nodes;
+  }
+
+  /** Starts all nodes. They may not have a leader yet. */
+  static async start(options: ClusterNodesOptions = {}): Promise<ClusterNodes> {
+    const nodes = await ClusterNodes.plan(options);
+    try {
+      await nodes.startAll();
+      return nodes;
+    } catch (error) {
+      await nodes.close();
+      throw error;
+    }
+  }
+
+  get memberIds(): number[] {
+    return [...this.addresses.keys()];
+  }
+
+  /** The nodes that were started and not ended, in the order of their ids. */
+  get runningIds(): number[] {
+    return this.memberIds.filter((memberId) => this.#nodes.has(memberId));
+  }
+
+  /** For each member: ingress, consensus, log, catch-up, archive. */
+  get endpoints(): string[][] {
+    return this.addresses.map((address) =>
+      PORT_OFFSETS.map((offset) => address.replace(/\d+$/, (port) => String(Number(port) + offset))),
+    );
+  }
+
+  /** The value of `aeron.cluster.members`. */
+  get members(): string {
+    return this.endpoints.map((own, memberId) => [memberId, ...own].join()).join('|');
+  }
+
+  get ingressEndpoints(): string {
+    return this.endpoints.map(([ingress], memberId) => `${memberId}=${ingress}`).join();
+  }
+
+  /** What the test has set for all members. */
+  get properties(): Properties {
+    return this.#options.properties ?? {};
+  }
+
+  /** Chooses the ports of one more node. @returns its id. */
+  async planNode(): Promise<number> {
+    return this.addresses.push(await freeAddress()) - 1;
+  }
+
+  /** Without a part, the directory that contains all three. */
+  directory(memberId: number, part: 'driver' | 'archive' | 'cluster' | '' = ''): string {
+    return join(this.folder, `node${memberId}`, part);
+  }
+
+  /** Starts the nodes that do not run. */
+  async startAll(): Promise<void> {
+    const missing = this.memberIds.filter((memberId) => !this.#nodes.has(memberId));
+    // A start that is still under way after a failure would escape `close`.
+    for (const start of await Promise.allSettled(missing.map((memberId) => this.startNode(memberId)))) {
+      if (start.status === 'rejected') {
+        throw start.reason;
+      }
+    }
+  }
+
+  /** Starts a node on what it has left behind. */
+  startNode(memberId: number, launcher = this.#options.launcher): Promise<void> {
+    return launcher === undefined ? this.runProgram(memberId) : launcher(this, memberId);
+  }
+
+  /** Runs `aeron-cluster node` as a node, and waits until it has started. */
+  async runProgram(memberId: number, properties: Properties = {}, args: readonly string[] = []): Promise<void> {
+    const child = this.spawn(memberId, properties, args);
+    this.#add(memberId, { child });
+    await this.until(() => child.stdout.includes('node is running'), `node ${memberId} starts`);
+  }
+
+  /** Runs another program as a node. */
+  run(memberId: number, script: string, args: readonly string[], options: ChildOptions = {}): Child {
+    const child = this.#spawn(script, args, options);
+    this.#add(memberId, { child });
+    return child;
+  }
+
+  /** These parts end with the node. */
+  attach(memberId: number, attached: AttachedParts): void {
+    this.#add(memberId, { attached });
+  }
+
+  /** Runs `aeron-cluster node` with the settings of a member. Nobody watches the process, but `close` kills it. */
+  spawn(memberId: number, properties: Properties = {}, args: readonly string[] = []): Child {
+    const defines = Object.entries({
+      ...SETTINGS,
+      'aeron.dir': this.directory(memberId, 'driver'),
+      'aeron.archive.dir': this.directory(memberId, 'archive'),
+      'aeron.cluster.dir': this.directory(memberId, 'cluster'),
+      'aeron.cluster.members': this.members,
+      'aeron.cluster.member.id': String(memberId),
+      ...this.properties,
+      ...properties,
+    }).map(([name, value]) => `-D${name}=${value}`);
+    const parts = args.includes('--parts') ? args[args.indexOf('--parts') + 1] : undefined;
+    const service = parts === undefined || parts.includes('service') ? [this.#options.service ?? SERVICE] : [];
+    return this.#spawn(PROGRAM, ['node', ...service, ...defines, ...args]);
+  }
+
+  /** Whether the node runs, and has no attached parts. */
+  isOurs(memberId: number): boolean {
+    const node = this.#nodes.get(memberId);
+    return node !== undefined && node.attached === undefined;
+  }
+
+  /** The process of a node, for its output or for signals. */
+  node(memberId: number): Child {
+    const child = this.#nodes.get(memberId)?.child;
+    if (child === undefined) {
+      throw new Error(`node ${memberId} has no process of its own`);
+    }
+    return child;
+  }
+
+  /** Announces that a node will end, so that this is no failure. @returns its end. */
+  expectEnd(memberId: number): Promise<Ended> {
+    const { ended } = this.node(memberId);
+    this.#nodes.delete(memberId);
+    return ended;
+  }
+
+  /** Ends a node at once (kill -9). @returns the end of its own process, if it has one. */
+  kill(memberId: number): Promise<Ended | undefined> {
+    return this.#end(memberId, 'kill');
+  }
+
+  /** Ends a node in order. @returns the end of its own process, if it has one. */
+  stop(memberId: number): Promise<Ended | undefined> {
+    return this.#end(memberId, 'stop');
+  }
+
+  /** Deletes all files of a node that does not run. */
+  wipe(memberId: number): void {
+    rmSync(this.directory(memberId), { recursive: true, force: true });
+  }
+
+  /** @returns undefined unless the node runs. */
+  status(memberId: number): MemberStatus | undefined {
+    const { child, attached } = this.#nodes.get(memberId) ?? {};
+    const driverPid = attached?.driverPid ?? (child?.isRunning ? child.pid : undefined);
+    const directory = this.directory(memberId, 'driver');
+    const isServing = driverPid !== undefined && servingPid(directory) === driverPid;
+    return isServing ? memberStatus(readCounters(directory)) : undefined;
+  }
+
+  /** @returns the id of the leader, if all other members that run follow it. */
+  settledLeader(): number | undefined {
+    const all = this.runningIds.map((id) => ({ id, ...this.status(id) }));
+    const leader = all.find(({ role }) => role === 'LEADER');
+    const isSettled = all.every(
+      ({ electionState, leadershipTermId }) =>
+        electionState === 'CLOSED' && leadershipTermId === leader?.leadershipTermId,
+    );
+    return isSettled ? leader?.id : undefined;
+  }
+
+  /** Waits until one member leads and all others that run follow it. @returns its id. */
+  untilLeader(): Promise<number> {
+    return this.until(() => this.settledLeader(), 'a leader that all members follow');
+  }
+
+  /** Waits for a condition. @throws Error with the reports of all nodes if it takes too long, or if a node ends unexpectedly. */
+  until<T>(condition: Parameters<typeof until<T>>[0], description: string, limitMs = LIMIT_MS): Promise<T> {
+    const checked = () => {
+      const ended = this.memberIds.find((id) => this.#nodes.get(id)?.child?.isRunning === false);
+      if (ended !== undefined) {
+        throw new Error(`node ${ended} has ended during the wait for: ${description}\n${this.reports()}`);
+      }
+      return condition();
+    };
+    return until(checked, () => `${description}\n${this.reports()}`, limitMs);
+  }
+
+  /** Starts the media driver for clients, once. @returns its directory. */
+  clientDriver(): Promise<string> {
+    this.#clientDriver ??= this.#startDriver();
+    return this.#clientDriver;
+  }
+
+  /** Waits for a leader and connects a client. `close` closes it. */
+  async connect(options: ClusterClientOptions = {}): Promise<ClusterClient> {
+    const aeronDirectoryName = await this.clientDriver();
+    await this.untilLeader();
+    const { ingressEndpoints } = this;
+    const client = await ClusterClient.connect({
+      aeronDirectoryName,
+      ingressEndpoints,
+      messageTimeoutNs: `${LONG_TIMEOUT_MS}ms`,
+      ...options,
+    });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** State and last output of each node. */
+  reports(): string {
+    const report = (id: number): string => {
+      const { stdout = '', stderr = '' } = this.#nodes.get(id)?.child ?? {};
+      const lines = `${stdout}${stderr}`.split('\n').slice(-REPORTED_LINES);
+      return `node ${id}: ${JSON.stringify(this.status(id) ?? 'not running')}\n${lines.join('\n')}`;
+    };
+    return this.memberIds.map(report).join('\n');
+  }
+
+  /** Kills all processes and deletes their files. */
+  async close(): Promise<void> {
+    await Promise.allSettled(this.#clients.map((client) => client.close()));
+    await Promise.allSettled(this.runningIds.map((memberId) => this.kill(memberId)));
+    await Promise.all(this.#children.map((child) => child.kill()));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #add(memberId: number, parts: RunningNode): void {
+    this.#nodes.set(memberId, { ...this.#nodes.get(memberId), ...parts });
+  }
+
+  async #end(memberId: number, how: 'stop' | 'kill'): Promise<Ended | undefined> {
+    const node = this.#nodes.get(memberId);
+    if (node === undefined) {
+      throw new Error(`node ${memberId} does not run`);
+    }
+    this.#nodes.delete(memberId);
+    node.child?.signal(how === 'stop' ? 'SIGTERM' : 'SIGKILL');
+    const ended = await node.child?.ended;
+    await node.attached?.[how]();
+    return ended;
+  }
+
+  async #startDriver(): Promise<string> {
+    const directory = join(this.folder, 'client');
+    const defines = Object.entries({ ...DRIVER_SETTINGS, 'aeron.dir': directory });
+    const driver = this.#spawn(
+      AERONMD,
+      defines.map(([name, value]) => `-D${name}=${value}`),
+    );
+    await until(
+      () => servingPid(directory) === driver.pid,
+      () => `the driver of the clients starts: ${driver.stderr}`,
+    );
+    return directory;
+  }
+
+  #spawn(script: string, args: readonly string[], options: ChildOptions = {}): Child {
+    // With npm_command a server ends when this process is killed.
+    const env = { ...process.env, npm_command: 'exec', LEDGER_FOLDER: this.ledgerFolder, ...this.#options.environment };
+    const child = new Child(script, args, { ...options, env: { ...env, ...options.env } });
+    this.#children.push(child);
+    return child;
+  }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The liveness timeouts of all tests that run in real time (ADR 214). A pause of a busy machine must not end a client, a
+ * stream or a term, so the long timeouts apply unless a test asks for others. tools/tidy refuses such a timeout in any
+ * other file of these tests.
+ */
+
+type Properties = Readonly<Record<string, string>>;
+
+export const LONG_TIMEOUT_MS = 120_000;
+
+/** tools/jest/long-timeouts.ts makes them the defaults of each test file. Processes of the reference get them as properties. */
+export const LONG_TIMEOUTS: Properties = {
+  'aeron.driver.timeout': String(LONG_TIMEOUT_MS),
+  'aeron.client.liveness.timeout': '600s',
+  'aeron.publication.unblock.timeout': '700s',
+  'aeron.publication.connection.timeout': '120s',
+  // An image that has missed the end of its stream stays for this time, and a test may wait for it.
+  'aeron.image.liveness.timeout': '40s',
+  'aeron.flow.control.receiver.timeout': '40s',
+  'aeron.archive.connect.timeout': '120s',
+  'aeron.archive.message.timeout': '120s',
+  'aeron.cluster.session.timeout': '120s',
+  'aeron.cluster.message.timeout': '120s',
+};
+
+/**
+ * For a cluster whose leader does not fail. They are no defaults, because a heartbeat timeout that is set switches off the
+ * timeout that adapts itself (ADR 100).
+ */
+export const LONG_LEADER_TIMEOUTS: Properties = {
+  'aeron.cluster.leader.heartbeat.timeout': '30s',
+  'aeron.cluster.startup.canvass.timeout': '60s',
+  'aeron.cluster.leadership.transfer.timeout': '30s',
+};
+
+/** For a test in which no image may end, on any machine. */
+export const LONG_IMAGE_TIMEOUT: Properties = { 'aeron.image.liveness.timeout': '600s' };
+
+/** How long a test waits for one of the short timeouts. */
+export const SHORT_TIMEOUT_MS = 3000;
+export const SHORT_UNBLOCK_TIMEOUT_MS = 3500;
+
+/** For a test whose subject is a timeout. It takes only the row of what it waits for. */
+export const SHORT_TIMEOUTS = {
+  /** A driver gives up a silent client, and unblocks its claims. */
+  client: {
+    'aeron.client.liveness.timeout': `${SHORT_TIMEOUT_MS}ms`,
+    'aeron.publication.unblock.timeout': `${SHORT_UNBLOCK_TIMEOUT_MS}ms`,
+  },
+  /** A client or a new driver gives up a silent driver. */
+  driver: { 'aeron.driver.timeout': String(SHORT_TIMEOUT_MS) },
+  /** A receiver gives up a silent sender. */
+  sender: { 'aeron.image.liveness.timeout': '2s' },
+  /** A sender gives up a silent receiver. */
+  receiver: { 'aeron.publication.connection.timeout': '2s', 'aeron.flow.control.receiver.timeout': '2s' },
+  /** A follower gives up a silent leader. */
+  leader: { 'aeron.cluster.leader.heartbeat.timeout': '5s', 'aeron.cluster.startup.canvass.timeout': '10s' },
+  /** A leader gives up a silent client. */
+  session: { 'aeron.cluster.session.timeout': '5s' },
+} as const satisfies Record<string, Properties>;
+
+/** Makes these the defaults of this test file and of the processes that it starts. tools/jest/environment.cjs removes them after the file. */
+export function useTimeouts(...rows: readonly Properties[]): void {
+  for (const [property, value] of rows.flatMap((row) => Object.entries(row))) {
+    process.env[variableOf(property)] = value;
+  }
+}
+
+/** For a test file whose subject is what the product does with its own defaults. */
+export function useShippedTimeouts(): void {
+  for (const property of Object.keys(LONG_TIMEOUTS)) {
+    delete process.env[variableOf(property)];
+  }
+}
+
+function variableOf(property: string): string {
+  return property.toUpperCase().replaceAll('.', '_');
+}
