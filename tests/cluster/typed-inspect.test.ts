@@ -195,7 +195,9 @@ it('compare names the first difference in a backup, and tries new migrations', a
     const path = join(damaged, 'archive', name);
     const bytes = readFileSync(path);
     const index = bytes.indexOf(LONG_NOTE.slice(0, 100));
-    void (index >= 0 && writeFileSync(path, bytes.fill('y', index, index + 1)));
+    if (index >= 0) {
+      writeFileSync(path, bytes.fill('y', index, index + 1));
+    }
   }
   expect(await tool(damaged, 'inspect', deployed, 'calls')).toEqual([
     255,

@@ -104,13 +104,14 @@ async function run(directory: string): Promise<void> {
   );
   let count = 0;
   let longestMs = 0;
-  void (async () => {
+  const callAllTheTime = async (): Promise<void> => {
     for (; ; await delay(100)) {
       const startMs = performance.now();
       assert.equal(await client.add(undefined, WAIT), ++count);
       longestMs = Math.max(longestMs, Math.round(performance.now() - startMs));
     }
-  })();
+  };
+  void callAllTheTime();
   const members = () => client.cluster.members(WAIT);
   const settle = async (replicas: number): Promise<void> => {
     const pods = Array.from({ length: replicas }, (_, index) => `bank-${index}`);

@@ -15,7 +15,7 @@ const folder = new URL(import.meta.url).searchParams.get('folder') as string;
 const takeCounts = countFunctionCalls();
 const pause = (durationMs: number): Promise<void> => sleep(durationMs, undefined, { ref: false });
 
-void (async () => {
+const countInWindow = async (): Promise<void> => {
   while (!existsSync(join(folder, 'window'))) {
     await pause(POLL_MS);
   }
@@ -24,4 +24,5 @@ void (async () => {
   takeCounts();
   await pause(untilMs - Date.now());
   writeFileSync(join(folder, `counts-${process.pid}-${threadId}.json`), JSON.stringify(takeCounts()));
-})();
+};
+void countInWindow();

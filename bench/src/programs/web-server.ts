@@ -9,7 +9,8 @@ if (integer('subscriptions') > 0) {
   const aeron = await connect();
   for (let streamId = 1; streamId <= integer('subscriptions'); streamId++) {
     await aeron.addPublication(CHANNEL, streamId);
-    void (await aeron.addSubscription(CHANNEL, streamId)).messages().next();
+    const subscription = await aeron.addSubscription(CHANNEL, streamId);
+    void subscription.messages().next();
   }
 }
 createServer((_request, response) => response.end('ok')).listen(integer('port'), '127.0.0.1');

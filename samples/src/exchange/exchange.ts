@@ -75,11 +75,17 @@ function change({ state, emit, cancel }: Context, side: Side, id: number, order:
     state[side].set(id, { ...order, quantity: order.quantity + added });
   } else {
     state[side].delete(id);
-    void (timerId !== undefined && cancel(timerId));
+    if (timerId !== undefined) {
+      cancel(timerId);
+    }
   }
   const key = `${symbol} ${side} ${price}`;
   const level = { symbol, side, price, quantity: (state.levels.get(key)?.quantity ?? 0) + added };
-  void (level.quantity > 0 ? state.levels.set(key, level) : state.levels.delete(key));
+  if (level.quantity > 0) {
+    state.levels.set(key, level);
+  } else {
+    state.levels.delete(key);
+  }
   emit('level', level);
 }
 

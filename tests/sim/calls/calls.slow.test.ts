@@ -56,11 +56,12 @@ async function starves(scene: CallScene, call: Call, itemLimit: number): Promise
     scene.compute(STEP_NS);
     return ++stepCount <= MAX_STEPS_PER_TURN && !isOver;
   };
-  void (async () => {
+  const callInLoop = async (): Promise<void> => {
     while (step()) {
       await use(call, itemLimit, step).catch(() => undefined);
     }
-  })();
+  };
+  void callInLoop();
   for (let turn = 0; turn < 3 && stepCount <= MAX_STEPS_PER_TURN; turn++) {
     stepCount = 0;
     await scene.stage.tick();

@@ -84,7 +84,11 @@ it('a commit takes one sync on each member, and the other syncs go by time', () 
     await cluster.advance(2000);
     const syncs = cluster.nodes.map(({ host }) => {
       const paths: string[] = [];
-      host.disk.faults.onCall = (operation, path) => void (operation === 'sync' && paths.push(path));
+      host.disk.faults.onCall = (operation, path) => {
+        if (operation === 'sync') {
+          paths.push(path);
+        }
+      };
       return paths;
     });
     const [commitCount, startMs] = [100, cluster.nowMs];

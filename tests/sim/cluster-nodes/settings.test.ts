@@ -83,7 +83,11 @@ it('a member says that its log keeps the old term length', async () => {
 it('without the divergence check, a service that offers only on the leader is reported and repaired at the next snapshot', () => {
   const careless = () => {
     const base = service();
-    base.onSessionOpen = () => void (base.cluster?.role === 'LEADER' && base.cluster.offer('only here'));
+    base.onSessionOpen = () => {
+      if (base.cluster?.role === 'LEADER') {
+        base.cluster.offer('only here');
+      }
+    };
     return base;
   };
   return simulate(

@@ -32,5 +32,9 @@ export async function addLimitCounters<Owner extends LimitOwner>(
 export type PeerWarner = (identity: string, create: () => Error) => void;
 
 export function peerWarner(ledger: Ledger, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
-  return (identity, create) => void (ledger.spend(identity, clock.nanoTime() / NS_PER_MS) && onError(create()));
+  return (identity, create) => {
+    if (ledger.spend(identity, clock.nanoTime() / NS_PER_MS)) {
+      onError(create());
+    }
+  };
 }

@@ -90,7 +90,12 @@ describe.each<[string, 'concurrent' | 'exclusive', position: number, maxPerCall:
         exclusive.offerBlock(block, 0, block.capacity);
       },
     ],
-    ['padding', () => void (publication as ExclusivePublication).appendPadding(32)],
+    [
+      'padding',
+      () => {
+        (publication as ExclusivePublication).appendPadding(32);
+      },
+    ],
   ];
 
   const forms = position === 0 ? [...basicForms, ...otherForms] : basicForms;

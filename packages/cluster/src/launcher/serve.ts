@@ -110,7 +110,11 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     ClusteredServiceContainer.launch({
       ...sources,
       service: createTypedService({ rules: () => service.rules, credentialsSupplier }),
-      errorHandler: (error) => void (followsFromShutdown(error) || errorHandler(error)),
+      errorHandler: (error) => {
+        if (!followsFromShutdown(error)) {
+          errorHandler(error);
+        }
+      },
     });
   const member = await startRestartable(() => [
     () => answerProbes(options.health, sources),
@@ -129,7 +133,11 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
     closed: member.closed.then(),
     async connect(more) {
       const client = await connect(service, { peers: stored().peers, aeronDirectoryName, errorHandler, ...more });
-      clients.forEach((each) => void (each.cluster.isClosed && clients.delete(each)));
+      for (const each of clients) {
+        if (each.cluster.isClosed) {
+          clients.delete(each);
+        }
+      }
       clients.add(client);
       return client;
     },

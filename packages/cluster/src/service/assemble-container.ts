@@ -129,7 +129,11 @@ async function assemble(
   const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
   const tap = newTap(plan, state, link);
-  const count = (): void => void (counters.errors.isClosed || counters.errors.increment());
+  const count = (): void => {
+    if (!counters.errors.isClosed) {
+      counters.errors.increment();
+    }
+  };
   const failures = new ServiceFailures({ serviceId, clock: platform.clock, onError, count });
   const holdAnswers = (): void => {
     if (link.hasExtendedProtocol && state.role === 'LEADER') {

@@ -62,7 +62,11 @@ const generateProgram: Program<typeof settings> = {
   },
 };
 
-void (process.argv[2] === 'print' ? runProgram(printProgram, process.argv.slice(3)) : runProgram(generateProgram));
+if (process.argv[2] === 'print') {
+  void runProgram(printProgram, process.argv.slice(3));
+} else {
+  void runProgram(generateProgram);
+}
 
 /** Files that an earlier run wrote, perhaps for messages that are no longer in the schema. */
 function generatedIn(folder: string): string[] {

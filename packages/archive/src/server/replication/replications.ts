@@ -53,7 +53,11 @@ export class Replications {
       throw new ArchiveError('ACTIVE_RECORDING', `cannot replicate to active recording ${dstRecordingId}`);
     }
     const { replicationId } = plan;
-    const onClosed = (): void => void (this.#active.delete(replicationId) && ledger.release(identity));
+    const onClosed = (): void => {
+      if (this.#active.delete(replicationId)) {
+        ledger.release(identity);
+      }
+    };
     const session = new ReplicationSession(this.#dependencies, this.#recordings, request, { plan, onClosed });
     this.#active.set(replicationId, session);
     ledger.take(identity);

@@ -206,7 +206,9 @@ export class Operator {
         const { resolve, reject } = answer(link, Number(message.correlationId), (text: string) => text);
         const onEnd = ({ code, text }: MemberAnswer) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
         try {
-          void (this.#started(reject) && this.#member()?.changes.run(requestOf(message.toObject()), onEnd));
+          if (this.#started(reject)) {
+            this.#member()?.changes.run(requestOf(message.toObject()), onEnd);
+          }
         } catch (error) {
           reject(toError(error));
         }

@@ -22,7 +22,9 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
       const service = await startService(rules, start);
       let shownPosition: number | undefined;
       const finish = (): number => {
-        void (subject === 'tables' && printTables(call, service, names));
+        if (subject === 'tables') {
+          printTables(call, service, names);
+        }
         return service.cluster.logPosition;
       };
       // It goes on behind the last position, up to the next hash that shows whether this is the right code.
@@ -45,7 +47,9 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
           throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
         }
       }
-      void (shownPosition ?? finish());
+      if (shownPosition === undefined) {
+        finish();
+      }
       return SUCCESS;
     });
   });

@@ -121,7 +121,9 @@ export class ReplayedService {
     },
     TimerEvent: ({ correlationId, timestamp }, { position }) => {
       this.cluster.time = timestamp;
-      void (this.#skipPositions.has(position) || this.#requests.onTimer(correlationId));
+      if (!this.#skipPositions.has(position)) {
+        this.#requests.onTimer(correlationId);
+      }
     },
     SessionMessageHeader: (_, entry) => this.#onMessage(entry),
   });

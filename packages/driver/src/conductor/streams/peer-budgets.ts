@@ -149,7 +149,11 @@ export class PeerBudgets {
   beginLookup(identity: string): () => void {
     const startMs = this.#nowMs;
     this.#refuseIf(this.#lookups.periodRefusal(identity, startMs));
-    return () => void (this.#nowMs - startMs >= SLOW_LOOKUP_MS && this.#lookups.spend(identity, this.#nowMs));
+    return () => {
+      if (this.#nowMs - startMs >= SLOW_LOOKUP_MS) {
+        this.#lookups.spend(identity, this.#nowMs);
+      }
+    };
   }
 
   get #nowMs(): number {

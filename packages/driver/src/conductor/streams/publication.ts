@@ -123,7 +123,11 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
         hold: (isHeld) => this.#hold(isHeld),
-        onError: (error) => void (this.isCorrupt || this.#onCorrupt(error)),
+        onError: (error) => {
+          if (!this.isCorrupt) {
+            this.#onCorrupt(error);
+          }
+        },
       },
       clock.nanoTime(),
     );
