@@ -71,6 +71,14 @@ export function parseOptions(program: Program): SampleOptions {
     ...(operand !== undefined && { arguments: [operand] }),
   });
   const settings = commandLine.resolve();
+  // The clients read the environment by themselves, and it overrides their `properties`. But `-D` must override it.
+  for (const [variable, value] of Object.entries(commandLine.sources.environment)) {
+    if (value === undefined) {
+      delete process.env[variable];
+    } else if (variable in process.env) {
+      process.env[variable] = value;
+    }
+  }
   return {
     settings,
     aeronDirectoryName: settings.aeronDirectoryName,
