@@ -22,7 +22,7 @@ import {
 import { EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { freePort } from '../support/ports.ts';
-import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
+import { environmentOf, SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { freshDirectory } from './support/driver-directories.ts';
 import { startDriver } from './support/drivers.ts';
 import {
@@ -165,7 +165,10 @@ const startReference = (file: string, settings: Readonly<Record<string, string>>
 function startOurs(file: string, settings: Readonly<Record<string, string>>): ChildProcess {
   const defines = Object.entries(settings).map(([name, value]) => `-D${name}=${value}`);
   const program = join(HERE, 'support', 'logging-driver.mjs');
-  return spawn(process.execPath, [program, file, ...defines], { stdio: ['ignore', 'ignore', 'inherit'] });
+  return spawn(process.execPath, [program, file, ...defines], {
+    env: { ...process.env, ...environmentOf(settings) },
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
 }
 
 /**

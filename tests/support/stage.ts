@@ -3,12 +3,14 @@
  * Everything that a system test starts and creates: drivers and clients as processes that use the built packages, and directories in
  * shared memory. `close` ends and deletes all of it, also after a failure.
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Child, type ChildOptions } from './child.ts';
 import { DriverView, servingPid } from './driver-view.ts';
 import { RemoteClient, type RemoteClientOptions } from './remote-client.ts';
+import { environmentOf } from './timeouts.ts';
 import { until } from './until.ts';
 
 const ROOT = join(__dirname, '..', '..');
@@ -58,7 +60,8 @@ export class Stage {
   /** Starts a program that only invokes a driver in INVOKER mode, and waits until it is ready. */
   async startInvokedDriver(directory: string, settings: DriverSettings = {}): Promise<Child> {
     const all = { ...SETTINGS, ...settings, 'aeron.dir': directory, 'aeron.threading.mode': 'INVOKER' };
-    return untilServing(this.startProgram('invoked-driver.mjs', JSON.stringify(all)), directory);
+    const env = { ...process.env, ...environmentOf(settings) };
+    return untilServing(this.start(join(PROGRAMS, 'invoked-driver.mjs'), [JSON.stringify(all)], { env }), directory);
   }
 
   /** Starts aeronmd, or another script with the same options, without waiting. */

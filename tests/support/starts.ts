@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of tests/system/programs/starts.mjs, and what the tests of their endings share. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freeAddress } from './ports.ts';
 import { PROGRAMS, type Stage } from './stage.ts';
+import { environmentOf } from './timeouts.ts';
 import { until } from './until.ts';
 
 export const STARTS = [
@@ -27,7 +29,7 @@ export async function expectToSurvivePauses(
   properties = {},
 ): Promise<void> {
   const args = [start, 'pause', stage.newFolder(), String(await freePorts()), String(pauseMs)];
-  const env = { ...process.env, START_PROPERTIES: JSON.stringify(properties) };
+  const env = { ...process.env, ...environmentOf(properties), START_PROPERTIES: JSON.stringify(properties) };
   const program = stage.start(join(PROGRAMS, 'ending.mjs'), args, { env });
   await until(
     () => !program.isRunning || / T /.test(readFileSync(`/proc/${program.pid}/stat`, 'utf8')),

@@ -62,18 +62,18 @@ export const SHORT_TIMEOUTS = {
 
 /** Makes these the defaults of this test file and of the processes that it starts. tools/jest/environment.cjs removes them after the file. */
 export function useTimeouts(...rows: readonly Properties[]): void {
-  for (const [property, value] of rows.flatMap((row) => Object.entries(row))) {
-    process.env[variableOf(property)] = value;
-  }
+  Object.assign(process.env, ...rows.map(environmentOf));
 }
 
 /** For a test file whose subject is what the product does with its own defaults. */
 export function useShippedTimeouts(): void {
-  for (const property of Object.keys(LONG_TIMEOUTS)) {
-    delete process.env[variableOf(property)];
+  for (const variable of Object.keys(environmentOf(LONG_TIMEOUTS))) {
+    delete process.env[variable];
   }
 }
 
-function variableOf(property: string): string {
-  return property.toUpperCase().replaceAll('.', '_');
+/** Settings as environment variables. The option `properties` can't replace a long timeout, because the environment overrides it. */
+export function environmentOf(properties: Properties): Properties {
+  const variables = Object.entries(properties).map(([name, value]) => [name.toUpperCase().replaceAll('.', '_'), value]);
+  return Object.fromEntries(variables);
 }

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { MediaDriver } from '@aeron/driver';
 import { servingPid } from '../../support/driver-view.ts';
-import { LONG_TIMEOUTS } from '../../support/timeouts.ts';
+import { environmentOf, LONG_TIMEOUTS } from '../../support/timeouts.ts';
 import { freshDirectory } from './driver-directories.ts';
 import { ReferencePeer } from './reference-peer.ts';
 import { eventually } from './wait.ts';
@@ -43,6 +43,7 @@ async function startEmbedded(directory: string, properties: Readonly<Record<stri
     aeronDirectoryName: directory,
     dirDeleteOnShutdown: true,
     properties: { 'aeron.threading.mode': 'SHARED', ...properties },
+    environment: { ...process.env, ...environmentOf(properties) },
   });
   const invoking = driver.config.threadingMode === 'INVOKER' ? startInvoking(driver) : undefined;
   const close = async (): Promise<void> => {
