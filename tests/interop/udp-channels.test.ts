@@ -3,6 +3,7 @@
 
 import { DriverView } from '../support/driver-view.ts';
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
 import { isKnown, REFERENCE_VERSIONS } from './support/reference-versions.ts';
@@ -44,7 +45,16 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
 
     const run = (count: number, maxLength = 2048) => ({ first: 0, count, minLength: 0, maxLength, seed: streamId });
 
+    /** For the tests in which an image ends because its sender has become silent. */
+    let impatient: InteropClient | undefined;
+    async function impatientSubscriber(): Promise<InteropClient> {
+      const settings = { ...SETTINGS, ...SHORT_TIMEOUTS.sender };
+      impatient ??= await setting.client(clientOf(subscriberDriver), await setting.driver(subscriberDriver, settings));
+      return impatient;
+    }
+
     it('receives two streams at the destinations of one subscription, until one is removed', async () => {
+      const subscriber = await impatientSubscriber();
       const ports = [await freePort(), await freePort()];
       await subscriber.addSubscription('s', 'aeron:udp?control-mode=manual', streamId);
       const sessions = [];
@@ -179,6 +189,7 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
 
     const itWithReject = isKnown('reject', version, subscriberDriver) ? it : it.skip;
     itWithReject('informs the publisher that a receiver rejects its image', async () => {
+      const subscriber = await impatientSubscriber();
       const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=64k`;
       await subscriber.addSubscription('s', channel, streamId);
       await publisher.addPublication('p', channel, streamId);

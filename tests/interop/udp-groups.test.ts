@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import { streamCounter } from './support/driver-counters.ts';
@@ -268,15 +269,29 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
       60 * SECONDS,
     );
 
-    it.each([
-      ['aeronmd', 'reference'],
-      ['reference', 'aeronmd'],
-    ] as const)('continues to %s after the destination %s was removed', async (staying, leaving) => {
-      const channels = await open(CASTS[2] as Cast, 'max');
-      await publisher.removeDestination('p', channels.get(leaving) ?? '');
-      await Promise.all([publisher.publish('p', run(0, 300)), receiver(staying).consume('s', run(0, 300))]);
-      await receiver(leaving).awaitImages('s', 0);
-      await closeAll();
+    describe('with receivers that soon give up a silent sender', () => {
+      let patient: [InteropClient, InteropClient];
+
+      beforeAll(async () => {
+        patient = [ours, theirs];
+        const settings = { ...RECEIVING, ...SHORT_TIMEOUTS.sender };
+        ours = await setting.client('node', await setting.driver('aeronmd', settings));
+        theirs = await setting.client('node', await setting.driver('reference', settings));
+      }, 60 * SECONDS);
+      afterAll(() => {
+        [ours, theirs] = patient;
+      });
+
+      it.each([
+        ['aeronmd', 'reference'],
+        ['reference', 'aeronmd'],
+      ] as const)('continues to %s after the destination %s was removed', async (staying, leaving) => {
+        const channels = await open(CASTS[2] as Cast, 'max');
+        await publisher.removeDestination('p', channels.get(leaving) ?? '');
+        await Promise.all([publisher.publish('p', run(0, 300)), receiver(staying).consume('s', run(0, 300))]);
+        await receiver(leaving).awaitImages('s', 0);
+        await closeAll();
+      });
     });
 
     it('groups on the same port do not receive messages of each other', async () => {

@@ -5,6 +5,7 @@
  */
 
 import { freePort } from '../support/ports.ts';
+import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';
 import type { DriverKind } from './support/drivers.ts';
@@ -34,7 +35,11 @@ describe.each(DETAIL_VERSIONS)('against io.aeron:aeron-all:%s', (version) => {
   beforeAll(async () => {
     for (const kind of KINDS) {
       sources.set(kind, await setting.client('node', await setting.driver(kind, SETTINGS)));
-      receivers.set(kind, await setting.client('node', await setting.driver(kind, SETTINGS)));
+      // An image with several sources ends, or loses one of them, only by their silence.
+      receivers.set(
+        kind,
+        await setting.client('node', await setting.driver(kind, { ...SETTINGS, ...SHORT_TIMEOUTS.sender })),
+      );
     }
   }, 60 * SECONDS);
   afterAll(() => setting.close(), 60 * SECONDS);
