@@ -38,7 +38,7 @@ import { Requester, type RequesterOptions } from './request/requester.ts';
 import { type RequestHandler, Responder, type ResponderOptions } from './request/responder.ts';
 import { runProgram } from './run/run-program.ts';
 import { Subscription } from './subscription/subscription.ts';
-import type { Poller } from './waiting/poller.ts';
+import type { WaitSchedule } from './waiting/wait-schedule.ts';
 
 /** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
 export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
@@ -154,8 +154,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /** @internal For sister packages. */
-  get poller(): Poller {
-    return this.#conductor.poller;
+  get waits(): WaitSchedule {
+    return this.#conductor.waits;
   }
 
   /** @internal For sister packages. */
@@ -548,7 +548,7 @@ export class Aeron extends EventEmitter<AeronEvents> {
 
   /** A call that fails at once must not let a loop of retries hold up the event loop. */
   #call<T>(call: () => Promise<T>): Promise<T> {
-    return this.poller.turns.pass(call());
+    return this.waits.turns.pass(call());
   }
 
   #handlerId(): number {

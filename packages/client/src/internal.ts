@@ -11,10 +11,18 @@ export * from './index.ts';
 export { addCounter, addPublication, addSubscription, PendingResource } from './pending-resource.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export * from './security/fail-closed.ts';
-export { EventLoopPace } from './streams/event-loop-pace.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';
 export { PeerReader } from './subscription/peer-reader.ts';
 export { CounterWatch } from './waiting/counter-watch.ts';
 export { DeadlineTimer } from './waiting/deadline-timer.ts';
 export { type PendingCall, PendingCalls } from './waiting/pending-calls.ts';
-export { hasInvokedAgents, Pump, pollUntil, RETRY_SOON, untilConnected, type WaitLimits } from './waiting/pump.ts';
+export {
+  hasInvokedAgents,
+  pollUntil,
+  RETRY_SOON,
+  SessionRunner,
+  untilConnected,
+  type WaitLimits,
+} from './waiting/session-runner.ts';
+export { WakeSource } from './waiting/wait-schedule.ts';
+export { Waiter } from './waiting/waiter.ts';

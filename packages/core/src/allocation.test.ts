@@ -109,7 +109,7 @@ const tracker = new DutyCycleTracker({
 
 const topic = namedTopic(WakeFile.create(new SimulatedWorld(1).platform('host'), '/dev/shm/aeron'), 'sender');
 const clock = { nanoTime: () => SMALL };
-const watches = Object.assign(new WatchSet(new Sleeper(), clock), { isWoken: true, isArming: true });
+const watches = Object.assign(new WatchSet(new Sleeper()), { isWoken: true, isArming: true });
 const [outer, inner] = [new Schedule({ clock, watches }), new Schedule({ clock, watches })];
 outer.add(inner, { inner });
 inner.add({ doWork: () => 1 }, { repeats: false }).watch(topic);

@@ -28,7 +28,7 @@ async function open(sentStreamId, receivedStreamId) {
   const aeron = await Aeron.connect({ aeronDirectoryName, platform });
   const subscription = await aeron.addSubscription('aeron:ipc', receivedStreamId);
   const publication = await aeron.addExclusivePublication('aeron:ipc', sentStreamId);
-  console.log(`ready canBeWoken=${aeron.poller.canBeWoken}`);
+  console.log(`ready canBeWoken=${aeron.waits.canBeWoken}`);
   return { aeron, publication, messages: subscription.messages() };
 }
 

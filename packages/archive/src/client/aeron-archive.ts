@@ -6,7 +6,7 @@
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
-import { Pump, pollUntil, untilConnected } from '@aeron/client/internal';
+import { pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Task } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
@@ -48,20 +48,20 @@ export interface AeronArchiveEvents {
  */
 export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   readonly #session: ArchiveSession;
-  readonly #pump: Pump;
+  readonly #runner: SessionRunner;
   readonly #ownsAeron: boolean;
 
   private constructor(session: ArchiveSession) {
     super();
     this.#session = session;
-    this.#pump = new Pump(session, session.config);
+    this.#runner = new SessionRunner(session, session.config);
     this.#ownsAeron = session.config.aeron === undefined;
     session.listener = {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || session.config.errorHandler(error),
       onDisconnected: () => {
-        this.#pump.stop();
+        this.#runner.stop();
         this.emit('disconnected');
       },
     };
@@ -135,8 +135,8 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
     options: ArchiveWaitOptions & RequestFollower = {},
   ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
     const request = requestOf(this.#session, name, fields, options);
-    this.#pump.wake();
-    return this.aeron.poller.turns.pass(request);
+    this.#runner.wake();
+    return this.aeron.waits.turns.pass(request);
   }
 
   /**
@@ -236,7 +236,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
 
   /** Ends the session, and the Aeron client if the archive client has connected it. Idempotent. */
   async close(): Promise<void> {
-    this.#pump.stop();
+    this.#runner.stop();
     this.#session.close();
     if (this.#ownsAeron) {
       await this.aeron.close();

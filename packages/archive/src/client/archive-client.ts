@@ -5,7 +5,7 @@
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
-import { Pump, type WaitLimits } from '@aeron/client/internal';
+import { SessionRunner, type WaitLimits } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
@@ -81,7 +81,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** The options in force. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
-  readonly #pump: Pump;
+  readonly #runner: SessionRunner;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
   #aeron: Aeron;
@@ -101,7 +101,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
         this.emit('connectError', error);
       },
     });
-    this.#pump = new Pump(this, config);
+    this.#runner = new SessionRunner(this, config);
   }
 
   /**
@@ -178,7 +178,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
         const request = requestOf(session, name, fields, { ...options, timeoutMs });
-        this.#pump.wake();
+        this.#runner.wake();
         return await request;
       } catch (error) {
         if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !QUERIES.includes(name)) {
@@ -233,8 +233,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    this.#pump.wake();
-    const recorded = this.#aeron.poller.turns.pass(this.#recorded.wait(recordingId, position, options));
+    this.#runner.wake();
+    const recorded = this.#aeron.waits.turns.pass(this.#recorded.wait(recordingId, position, options));
     return this.#publications.checked(recordingId, recorded, options);
   }
 
@@ -295,7 +295,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#isClosed = true;
     this.#link.close();
     this.#recorded.close();
-    this.#pump.stop();
+    this.#runner.stop();
     if (this.config.aeron === undefined) {
       await this.#aeron.close();
     }
@@ -309,7 +309,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#pump.checkConditions(); // a loop over messages also polls
+    this.#runner.checkConditions(); // a loop over messages also polls
     return workCount;
   }
 
@@ -328,7 +328,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T> {
-    return this.#pump.until(probe, limits, timeoutError);
+    return this.#runner.until(probe, limits, timeoutError);
   }
 
   /** @internal */

@@ -33,7 +33,7 @@ import type { DriverConnection } from '../connect/connect.ts';
 import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
-import { Poller } from '../waiting/poller.ts';
+import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { Deliveries } from './deliveries.ts';
@@ -55,7 +55,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
   readonly roleName = 'aeron-client';
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
-  readonly poller: Poller;
+  readonly waits: WaitSchedule;
   /** The counters of the driver and of all its clients. */
   readonly counters: CountersReader;
   readonly driverVersions: DriverVersions;
@@ -92,8 +92,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.config = config;
     const { platform } = config;
     const wakeFile = WakeFile.open(platform, config.aeronDirectory);
-    this.poller = new Poller(platform, wakeFile);
-    this.#eventsWatch = this.poller.watch(namedTopic(wakeFile, 'events'), 'optional');
+    this.waits = new WaitSchedule(platform, wakeFile);
+    this.#eventsWatch = this.waits.watch(namedTopic(wakeFile, 'events'), 'optional');
     this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.driverVersions = readDriverVersions(this.counters);
@@ -154,7 +154,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
       if (this.#adapter.receive() > 0) {
         workCount++;
         this.#liveness.findHeartbeat();
-        this.poller.anything.notify();
+        this.waits.anything.notify();
       }
     } catch (error) {
       this.#onServiceError(error);
@@ -226,7 +226,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     this.callbacks.guard.state = 'closed';
     this.#cnc.close();
     this.#eventsWatch.close();
-    this.poller.close();
+    this.waits.close();
     this.callbacks.diagnostics.onClose();
     this.callbacks.flush();
     this.#resolveClosed();

@@ -5,12 +5,15 @@
  */
 
 import type { ErrorHandler, IdleStrategy } from '@aeron/core';
-import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic, type WatchSet } from '@aeron/core/internal';
+import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic } from '@aeron/core/internal';
 import type { ClientConfig } from '../config/client-options.ts';
+import { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
 
 /** Timers are rounded, and can fire a millisecond early. A duty cycle just before its deadline would be in vain. */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
+const POLL_INTERVAL_MS = 1;
 
 export interface ClientDrive {
   /** The invoker for the application. Undefined when the event loop runs the client. */
@@ -35,7 +38,9 @@ class LoopDrive implements ClientDrive {
   readonly #agent: ClientConductor;
   readonly #runner: AgentRunner;
   readonly #awaiting: IdleStrategy;
-  readonly #events: WatchSet;
+  /** Sleeps until the driver has an event, and then wakes the runner. */
+  readonly #events: Waiter;
+  readonly #onEvent = (): void => this.#runner.wake();
   #holdsProcess: boolean;
   #wasAwaited = false;
 
@@ -43,8 +48,9 @@ class LoopDrive implements ClientDrive {
     this.#agent = agent;
     this.#awaiting = config.awaitingIdleStrategy;
     this.#holdsProcess = config.dependencies.keepProcessAlive === true;
-    this.#events = agent.poller.newInterest().watches;
-    this.#events.add(namedTopic(agent.poller.file, 'events'), 'standing', () => this.#runner.wake());
+    const events = new WakeSource(agent.waits);
+    events.watch(namedTopic(agent.waits.file, 'events'));
+    this.#events = new Waiter(events, { keepAlive: false });
     const idleStrategy: IdleStrategy = {
       alias: 'client',
       idle: (workCount) => this.#idle(config, workCount),
@@ -71,6 +77,7 @@ class LoopDrive implements ClientDrive {
   }
 
   close(): void {
+    this.#events.cancel();
     void this.#runner.close();
   }
 
@@ -78,14 +85,11 @@ class LoopDrive implements ClientDrive {
   #idle({ idleStrategy, dependencies, platform }: ClientConfig, workCount: number): number {
     const strategy = this.#strategy(idleStrategy);
     const isChosen = strategy === dependencies.idleStrategy || strategy === dependencies.awaitingIdleStrategy;
-    if (workCount > 0 || isChosen || !this.#agent.poller.canBeWoken) {
+    if (workCount > 0 || isChosen || !this.#agent.waits.canBeWoken) {
       return strategy.idle(workCount);
     }
-    if (this.#events.arm()) {
+    if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent, POLL_INTERVAL_MS)) {
       return IDLE_CONTINUE;
-    }
-    if (this.#events.isUnsure || this.#events.isPolled) {
-      return NS_PER_MS;
     }
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;
   }
@@ -110,7 +114,7 @@ class InvokerDrive implements ClientDrive {
   readonly invoker: AgentInvoker;
   readonly #agent: ClientConductor;
   readonly #config: ClientConfig;
-  readonly #pump = (): void => this.#run();
+  readonly #onTurn = (): void => this.#run();
   #handle: unknown;
 
   constructor(agent: ClientConductor, config: ClientConfig, errorHandler: ErrorHandler) {
@@ -123,7 +127,7 @@ class InvokerDrive implements ClientDrive {
   wake(): void {
     if (this.#handle === undefined && this.#agent.commands.isAwaited) {
       this.#config.awaitingIdleStrategy.reset();
-      this.#handle = this.#config.platform.scheduler.soon(this.#pump);
+      this.#handle = this.#config.platform.scheduler.soon(this.#onTurn);
     }
   }
 
@@ -146,7 +150,7 @@ class InvokerDrive implements ClientDrive {
     const parkNs = this.#config.awaitingIdleStrategy.idle(workCount);
     this.#handle =
       parkNs > 0
-        ? scheduler.after(Math.max(1, Math.round(parkNs / NS_PER_MS)), this.#pump, true)
-        : scheduler.soon(this.#pump);
+        ? scheduler.after(Math.max(1, Math.round(parkNs / NS_PER_MS)), this.#onTurn, true)
+        : scheduler.soon(this.#onTurn);
   }
 }

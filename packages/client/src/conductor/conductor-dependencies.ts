@@ -5,7 +5,7 @@ import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
 import type { ClientConfig } from '../config/client-options.ts';
 import type { DeliveryPort, Publication } from '../publication/publication.ts';
-import type { Poller } from '../waiting/poller.ts';
+import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { Callbacks } from './callbacks.ts';
 import type { DriverCommands } from './driver-commands.ts';
 import type { DriverProxy } from './driver-proxy.ts';
@@ -15,7 +15,7 @@ import type { ResourceMap } from './resource-map.ts';
 export interface ConductorDependencies {
   readonly config: ClientConfig;
   readonly proxy: DriverProxy;
-  readonly poller: Poller;
+  readonly waits: WaitSchedule;
   readonly counters: CountersReader;
   readonly driverVersions: DriverVersions;
   readonly callbacks: Callbacks;

@@ -7,14 +7,13 @@ import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } f
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
+import { Waiter, waitUntil } from '../waiting/waiter.ts';
 import { checkTimeout } from './arguments.ts';
 import { closedError } from './client-guard.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import { delay } from './delay.ts';
 import type { WaitOptions } from './ports.ts';
 
 const DEFAULT_CLOSE_TIMEOUT_NS = 3e9;
-const POLL_INTERVAL_MS = 1;
 
 type Probe = () => DeliveryState;
 const DELIVERED: Probe = () => 'delivered';
@@ -60,15 +59,14 @@ export class Deliveries {
     let deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
     let limit = publication.positionLimit;
     let probe: Probe | undefined;
-    for (;;) {
-      signal?.throwIfAborted();
+    const isDelivered = (): boolean => {
       if (publication.isClosed) {
         throw closedError(`the publication is closed: ${streamOf(publication)}`, callbacks.guard.closeReason);
       }
       probe ??= arePublished() ? this.#probeOf(publication) : undefined;
       const state = probe?.() ?? 'pending';
       if (state === 'delivered') {
-        return;
+        return true;
       }
       if (options.timeoutMs === undefined && publication.positionLimit > limit) {
         limit = publication.positionLimit;
@@ -77,8 +75,9 @@ export class Deliveries {
       if (state === 'abandoned' || this.#nowNs >= deadlineNs) {
         throw notDelivered(publication, publication.position, state, `timeoutMs=${timeoutMs}`);
       }
-      await this.#pause(signal);
-    }
+      return false;
+    };
+    await this.#poll(isDelivered, signal);
   }
 
   /**
@@ -100,14 +99,10 @@ export class Deliveries {
   /** Waits until the condition holds, or the time of a close is over. */
   async until(condition: () => boolean): Promise<void> {
     const deadlineNs = Math.min(this.#nowNs + this.closeTimeoutNs, this.#closeDeadlineNs);
-    while (
-      !condition() &&
-      this.#nowNs < deadlineNs &&
-      this.#conductor.callbacks.guard.state !== 'closed' &&
-      !this.#isDriverGone()
-    ) {
-      await this.#pause(undefined);
-    }
+    const { guard } = this.#conductor.callbacks;
+    await this.#poll(
+      () => condition() || this.#nowNs >= deadlineNs || guard.state === 'closed' || this.#isDriverGone(),
+    );
   }
 
   /** Call it before the application's close takes effect. The log stays mapped until the delivery has ended. */
@@ -179,13 +174,19 @@ export class Deliveries {
     return this.#conductor.config.platform.clock.nanoTime();
   }
 
-  async #pause(signal: AbortSignal | undefined): Promise<void> {
-    const { platform, dependencies } = this.#conductor.config;
-    await delay(platform.scheduler, POLL_INTERVAL_MS, signal);
-    if (dependencies.useConductorAgentInvoker) {
-      dependencies.driverAgentInvoker?.invoke();
-      this.#conductor.service();
-    }
+  /** Tests a condition once per millisecond, because no topic announces receipts. Meanwhile it runs a client that the application invokes. */
+  #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
+    const { config, waits } = this.#conductor;
+    let hasWaited = false;
+    const probe = (): true | undefined => {
+      if (hasWaited && config.dependencies.useConductorAgentInvoker) {
+        config.dependencies.driverAgentInvoker?.invoke();
+        this.#conductor.service();
+      }
+      hasWaited = true;
+      return condition() || undefined;
+    };
+    return waitUntil(new Waiter(waits.anything, { eagerTurns: 0, mustPoll: true }), probe, { signal });
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { Poller } from '../waiting/poller.ts';
+import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 
 /** Options of a call that waits. */
 export interface WaitOptions {
@@ -30,7 +30,7 @@ export interface ClientPort {
   readonly closeReason?: Error | undefined;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly poller: Poller;
+  readonly waits: WaitSchedule;
   /** Whether the application runs the client's duty cycles. */
   readonly isInvoked?: boolean;
   /** Passes an error to the application's error handler. */

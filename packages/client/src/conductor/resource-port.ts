@@ -7,7 +7,7 @@ import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { Counter, CounterPort } from '../counter/counter.ts';
 import type { DeliveryPort, Publication, PublicationPort } from '../publication/publication.ts';
 import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
-import type { Poller } from '../waiting/poller.ts';
+import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { checkChannel, idOf } from './arguments.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import type { DestinationChange, WaitOptions } from './ports.ts';
@@ -19,14 +19,14 @@ const EXPLICIT_CLOSE_LINGER_NS = 1_000_000_000;
 export class ResourcePort implements PublicationPort, SubscriptionPort, CounterPort {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly poller: Poller;
+  readonly waits: WaitSchedule;
   readonly isInvoked: boolean;
   readonly #conductor: ConductorDependencies;
 
   constructor(conductor: ConductorDependencies) {
     this.clock = conductor.config.platform.clock;
     this.scheduler = conductor.config.platform.scheduler;
-    this.poller = conductor.poller;
+    this.waits = conductor.waits;
     this.isInvoked = conductor.config.dependencies.useConductorAgentInvoker === true;
     this.#conductor = conductor;
   }

@@ -5,12 +5,12 @@ import type { ClientConductor } from '../conductor/client-conductor.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { WaitOptions } from '../conductor/ports.ts';
 import type { StreamOpener } from '../stream-opener.ts';
-import { EventLoopPace } from '../streams/event-loop-pace.ts';
 import type { Message } from '../streams/message.ts';
 import { copyMessage } from '../streams/message-copy.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Subscription } from '../subscription/subscription.ts';
+import { Waiter } from '../waiting/waiter.ts';
 import type { FeedStreams } from './feed-publisher.ts';
 import { type FeedMessage, FeedSessions } from './feed-sessions.ts';
 
@@ -30,13 +30,13 @@ export async function* readFeed(
   const { signal } = options;
   const ready: FeedMessage[] = [];
   const sessions = new FeedSessions((message) => ready.push(message));
-  const pace = new EventLoopPace(conductor.poller.anything);
+  const waiter = new Waiter(conductor.waits.anything);
   const updates = await aeron.addSubscription(channel, updateStreamId, {
     ...options,
     unavailableImageHandler: (image) => sessions.remove(image),
   });
   let snapshots: Subscription | undefined;
-  const removeListener = onAbort(signal, () => pace.wake());
+  const removeListener = onAbort(signal, () => waiter.wake());
   try {
     snapshots = await aeron.addSubscription(channel, snapshotStreamId, options);
     const pollSnapshots = pollOf(snapshots, (message) => {
@@ -50,12 +50,13 @@ export async function* readFeed(
       signal?.throwIfAborted();
       const workCount = pollSnapshots() + pollUpdates();
       yield* ready.splice(0);
-      await pace.untilNextPoll(workCount);
+      await waiter.untilNextPoll(workCount);
     }
     if (conductor.closeReason !== undefined) {
       throw conductor.closeReason;
     }
   } finally {
+    waiter.cancel();
     removeListener();
     snapshots?.close();
     updates.close();

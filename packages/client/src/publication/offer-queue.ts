@@ -12,9 +12,9 @@ import { checkTimeout } from '../conductor/arguments.ts';
 import { closedError } from '../conductor/client-guard.ts';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
-import { EventLoopPace } from '../streams/event-loop-pace.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
-import { Poller } from '../waiting/poller.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
 import { vectorOf } from './message-parts.ts';
 import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-types.ts';
@@ -63,14 +63,14 @@ export class OfferQueue {
   readonly #conductor: OfferQueuePorts;
   readonly #entries: Entry[] = [];
   readonly #batch: DirectBufferVector[] = [];
-  readonly #pump = (): void => this.#run();
-  readonly #pace: EventLoopPace;
+  readonly #onTurn = (): void => this.#run();
+  readonly #waiter: Waiter;
   readonly #deadlines: DeadlineTimer;
   #nextSequence = 0;
 
-  /** @param window is notified when an offer may succeed. Without it, the queue polls. */
-  constructor(publication: Offering, conductor: OfferQueuePorts, window = new Poller(conductor).anything) {
-    this.#pace = new EventLoopPace(window, { eagerTurns: EAGER_ATTEMPTS });
+  /** @param window is notified when an offer may succeed. */
+  constructor(publication: Offering, conductor: OfferQueuePorts, window: WakeSource) {
+    this.#waiter = new Waiter(window, { eagerTurns: EAGER_ATTEMPTS });
     this.#deadlines = new DeadlineTimer(conductor, (nowNs) => this.#expire(nowNs));
     this.#publication = publication;
     this.#conductor = conductor;
@@ -104,12 +104,12 @@ export class OfferQueue {
 
   /** Offers what is pending before it returns. For an owner that learns by itself when an offer may succeed. */
   retry(): void {
-    this.#pace.runNow();
+    this.#waiter.runNow();
   }
 
   /** Rejects all pending offers. @param reason by default an error of code CLOSED. */
   close(reason?: Error): void {
-    this.#pace.cancel();
+    this.#waiter.cancel();
     this.#deadlines.clear();
     for (const entry of this.#entries.splice(0)) {
       entry.dispose();
@@ -137,8 +137,8 @@ export class OfferQueue {
       this.#entries.push(entry);
       this.#deadlines.cover(entry.deadlineNs);
       if (this.#entries.length === 1) {
-        this.#pace.expectWork();
-        this.#pace.yieldTurn(this.#pump);
+        this.#waiter.expectWork();
+        this.#waiter.yieldTurn(this.#onTurn);
       }
     });
   }
@@ -147,8 +147,8 @@ export class OfferQueue {
     for (let entry = this.#entries[0]; entry !== undefined; entry = this.#entries[0]) {
       const isBatch = entry.vector !== undefined && this.#publication.offerNext !== undefined;
       if (isBatch ? this.#attemptBatch(entry) : this.#attempt(entry)) {
-        this.#pace.worked(1);
-      } else if (!this.#pace.idled(this.#pump, entry.lastResult === ADMIN_ACTION)) {
+        this.#waiter.worked(1);
+      } else if (!this.#waiter.idled(this.#onTurn, entry.lastResult === ADMIN_ACTION)) {
         return;
       }
     }
@@ -257,7 +257,7 @@ export class OfferQueue {
     const at = this.#entries.indexOf(entry);
     if (at === 0) {
       this.#entries.shift();
-      this.#pace.wake();
+      this.#waiter.wake();
     } else if (at > 0) {
       this.#entries.splice(at, 1);
     }

@@ -25,8 +25,8 @@ import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/inter
 import { closedError } from '../conductor/client-guard.ts';
 import type { ClientPort, DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { waitFor } from '../streams/wait-for.ts';
-import type { Interest } from '../waiting/poller.ts';
 import type { Turns } from '../waiting/turns.ts';
+import { WakeSource } from '../waiting/wait-schedule.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
@@ -121,7 +121,7 @@ export abstract class Publication {
     new DirectBufferVector(),
   ];
   readonly #queue: OfferQueue;
-  readonly #window: Interest;
+  readonly #window: WakeSource;
 
   /** For the conductor. Applications call `Aeron.addPublication`. */
   constructor(parameters: PublicationParameters) {
@@ -146,11 +146,11 @@ export abstract class Publication {
     this.positionLimitOffset = counterOffset(parameters.positionLimitId);
     this.counterValues.boundsCheck(this.positionLimitOffset, 8);
     watchLimit(log, this.counterValues, this.positionLimitOffset);
-    const { poller } = parameters.conductor;
-    this.turns = poller.turns;
-    this.dataTopic = logTopic(poller.file, log.metadata, 'data');
-    this.#window = poller.newInterest();
-    this.windowWatch = poller.watch(logTopic(poller.file, log.metadata, 'window'), 'on-demand', this.#window);
+    const { waits } = parameters.conductor;
+    this.turns = waits.turns;
+    this.dataTopic = logTopic(waits.file, log.metadata, 'data');
+    this.#window = new WakeSource(waits);
+    this.windowWatch = waits.watch(logTopic(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
   }
 
@@ -417,7 +417,7 @@ export abstract class Publication {
       // A driver shows the connection a moment before it sets the first limit. An offer in between would be back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
-    await waitFor(this.conductor, { interest: this.#window, what, advice }, probe, options);
+    await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);
   }
 
   /**

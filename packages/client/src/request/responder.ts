@@ -242,7 +242,7 @@ export class Responder {
     if (count >= MAX_WAITING_RESPONSES) {
       this.#stalled.add(image);
     } else if (this.#stalled.delete(image)) {
-      this.#subscription.interest.notify();
+      this.#subscription.wakeSource.notify();
     }
   }
 

@@ -6,7 +6,7 @@
 
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
-import { EventLoopPace } from './event-loop-pace.ts';
+import { Waiter } from '../waiting/waiter.ts';
 import type { Message } from './message.ts';
 import type { IteratedSubscription, MessageReader } from './message-reader.ts';
 
@@ -28,11 +28,11 @@ export async function* messageBatches(
   { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
 ): AsyncGenerator<Message[], undefined> {
   const owner = {};
-  const pace = new EventLoopPace(subscription.interest);
+  const waiter = new Waiter(subscription.wakeSource);
   reader.acquire(owner);
-  const removeListener = onAbort(signal, () => pace.wake());
+  const removeListener = onAbort(signal, () => waiter.wake());
   try {
-    await conductor.poller.turns.due();
+    await conductor.waits.turns.due();
     while (!subscription.isClosed && !conductor.isClosed) {
       signal?.throwIfAborted();
       const batch = reader.readBatch(maxMessages);
@@ -40,12 +40,13 @@ export async function* messageBatches(
       if (batch.length > 0) {
         yield batch;
       }
-      await pace.untilNextPoll(fragmentsRead);
+      await waiter.untilNextPoll(fragmentsRead);
     }
     if (conductor.closeReason !== undefined) {
       throw conductor.closeReason;
     }
   } finally {
+    waiter.cancel();
     removeListener();
     reader.surrender(owner);
   }

@@ -11,7 +11,7 @@ import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
 import type { Image } from '../subscription/image.ts';
-import { EventLoopPace } from './event-loop-pace.ts';
+import { Waiter } from '../waiting/waiter.ts';
 import type { Message } from './message.ts';
 import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
 
@@ -50,7 +50,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   readonly #conductor: ClientPort;
   readonly #reader: MessageReader;
   readonly #mode: ReadMode;
-  readonly #pace: EventLoopPace;
+  readonly #waiter: Waiter;
   readonly #signal: AbortSignal | undefined;
   readonly #endsOnDisconnect: boolean;
   readonly #onTurn = (): void => this.#serve();
@@ -77,7 +77,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     this.#conductor = conductor;
     this.#reader = reader;
     this.#mode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
-    this.#pace = new EventLoopPace(subscription.interest, { idleStrategy: options.idleStrategy });
+    this.#waiter = new Waiter(subscription.wakeSource, { idleStrategy: options.idleStrategy });
     this.#signal = options.signal;
     this.#endsOnDisconnect = options.endOnDisconnect ?? false;
   }
@@ -131,7 +131,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
     if (!this.#hasStarted) {
       this.#start();
     }
-    return this.#conductor.poller.turns.pass(this.#request());
+    return this.#conductor.waits.turns.pass(this.#request());
   }
 
   #start(): void {
@@ -149,7 +149,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #request(): Promise<IteratorResult<Message, undefined>> {
     return new Promise((resolve, reject) => {
       this.#requests.push({ resolve, reject });
-      if (!this.#pace.isScheduled) {
+      if (!this.#waiter.isScheduled) {
         this.#serve();
       }
     });
@@ -157,14 +157,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /** The fast path: a message is available and no other call of `next` is pending. */
   #readAtOnce(): Message | undefined {
-    const { isTurnOver, isScheduled } = this.#pace;
+    const { isTurnOver, isScheduled } = this.#waiter;
     if (isTurnOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#isOver()) {
       return undefined;
     }
     try {
       const message = this.#reader.read(this.#mode);
       if (message !== undefined) {
-        this.#pace.worked(this.#reader.fragmentsRead);
+        this.#waiter.worked(this.#reader.fragmentsRead);
       }
       return message;
     } catch (error) {
@@ -192,14 +192,14 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   /** Tries to answer the first request. @returns whether to continue in this turn of the event loop. */
   #step(): boolean {
-    if (this.#pace.isTurnOver) {
-      this.#pace.yieldTurn(this.#onTurn);
+    if (this.#waiter.isTurnOver) {
+      this.#waiter.yieldTurn(this.#onTurn);
       return false;
     }
     const message = this.#reader.read(this.#mode);
     const { fragmentsRead } = this.#reader;
     if (fragmentsRead > 0) {
-      this.#pace.worked(fragmentsRead);
+      this.#waiter.worked(fragmentsRead);
       if (message !== undefined) {
         this.#requests.shift()?.resolve({ value: message, done: false });
       }
@@ -209,7 +209,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
       this.#end();
       return false;
     }
-    return this.#pace.idled(this.#onTurn);
+    return this.#waiter.idled(this.#onTurn);
   }
 
   #isOver(): boolean {
@@ -256,7 +256,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
 
   #finish(): void {
     this.#isDone = true;
-    this.#pace.cancel();
+    this.#waiter.cancel();
     this.#removeAbortListener();
     this.#reader.surrender(this);
   }

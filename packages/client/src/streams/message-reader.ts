@@ -11,14 +11,14 @@ import { beginMessage, continueMessage } from '../subscription/assembly.ts';
 import { BufferBuilder } from '../subscription/buffer-builder.ts';
 import type { Header } from '../subscription/header.ts';
 import type { Image } from '../subscription/image.ts';
-import type { Interest } from '../waiting/poller.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Message } from './message.ts';
 import { copyMessage } from './message-copy.ts';
 
 /** The part of a subscription that an iteration uses. */
 export interface IteratedSubscription {
   readonly images: readonly Image[];
-  readonly interest: Interest;
+  readonly wakeSource: WakeSource;
   readonly isClosed: boolean;
   readonly lag: number;
 }

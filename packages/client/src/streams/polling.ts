@@ -6,8 +6,8 @@ import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
 import type { FragmentHandler } from '../subscription/handlers.ts';
-import type { Interest } from '../waiting/poller.ts';
-import { EventLoopPace } from './event-loop-pace.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter } from '../waiting/waiter.ts';
 
 const DEFAULT_FRAGMENT_LIMIT = 10;
 
@@ -27,7 +27,7 @@ export interface PollingOptions {
 export interface Pollable {
   readonly isClosed: boolean;
   /** @internal */
-  readonly interest: Interest;
+  readonly wakeSource: WakeSource;
   poll(handler: FragmentHandler, fragmentLimit: number): number;
 }
 
@@ -42,7 +42,7 @@ export class Polling {
   readonly #conductor: ClientPort;
   readonly #handler: FragmentHandler;
   readonly #fragmentLimit: number;
-  readonly #pace: EventLoopPace;
+  readonly #waiter: Waiter;
   readonly #run = (): void => this.#pollWhileTurnLasts();
   #resolve: () => void = () => undefined;
   #reject: (error: unknown) => void = () => undefined;
@@ -54,7 +54,7 @@ export class Polling {
     this.#conductor = conductor;
     this.#handler = handler;
     this.#fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
-    this.#pace = new EventLoopPace(pollable.interest, options);
+    this.#waiter = new Waiter(pollable.wakeSource, options);
     this.finished = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;
@@ -65,7 +65,7 @@ export class Polling {
       this.stop();
     } else {
       this.#removeAbortListener = onAbort(options.signal, () => this.stop());
-      this.#pace.yieldTurn(this.#run);
+      this.#waiter.yieldTurn(this.#run);
     }
   }
 
@@ -76,9 +76,9 @@ export class Polling {
 
   /** Sets whether a message is expected. Only then does polling keep the process alive. @internal */
   setAwaited(isAwaited: boolean): void {
-    this.#pace.keepAlive = isAwaited;
+    this.#waiter.keepAlive = isAwaited;
     if (isAwaited) {
-      this.#pace.expectWork();
+      this.#waiter.expectWork();
     }
   }
 
@@ -107,14 +107,14 @@ export class Polling {
         }
         const fragmentsRead = this.#pollable.poll(this.#handler, this.#fragmentLimit);
         if (fragmentsRead === 0) {
-          if (!this.#isRunning || !this.#pace.idled(this.#run)) {
+          if (!this.#isRunning || !this.#waiter.idled(this.#run)) {
             return;
           }
           continue;
         }
-        this.#pace.worked(fragmentsRead);
-        if (this.#isRunning && this.#pace.isTurnOver) {
-          this.#pace.yieldTurn(this.#run);
+        this.#waiter.worked(fragmentsRead);
+        if (this.#isRunning && this.#waiter.isTurnOver) {
+          this.#waiter.yieldTurn(this.#run);
           return;
         }
       }
@@ -130,7 +130,7 @@ export class Polling {
 
   #finish(): void {
     this.#isRunning = false;
-    this.#pace.cancel();
+    this.#waiter.cancel();
     this.#removeAbortListener();
   }
 }

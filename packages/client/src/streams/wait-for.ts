@@ -8,11 +8,9 @@ import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { checkTimeout } from '../conductor/arguments.ts';
 import { closedError } from '../conductor/client-guard.ts';
-import { onAbort } from '../conductor/on-abort.ts';
 import type { ClientPort } from '../conductor/ports.ts';
-import { DeadlineTimer } from '../waiting/deadline-timer.ts';
-import type { Interest } from '../waiting/poller.ts';
-import { EventLoopPace } from './event-loop-pace.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter, waitUntil } from '../waiting/waiter.ts';
 
 /** Options of a wait. */
 export interface EventWaitOptions {
@@ -25,7 +23,7 @@ export interface EventWaitOptions {
 /** The awaited event. */
 export interface Awaited {
   /** Is notified when the condition may have changed. */
-  readonly interest: Interest;
+  readonly wakeSource: WakeSource;
   /** For error messages. */
   readonly what: string;
   readonly advice: string;
@@ -39,47 +37,28 @@ export interface Awaited {
  */
 export function waitFor<T>(
   conductor: ClientPort,
-  awaited: Awaited,
+  { wakeSource, what, advice }: Awaited,
   probe: () => T | undefined,
   options: EventWaitOptions = {},
 ): Promise<T> {
-  return conductor.poller.turns.pass(probeUntilFound(conductor, awaited, probe, options));
-}
-
-async function probeUntilFound<T>(
-  conductor: ClientPort,
-  { interest, what, advice }: Awaited,
-  probe: () => T | undefined,
-  options: EventWaitOptions,
-): Promise<T> {
-  checkTimeout(options);
+  const { clock, waits, isInvoked } = conductor;
   const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
-  const { clock } = conductor;
-  const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-  const pace = new EventLoopPace(interest, { eagerTurns: 0 });
-  const timer = new DeadlineTimer(conductor, () => pace.wake());
-  const removeListener = onAbort(signal, () => pace.runNow());
-  try {
-    for (;;) {
-      signal?.throwIfAborted();
-      const found = probe();
-      if (found !== undefined) {
-        return found;
-      }
-      if (conductor.isClosed) {
-        throw closedError(`the client was closed while waiting for ${what}`, conductor.closeReason);
-      }
-      if (clock.nanoTime() >= deadlineNs) {
-        throw new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
-      }
-      if (!interest.isPolled) {
-        timer.cover(deadlineNs);
-      }
-      await pace.untilNextPoll(0, conductor.isInvoked);
+  let hasWaited = false;
+  const probeClient = (): T | undefined => {
+    if (hasWaited) {
       conductor.service();
+    } else {
+      checkTimeout(options);
     }
-  } finally {
-    timer.clear();
-    removeListener();
-  }
+    hasWaited = true;
+    const found = probe();
+    if (found === undefined && conductor.isClosed) {
+      throw closedError(`the client was closed while waiting for ${what}`, conductor.closeReason);
+    }
+    return found;
+  };
+  const error = () => new AeronError('TIMEOUT', `timed out waiting for ${what}: timeoutMs=${timeoutMs}: ${advice}`);
+  const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error };
+  const waiter = new Waiter(wakeSource, { eagerTurns: 0, mustPoll: isInvoked });
+  return waits.turns.pass(waitUntil(waiter, probeClient, { signal, timeout }));
 }

@@ -17,7 +17,7 @@ import {
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
 import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
-import type { Interest } from '../waiting/poller.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { lagAt } from './image-lag.ts';
 
 /** The `Subscription` of an image, without the members that read from it. */
@@ -35,7 +35,7 @@ export interface ImageSubscription {
   /** Whether it was closed. */
   readonly isClosed: boolean;
   /** @internal Is notified when there may be something new to read. */
-  readonly interest: Interest;
+  readonly wakeSource: WakeSource;
   /** Closes it, with all of its images. */
   close(): void;
 }
@@ -115,11 +115,11 @@ export abstract class ImageState {
     this.counterOffset = counterOffset(parameters.subscriberPositionId);
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
     this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
-    const { poller } = parameters.conductor;
-    this.dataTopic = logTopic(poller.file, logBuffers.metadata, 'data');
-    this.consumedTopic = logTopic(poller.file, logBuffers.metadata, 'consumed');
-    this.stepMask = poller.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = poller.watch(this.dataTopic, 'standing', this.subscription.interest);
+    const { waits } = parameters.conductor;
+    this.dataTopic = logTopic(waits.file, logBuffers.metadata, 'data');
+    this.consumedTopic = logTopic(waits.file, logBuffers.metadata, 'consumed');
+    this.stepMask = waits.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
+    this.dataWatch = waits.watch(this.dataTopic, 'standing', this.subscription.wakeSource);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */

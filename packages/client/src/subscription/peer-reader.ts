@@ -59,7 +59,7 @@ export class PeerReader {
    * @cold
    */
   wakes(duty: Duty, subscription: Subscription): void {
-    subscription.interest.wakes(duty);
+    subscription.wakeSource.wakes(duty);
     this.#duty = duty.schedule.watches?.isWoken === true ? duty : undefined;
     this.#regroup(subscription.images);
   }

@@ -18,7 +18,7 @@ import { MessageIterator, type MessagesOptions } from '../streams/message-iterat
 import { MessageReader } from '../streams/message-reader.ts';
 import { Polling, type PollingOptions } from '../streams/polling.ts';
 import { type EventWaitOptions, waitFor } from '../streams/wait-for.ts';
-import type { Interest } from '../waiting/poller.ts';
+import { WakeSource } from '../waiting/wait-schedule.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
 
@@ -64,7 +64,7 @@ export class Subscription {
   readonly availableImageHandler: AvailableImageHandler | undefined;
   readonly unavailableImageHandler: UnavailableImageHandler | undefined;
   /** @internal Is notified when there may be something new to read. */
-  readonly interest: Interest;
+  readonly wakeSource: WakeSource;
 
   readonly #conductor: SubscriptionPort;
   #images: readonly Image[] = NO_IMAGES;
@@ -77,7 +77,7 @@ export class Subscription {
 
   constructor(parameters: SubscriptionParameters) {
     this.#conductor = parameters.conductor;
-    this.interest = parameters.conductor.poller.newInterest();
+    this.wakeSource = new WakeSource(parameters.conductor.waits);
     this.channel = parameters.channel;
     this.streamId = parameters.streamId;
     this.registrationId = parameters.registrationId;
@@ -266,7 +266,12 @@ export class Subscription {
       this.#checkOpen();
       return this.#images.find(isWanted);
     };
-    return await waitFor(this.#conductor, { interest: this.interest, what, advice: NO_IMAGE_ADVICE }, probe, options);
+    return await waitFor(
+      this.#conductor,
+      { wakeSource: this.wakeSource, what, advice: NO_IMAGE_ADVICE },
+      probe,
+      options,
+    );
   }
 
   /**
@@ -337,7 +342,7 @@ export class Subscription {
    * @cold
    */
   async addDestination(channel: string, options?: WaitOptions): Promise<number> {
-    return await this.interest.poller.turns.pass(
+    return await this.#conductor.waits.turns.pass(
       this.#changeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel], options),
     );
   }
@@ -348,7 +353,7 @@ export class Subscription {
    * @cold
    */
   async removeDestination(channel: string, options?: WaitOptions): Promise<void> {
-    await this.interest.poller.turns.pass(
+    await this.#conductor.waits.turns.pass(
       this.#changeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel], options),
     );
   }
@@ -373,7 +378,7 @@ export class Subscription {
   /** @internal @cold */
   addImage(image: Image): void {
     this.#images = [...this.#images, image];
-    this.interest.notify();
+    this.wakeSource.notify();
   }
 
   /** @internal @cold */
@@ -382,7 +387,7 @@ export class Subscription {
     if (removed !== undefined) {
       removed.closeLocally();
       this.#images = this.#images.filter((image) => image !== removed);
-      this.interest.notify();
+      this.wakeSource.notify();
     }
     return removed;
   }
@@ -395,8 +400,8 @@ export class Subscription {
     for (const image of images) {
       image.closeLocally();
     }
-    this.interest.notify();
-    this.#conductor.poller.anything.notify();
+    this.wakeSource.notify();
+    this.#conductor.waits.anything.notify();
     return images;
   }
 

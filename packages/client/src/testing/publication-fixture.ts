@@ -9,7 +9,7 @@ import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters, PublicationPort } from '../publication/publication.ts';
 import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
 import type { Image } from '../subscription/image.ts';
-import { Poller } from '../waiting/poller.ts';
+import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 import { ManualLoop, SubscriptionFixture } from './subscription-fixture.ts';
 
@@ -126,7 +126,7 @@ export class PublicationFixture {
       isClosed: false,
       clock: this.loop,
       scheduler: this.loop,
-      poller: new Poller({ clock: this.loop, scheduler: this.loop }),
+      waits: new WaitSchedule({ clock: this.loop, scheduler: this.loop }),
       reportError: unused,
       channelStatus: () => 1,
       localSocketAddresses: () => [],

@@ -9,7 +9,7 @@ import type { Clock, Scheduler } from '@aeron/core/internal';
 import type { DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
-import { Poller } from '../waiting/poller.ts';
+import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 
 const COUNTERS_LENGTH = 64 * 128;
@@ -86,7 +86,7 @@ class RecordingPort implements SubscriptionPort {
   isClosed = false;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
-  readonly poller: Poller;
+  readonly waits: WaitSchedule;
   readonly reported: unknown[] = [];
   readonly calls: unknown[][] = [];
   status = 1;
@@ -96,7 +96,7 @@ class RecordingPort implements SubscriptionPort {
   constructor(clock: Clock, scheduler: Scheduler) {
     this.clock = clock;
     this.scheduler = scheduler;
-    this.poller = new Poller({ clock, scheduler });
+    this.waits = new WaitSchedule({ clock, scheduler });
   }
 
   reportError(error: unknown): void {

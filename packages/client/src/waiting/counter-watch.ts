@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes the changes of one counter wake a duty. The counter can be exchanged for another. */
 import { type CountersReader, counterTopic, type Duty, NULL_COUNTER_ID, type Watch } from '@aeron/core/internal';
-import type { Poller } from './poller.ts';
+import type { WaitSchedule } from './wait-schedule.ts';
 
 interface Client {
-  readonly poller: Pick<Poller, 'file'>;
+  readonly waits: Pick<WaitSchedule, 'file'>;
   readonly countersReader: CountersReader;
 }
 
@@ -23,13 +23,13 @@ export class CounterWatch {
   /** Watches this counter instead of the last one; none for undefined or `NULL_COUNTER_ID`. Idempotent. */
   follow(counterId: number | undefined): void {
     if (counterId !== this.counterId) {
-      const { poller, countersReader } = this.#client;
+      const { waits, countersReader } = this.#client;
       this.counterId = counterId;
       this.#watch?.close();
       this.#watch =
         counterId === undefined || counterId === NULL_COUNTER_ID
           ? undefined
-          : this.#duty?.watch(counterTopic(poller.file, countersReader, counterId));
+          : this.#duty?.watch(counterTopic(waits.file, countersReader, counterId));
     }
   }
 

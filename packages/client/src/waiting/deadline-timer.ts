@@ -10,11 +10,11 @@ interface TimerDependencies {
   readonly scheduler: Scheduler;
 }
 
-/** It does not keep the process alive. */
 export class DeadlineTimer {
   readonly #ports: TimerDependencies;
   readonly #onDue: () => void;
   #deadlineNs = Number.POSITIVE_INFINITY;
+  #keepAlive = false;
   #handle: unknown;
 
   /** @param expire ends the calls that are overdue, and calls `cover` for each of the others. */
@@ -26,14 +26,16 @@ export class DeadlineTimer {
     };
   }
 
-  /** Makes the timer fire no later than at this time. */
-  cover(deadlineNs: number): void {
-    if (deadlineNs < this.#deadlineNs) {
+  /** Makes the timer fire no later than at this time. @param keepAlive whether the process stays alive for it. */
+  cover(latestNs: number, keepAlive = false): void {
+    if (latestNs < this.#deadlineNs || (keepAlive !== this.#keepAlive && this.#handle !== undefined)) {
+      const deadlineNs = Math.min(latestNs, this.#deadlineNs);
       const { clock, scheduler } = this.#ports;
       const delayMs = Math.ceil((deadlineNs - clock.nanoTime()) / NS_PER_MS);
       this.clear();
       this.#deadlineNs = deadlineNs;
-      this.#handle = scheduler.after(Math.min(Math.max(delayMs, 1), MAX_DELAY_MS), this.#onDue, false);
+      this.#keepAlive = keepAlive;
+      this.#handle = scheduler.after(Math.min(Math.max(delayMs, 1), MAX_DELAY_MS), this.#onDue, keepAlive);
     }
   }
 

@@ -16,7 +16,7 @@ import {
   type OfferOptions,
   type Subscription,
 } from '@aeron/client';
-import { OfferQueue, Pump, RETRY_SOON } from '@aeron/client/internal';
+import { OfferQueue, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
@@ -98,7 +98,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal */
   awaitsOnlyMessages = false;
   readonly #link: ClusterLink;
-  readonly #pump: Pump;
+  readonly #runner: SessionRunner;
   readonly #offers: OfferQueue;
   readonly #queues = new Set<MessageQueue>();
   readonly #requests: PendingRequests;
@@ -140,7 +140,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         const next = takeTurn(signal);
         if (next instanceof Promise) {
           next.then(
-            () => this.#pump.wake(),
+            () => this.#runner.wake(),
             () => undefined,
           );
         }
@@ -174,11 +174,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         streamId: config.settings.ingressStreamId,
       },
       config.platform,
-      aeron.poller.newInterest(), // nobody notifies it: each poll of this client offers again
+      new WakeSource(aeron.waits), // nobody notifies it: each poll of this client offers again
     );
-    this.#pump = new Pump(this, config);
+    this.#runner = new SessionRunner(this, config);
     // `newListener` fires before the listener is added. Once added, a `message` listener keeps the process alive.
-    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#pump.wake()));
+    (this as EventEmitter).on('newListener', () => queueMicrotask(() => this.#runner.wake()));
   }
 
   /**
@@ -275,7 +275,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const result = this.#link.offer(message, isQuery);
     if (result > 0) {
       this.#hasOffered = true;
-      this.#pump.wake();
+      this.#runner.wake();
     }
     return result === CLOSED ? NOT_CONNECTED : result;
   }
@@ -291,9 +291,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    */
   async offerAsync(message: MessageBytes | MessageParts, options: Omit<OfferOptions, 'reservedValueSupplier'> = {}) {
     this.#offerCount++;
-    this.#pump.wake();
+    this.#runner.wake();
     try {
-      await this.#aeron.poller.turns.pass(this.#offers.offer(message, options));
+      await this.#aeron.waits.turns.pass(this.#offers.offer(message, options));
     } finally {
       this.#offerCount--;
     }
@@ -348,7 +348,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
     const limits = { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength: 0 };
-    return this.#aeron.poller.turns.pass(this.addRequest(message, match, limits));
+    return this.#aeron.waits.turns.pass(this.addRequest(message, match, limits));
   }
 
   /** For a protocol that packs several requests into one message. Set it before the first request. */
@@ -376,7 +376,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const answer = this.#requests.add<Answer>(message, match, limits);
     if (!this.#isPollDue && this.#requests.size > 0) {
       this.#isPollDue = true;
-      this.#pump.wake();
+      this.#runner.wake();
     }
     return answer;
   }
@@ -400,8 +400,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         signal?.removeEventListener('abort', onAbort);
       },
       (result) => {
-        this.#pump.wake();
-        return this.#aeron.poller.turns.pass(result);
+        this.#runner.wake();
+        return this.#aeron.waits.turns.pass(result);
       },
     );
     const onAbort = (): void => queue.end({ reason: signal?.reason });
@@ -512,7 +512,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       deliveries.include(ingress);
     }
     this.#isClosed = true;
-    this.#pump.stop();
+    this.#runner.stop();
     this.#offers.close();
     this.#requests.failAll(closedError());
     for (const queue of this.#queues) {
@@ -666,7 +666,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   #until<T>(what: () => string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
     const limitMs = timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
-    return this.#pump.until(
+    return this.#runner.until(
       () => {
         if (this.#isClosed) {
           throw closedError();

@@ -128,8 +128,8 @@ export class ActiveMember {
     const { archive, recording, recovered, survey } = started;
     this.#dependencies = dependencies;
     this.#started = started;
-    const { poller, countersReader } = shared.aeron;
-    this.#commitTopic = announcedCounterTopic(poller.file, countersReader, counters.commitPosition.id);
+    const { waits, countersReader } = shared.aeron;
+    this.#commitTopic = announcedCounterTopic(waits.file, countersReader, counters.commitPosition.id);
     this.#now = schedule.now;
     this.#advanceDuty = schedule.add({ doWork: () => this.#advance() }, { stage: ADVANCE_STAGE, repeats: false });
     this.#awakeClock = new AwakeClock(this.#now.ns, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));

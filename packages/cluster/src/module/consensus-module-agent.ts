@@ -56,7 +56,7 @@ export class ConsensusModuleAgent implements Agent {
       cycleTimeThresholdNs: config.cycleThresholdNs,
     });
     this.schedule = new Schedule(platform, { tracker });
-    aeron.poller.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
+    aeron.waits.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
     this.#slowDuty = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startDuty = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
     const view = () => this.#member?.view;

@@ -45,7 +45,7 @@ export class ServiceAgent implements Agent {
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
     this.#duty = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
-    aeron.poller.anything.wakes(this.#duty);
+    aeron.waits.anything.wakes(this.#duty);
   }
 
   /** Whether all further work comes from the consensus module. */

@@ -23,7 +23,7 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
   const world = new SimulatedWorld(1);
   const topic = namedTopic(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
   const clock = { nowNs: 0, nanoTime: () => clock.nowNs };
-  const watches = Object.assign(new WatchSet(new Sleeper(), clock), { isWoken, isArming: isWoken });
+  const watches = Object.assign(new WatchSet(new Sleeper()), { isWoken, isArming: isWoken });
   const ports = { clock, watches };
   const schedule = new Schedule(ports, options);
   let visits = '';

@@ -46,6 +46,8 @@ export interface DutyOptions {
   readonly repeats?: boolean;
   /** Whether only a thread with the strategy `wake` learns of its work, as with a socket. In other threads it polls. */
   readonly needsWakeUps?: boolean;
+  /** Whether its first visit waits for a wake-up; default false. */
+  readonly startsResting?: boolean;
   /** The schedule that the work runs. The duty is due whenever that one is. */
   readonly inner?: Schedule | undefined;
 }
@@ -73,8 +75,10 @@ class Stage {
   length = 0;
 }
 
-/** A part of an agent. It is due when it is new. The fields are for its schedule. */
+/** A part of an agent. It is due when it is new. Apart from the first, the fields are for its schedule. */
 export class Duty {
+  /** While this is false, its topics are not armed again, do not wake it, and do not make it poll. `hasUnarmed` tells what it has missed. */
+  isWatching = true;
   /** The earliest time that `wakeAt` was given and that has not come yet. */
   deadlineNs = NEVER;
   /** The same with its slack. */
@@ -191,7 +195,9 @@ class DutyWatch implements Watch {
     if (!this.isWanted && this.#duty !== undefined) {
       this.isWanted = true;
       this.#duty.hasUnarmed = true;
-      this.#duty.wake();
+      if (this.#duty.isWatching) {
+        this.#duty.wake();
+      }
     }
   }
 
@@ -200,7 +206,9 @@ class DutyWatch implements Watch {
       this.isArmed = false;
       this.isWanted = this.kind !== 'on-demand';
       this.#duty.hasUnarmed = true;
-      this.#duty.wake();
+      if (this.#duty.isWatching) {
+        this.#duty.wake();
+      }
     }
   }
 
@@ -264,8 +272,24 @@ export class Schedule implements DutyWork {
     if (inner !== undefined) {
       inner.outer = duty;
     }
-    duty.wake();
+    if (options.startsResting !== true) {
+      duty.wake();
+    }
     return duty;
+  }
+
+  /** Whether a duty is due or polls. This and the next two are for a runner that keeps one timer over many passes. */
+  get isDue(): boolean {
+    const { counts } = this;
+    return counts[DUE] !== 0 || counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0;
+  }
+
+  get nextDeadlineNs(): number {
+    return this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs;
+  }
+
+  get nextSweepNs(): number {
+    return this.#sweepNs;
   }
 
   /** Runs one pass. @returns the sum of the work counts. */
@@ -425,7 +449,8 @@ export class Schedule implements DutyWork {
       }
       counts[duty.state] = (counts[duty.state] as number) - 1;
       duty.state = RESTING;
-      const isUnsignalled = duty.hasUnarmed && (watches?.isArming !== true || !this.#arm(duty, watches));
+      const isUnsignalled =
+        duty.hasUnarmed && duty.isWatching && (watches?.isArming !== true || !this.#arm(duty, watches));
       let workCount = 0;
       this.#visited = duty;
       try {
@@ -440,7 +465,7 @@ export class Schedule implements DutyWork {
       }
       if (workCount > 0 && duty.repeats) {
         duty.wake();
-      } else if (isUnsignalled || (duty.needsWakeUps && watches?.isWoken !== true)) {
+      } else if ((isUnsignalled && duty.isWatching) || (duty.needsWakeUps && watches?.isWoken !== true)) {
         duty.wake(UNSIGNALLED);
       }
     }

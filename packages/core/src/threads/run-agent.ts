@@ -47,7 +47,7 @@ export interface ThreadPlatform extends Platform {
 
 export function threadPlatform(platform: Platform): ThreadPlatform {
   const eventLoop = new EventLoopUse(platform);
-  const watches = new WatchSet(new Sleeper(), platform.clock);
+  const watches = new WatchSet(new Sleeper());
   watches.surveySockets = platform.datagrams.survey;
   return { ...platform, ...eventLoop.ports, eventLoop, watches };
 }

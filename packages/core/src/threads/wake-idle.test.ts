@@ -16,7 +16,7 @@ function scene(countsBytes: boolean) {
   const topic = namedTopic(WakeFile.create(platform, '/dev/shm/aeron'), 'sender');
   let nowNs = 0;
   const clock = { nanoTime: () => nowNs, epochMs: () => Math.floor(nowNs / 1e6) };
-  const watches = new WatchSet(new Sleeper(), clock);
+  const watches = new WatchSet(new Sleeper());
   const schedule = new Schedule({ clock, watches });
   schedule.add({ doWork: () => 0 }).watch(topic);
   const strategy = new WakeIdleStrategy(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The owner of one doorbell: the thread of an agent, or the poller of a client. It passes signals on to its watches. */
+/** The owner of one doorbell: the thread of an agent, or the schedule of a client. It passes signals on to its watches. */
 import type { Doorbell } from '../platform/ports.ts';
 import { AWAKE, type Berth, type TopicFile } from './topic.ts';
 
@@ -68,12 +68,12 @@ export class Sleeper {
     return this.words[this.stateIndex] !== AWAKE && this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) === true;
   }
 
-  /** Stretches the interval of `fireAll` for many topics, so that it takes a fixed share of the time. */
+  /** Stretches the interval of the sweep for many topics, so that it takes a fixed share of the time. */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches, in case a signal was lost. */
+  /** Fires all watches, for an owner that gives up its doorbell. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { REST_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
 import { Spin } from './spin.ts';
@@ -14,11 +15,25 @@ function scene() {
   const topic = namedTopic(WakeFile.create(producer, DIRECTORY), 'events');
   const addSleeper = () => {
     const platform = world.platform('host');
-    const watches = new WatchSet(new Sleeper(), platform.clock);
-    const onSignal = jest.fn();
-    watches.add(namedTopic(WakeFile.open(platform, DIRECTORY), 'events'), 'standing', onSignal);
-    watches.arm();
-    return { platform, watches, sleeper: watches.sleeper, onSignal };
+    const watches = new WatchSet(new Sleeper());
+    watches.isArming = true;
+    const schedule = new Schedule({ ...platform, watches });
+    const doWork = jest.fn(() => 0);
+    schedule.add({ doWork }).watch(namedTopic(WakeFile.open(platform, DIRECTORY), 'events'));
+    /** Runs a pass. @returns the number of visits in it. */
+    const pass = (): number => {
+      doWork.mockClear();
+      schedule.doWork();
+      return doWork.mock.calls.length;
+    };
+    pass();
+    return {
+      platform,
+      schedule,
+      sleeper: watches.sleeper,
+      pass,
+      isPolled: () => schedule.restNs() === REST_UNSIGNALLED,
+    };
   };
   const signal = (count: number): void => {
     for (let i = 0; i < count; i++) {
@@ -31,11 +46,10 @@ function scene() {
 describe('a topic', () => {
   it('keeps a thread from falling asleep that it has signalled since arming, without a ring', () => {
     const { producer, addSleeper, signal } = scene();
-    const { sleeper, onSignal } = addSleeper();
+    const { sleeper, pass } = addSleeper();
     signal(1);
     expect([sleeper.fallAsleep(), producer.doorbells.ringCount]).toEqual([false, 0]);
-    sleeper.takeSignals();
-    expect([onSignal.mock.calls.length, sleeper.fallAsleep()]).toEqual([1, true]);
+    expect([pass(), sleeper.fallAsleep()]).toEqual([1, true]);
   });
 
   it.each([
@@ -45,28 +59,27 @@ describe('a topic', () => {
     const { world, addSleeper, signal } = scene();
     const both = [addSleeper(), addSleeper()];
     world.step(1e6);
-    expect(both.map(({ watches }) => [watches.arm(), watches.arm()].join())).toEqual(['true,false', 'true,false']);
+    expect(both.map(({ pass }) => [pass(), pass()].join())).toEqual(['1,0', '1,0']);
     signal(count);
-    for (const { sleeper, watches } of both) {
-      sleeper.takeSignals();
-      expect([watches.arm(), watches.isUnsure]).toEqual([true, isUnsure]);
-    }
+    expect(both.map(({ pass }) => pass())).toEqual([1, 1]);
+    world.step(1e6);
+    expect(both.map(({ pass }) => pass() === 1)).toEqual([isUnsure, isUnsure]);
   });
 
   it('rings each sleeper once; one more polls, until a sleeper is killed', () => {
     const { producer, addSleeper, signal } = scene();
     const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
-    expect(all.every(({ sleeper, watches }) => sleeper.fallAsleep() && !watches.isPolled)).toBe(true);
-    expect(addSleeper().watches.isPolled).toBe(true);
+    expect(all.every(({ sleeper, isPolled }) => sleeper.fallAsleep() && !isPolled())).toBe(true);
+    expect(addSleeper().isPolled()).toBe(true);
     all[40]?.platform.crash();
     signal(10);
     expect(producer.doorbells.ringCount).toBe(SLEEPER_COUNT);
-    expect(addSleeper().watches.isPolled).toBe(false);
+    expect(addSleeper().isPolled()).toBe(false);
   });
 
   it('works again after the fall-back, whatever was written to its memory', () => {
     const { world, producer, topic, addSleeper, signal } = scene();
-    const { sleeper, watches, onSignal } = addSleeper();
+    const { platform, pass, isPolled } = addSleeper();
     const { memory, memoryOffset, length } = producer.mapper.map(`${DIRECTORY}/wake/wake.dat`, {
       access: 'read-write',
     });
@@ -74,16 +87,16 @@ describe('a topic', () => {
     for (const garbage of [() => 0, () => -1, () => world.random.nextInt32()]) {
       words.set(words.map(garbage));
       signal(1);
-      sleeper.fireAll();
-      watches.arm();
-      expect(watches.isPolled).toBe(true);
+      world.step(platform.doorbells.fallbackIntervalMs * 1e6);
+      pass();
+      expect(isPolled()).toBe(true);
       topic.isAnnounced = true;
-      sleeper.takeSignals();
-      watches.arm();
-      onSignal.mockClear();
+      pass();
+      world.step(1e6);
+      pass();
+      expect([pass(), isPolled()]).toEqual([0, false]);
       signal(1);
-      sleeper.takeSignals();
-      expect(onSignal).toHaveBeenCalledTimes(1);
+      expect(pass()).toBe(1);
     }
   });
 });

@@ -4,7 +4,7 @@
  * down only the replay. Other work of the event loop gets its turn about once a millisecond.
  */
 import type { Message } from '@aeron/client';
-import { DeadlineTimer, EventLoopPace, hasInvokedAgents, onAbort } from '@aeron/client/internal';
+import { hasInvokedAgents, onAbort, Waiter } from '@aeron/client/internal';
 import type { ArchiveAccess } from '../archive-access.ts';
 
 /** A source has timers and promises that cause no wake-up. They are rare while messages arrive. */
@@ -27,16 +27,13 @@ export async function* pullMessages(
   source: MessageSource,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Message, undefined> {
-  const pace = new EventLoopPace(client.aeron.poller.anything);
+  const waiter = new Waiter(client.aeron.waits.anything);
   const { platform } = client.config;
   let pauseNs = FIRST_PAUSE_NS;
-  const timer = new DeadlineTimer(platform, () => {
-    pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
-    pace.wake();
-  });
-  const removeListener = onAbort(signal, () => pace.wake());
+  let pauseEndNs = platform.clock.nanoTime() + pauseNs;
+  const removeListener = onAbort(signal, () => waiter.wake());
   try {
-    await client.aeron.poller.turns.due();
+    await client.aeron.waits.turns.due();
     for (;;) {
       signal?.throwIfAborted();
       const message = source.read();
@@ -46,9 +43,9 @@ export async function* pullMessages(
       }
       const isIdle = fragmentsRead === 0;
       if (!isIdle) {
-        pace.worked(fragmentsRead);
+        waiter.worked(fragmentsRead);
       }
-      if (isIdle || pace.isTurnOver) {
+      if (isIdle || waiter.isTurnOver) {
         client.poll();
         const { isClosed, failure } = client;
         if (failure !== undefined && !isClosed) {
@@ -57,28 +54,32 @@ export async function* pullMessages(
         if (isClosed || !source.work()) {
           return undefined;
         }
-        pace.interest = client.aeron.poller.anything;
-        timer.cover(platform.clock.nanoTime() + pauseNs);
+        const nowNs = platform.clock.nanoTime();
+        if (nowNs >= pauseEndNs) {
+          pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+          pauseEndNs = nowNs + pauseNs;
+        }
+        waiter.source = client.aeron.waits.anything;
+        waiter.wakeAt(pauseEndNs);
         await nextTurn(
-          pace,
+          waiter,
           isIdle,
           !client.isConnected || client.session?.isAwaited === true || hasInvokedAgents(client.aeron, client.config),
         );
       }
     }
   } finally {
-    pace.cancel();
-    timer.clear();
+    waiter.cancel();
     removeListener();
     await source.close();
   }
 }
 
-function nextTurn(pace: EventLoopPace, wasIdle: boolean, mustPoll: boolean): Promise<void> {
+function nextTurn(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Promise<void> {
   return new Promise((resolve) => {
     if (!wasIdle) {
-      pace.yieldTurn(resolve);
-    } else if (pace.idled(resolve, mustPoll)) {
+      waiter.yieldTurn(resolve);
+    } else if (waiter.idled(resolve, mustPoll)) {
       resolve();
     }
   });

@@ -30,12 +30,12 @@ export class CountedRecording {
   readonly #waiters: Waiter[] = [];
 
   constructor(client: ArchiveAccess, session: ArchiveSession, recordingId: number, counterId: number) {
-    const { poller, countersReader } = session.aeron;
+    const { waits, countersReader } = session.aeron;
     this.#client = client;
     this.#session = session;
     this.#recordingId = recordingId;
     this.#counterId = counterId;
-    this.#watch = poller.anything.watch(counterTopic(poller.file, countersReader, counterId), 'on-demand');
+    this.#watch = waits.anything.watch(counterTopic(waits.file, countersReader, counterId), 'on-demand');
     const { clock, scheduler } = client.config.platform;
     const timeoutError = ({ position, options }: Waiter) => notRecordedInTime(recordingId, position, options);
     const onRemoved = (waiter: Waiter): void => {

@@ -52,7 +52,7 @@ export class ArchiveConductor implements Agent {
     const { config, counters, aeron, platform, sessions, recorder, replayer } = archive.dependencies;
     this.roleName = conductorThreadName(config);
     this.#ownsThread = threadUse === 'owner' && config.threadingMode === 'SHARED';
-    this.#tickSlackNs = longestParkNs(config, aeron.poller.file !== undefined);
+    this.#tickSlackNs = longestParkNs(config, aeron.waits.file !== undefined);
     this.#archive = archive;
     this.#controlSessions = controlSessions;
     this.#recorderReplies = queues.inbox('from-recorder');
@@ -62,7 +62,7 @@ export class ArchiveConductor implements Agent {
     const duty = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
     this.#duty = duty;
     sessions.duty = duty;
-    aeron.poller.anything.wakes(duty);
+    aeron.waits.anything.wakes(duty);
     controlSessions.wakes(duty);
     this.#recorderReplies.wakes(duty);
     this.#replayerReplies.wakes(duty);

@@ -106,7 +106,7 @@ async function assemble(setup: ArchiveSetup, resources: Resources): Promise<Arch
     counters.repairedRecordings.set(resources.storage.repairCount);
     const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
     const isDedicated = config.threadingMode === 'DEDICATED';
-    const thread = { platform, wakeFile: aeron.poller.file, counters: aeron.countersReader };
+    const thread = { platform, wakeFile: aeron.waits.file, counters: aeron.countersReader };
     const queues = isDedicated
       ? threadQueues(queueMemory, counters.cycles, thread)
       : new ThreadLocalQueues<ArchiveQueueContents>();

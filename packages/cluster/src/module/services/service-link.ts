@@ -169,7 +169,7 @@ export class ServiceLink {
 
   /** Makes the requests of the services wake the duty that polls. */
   wakes(duty: Duty): void {
-    this.#subscription.interest.wakes(duty);
+    this.#subscription.wakeSource.wakes(duty);
   }
 
   /** Sends what waits, and reads requests. @returns the number of fragments read. */

@@ -164,7 +164,7 @@ export class Calls {
     const mayApply = request[0] === ACTIVATE || request[0] === DROP_CONSUMER;
     const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
     const answered = this.#client.addRequest<Answer | Buffer>(bytes, id, limits);
-    const answer = await this.#client.aeron.poller.turns
+    const answer = await this.#client.aeron.waits.turns
       .pass(answered)
       .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
     if (Buffer.isBuffer(answer)) {

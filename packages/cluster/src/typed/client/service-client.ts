@@ -115,7 +115,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
       Array.from(rules[kind], ([name, { schema }]) => [
         name,
         (input: unknown, options?: CommandOptions) =>
-          cluster.aeron.poller.turns.pass(call.call(calls, name, schema, input, options)),
+          cluster.aeron.waits.turns.pass(call.call(calls, name, schema, input, options)),
       ]);
     return {
       ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),

@@ -42,7 +42,7 @@ export function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterCli
   const queries = Array.from(rules.queries, ([name, { schema }]) => [
     name,
     (input: unknown, options?: StandbyOptions) =>
-      aeron.poller.turns.pass(aged(name, () => calls.query(name, schema, input, options), options)),
+      aeron.waits.turns.pass(aged(name, () => calls.query(name, schema, input, options), options)),
   ]);
   const refuse = (name: string) => async () => resultOf(name, [0, 'READ_ONLY'], 'not-applied');
   return {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '@aeron/core/internal';
 import { ManualLoop } from '../testing/subscription-fixture.ts';
-import { Poller } from '../waiting/poller.ts';
-import { EventLoopPace } from './event-loop-pace.ts';
+import { WaitSchedule } from './wait-schedule.ts';
+import { Waiter } from './waiter.ts';
 
-describe('EventLoopPace', () => {
+describe('Waiter', () => {
   it('polls directly, then once per turn, then once per millisecond', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
     let spins = 0;
-    while (pace.idled(() => undefined)) {
+    while (waiter.idled(() => undefined)) {
       spins++;
     }
     expect(spins).toBe(10);
@@ -17,57 +17,57 @@ describe('EventLoopPace', () => {
     let turns = 0;
     for (;;) {
       await loop.turn(0);
-      if (pace.isScheduled) {
+      if (waiter.isScheduled) {
         break;
       }
       turns++;
-      pace.idled(() => undefined);
+      waiter.idled(() => undefined);
     }
     expect(turns).toBe(1000);
     await loop.turn(1);
-    expect(pace.isScheduled).toBe(false);
+    expect(waiter.isScheduled).toBe(false);
   });
 
   it('starts again after work', () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
     const countSpins = (): number => {
       let spins = 0;
-      while (pace.idled(() => undefined)) {
+      while (waiter.idled(() => undefined)) {
         spins++;
       }
       return spins;
     };
     countSpins();
     expect(countSpins()).toBe(0);
-    pace.worked(1);
+    waiter.worked(1);
     expect(countSpins()).toBe(10);
   });
 
   it('ends the turn after a millisecond of work', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything);
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
     for (let i = 0; i < 100; i++) {
-      pace.worked(1);
+      waiter.worked(1);
     }
-    expect(pace.isTurnOver).toBe(false);
+    expect(waiter.isTurnOver).toBe(false);
     loop.spend(1_000_000);
     for (let i = 0; i < 16; i++) {
-      pace.worked(1);
+      waiter.worked(1);
     }
-    expect(pace.isTurnOver).toBe(true);
-    pace.yieldTurn(() => undefined);
+    expect(waiter.isTurnOver).toBe(true);
+    waiter.yieldTurn(() => undefined);
     await loop.turn();
-    expect(pace.isTurnOver).toBe(false);
+    expect(waiter.isTurnOver).toBe(false);
   });
 
   it('yields to the event loop even if the strategy never does', () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, {
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
       idleStrategy: new FixedIdleStrategy('spin', IDLE_CONTINUE),
     });
     let spins = 0;
-    while (pace.idled(() => undefined)) {
+    while (waiter.idled(() => undefined)) {
       spins++;
     }
     expect(spins).toBeLessThan(100);
@@ -77,12 +77,12 @@ describe('EventLoopPace', () => {
   it('keeps the process alive unless told not to', async () => {
     for (const keepAlive of [true, false]) {
       const loop = new ManualLoop();
-      const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, { keepAlive });
-      pace.yieldTurn(() => undefined);
+      const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, { keepAlive });
+      waiter.yieldTurn(() => undefined);
       expect(loop.keepsAlive).toBe(keepAlive);
       await loop.turn();
       for (let i = 0; i < 2000; i++) {
-        pace.idled(() => undefined);
+        waiter.idled(() => undefined);
       }
       expect([loop.pendingCount, loop.keepsAlive]).toEqual([1, keepAlive]);
     }
@@ -90,17 +90,17 @@ describe('EventLoopPace', () => {
 
   it('calls nothing after cancel, and otherwise only the last callback', async () => {
     const loop = new ManualLoop();
-    const pace = new EventLoopPace(new Poller({ clock: loop, scheduler: loop }).anything, {
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
       idleStrategy: new FixedIdleStrategy('yield', IDLE_YIELD),
     });
     const called: string[] = [];
-    pace.idled(() => called.push('first'));
-    pace.idled(() => called.push('second'));
+    waiter.idled(() => called.push('first'));
+    waiter.idled(() => called.push('second'));
     await loop.turn();
     expect(called).toEqual(['second']);
-    pace.idled(() => called.push('third'));
-    pace.cancel();
-    pace.cancel();
+    waiter.idled(() => called.push('third'));
+    waiter.cancel();
+    waiter.cancel();
     await loop.turn();
     expect(called).toEqual(['second']);
   });

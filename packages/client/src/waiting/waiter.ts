@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * How code in the application's event loop waits (ADR 211). A `Waiter` is the duty of one loop, and decides when that loop polls next.
+ * `waitUntil` is the loop of every call that waits for a condition.
+ */
+
+import { BackoffIdleStrategy, type Clock, type Duty, type IdleStrategy, NS_PER_MS, Spin } from '@aeron/core/internal';
+import { onAbort } from '../conductor/on-abort.ts';
+import { nextStride, TURN_BUDGET_NS } from './turns.ts';
+import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
+
+/** Limit for strategies that never yield, such as busy spinning. */
+const MAX_IDLE_ROUNDS = 64;
+const POLL_INTERVAL_MS = 1;
+const NO_VERSION = -1;
+
+/**
+ * For a producer that wakes nobody: poll again directly a few times, then once per turn of the event loop for about a
+ * millisecond, then once per millisecond.
+ */
+const DEFAULT_LIMITS = {
+  maxSpins: 10,
+  maxYields: 1_000,
+  minParkPeriodNs: NS_PER_MS,
+  maxParkPeriodNs: NS_PER_MS,
+} as const;
+
+export interface WaiterOptions {
+  /** Polls by this strategy, and is not woken. */
+  readonly idleStrategy?: IdleStrategy | undefined;
+  /** Whether a scheduled callback keeps the process alive. Default true. */
+  readonly keepAlive?: boolean | undefined;
+  /** Turns of the event loop with a poll each before it polls once per millisecond, if nobody wakes it. Default 1000. */
+  readonly eagerTurns?: number;
+  /** Whether the loop also waits for something that nobody signals. Default false. */
+  readonly mustPoll?: boolean | undefined;
+}
+
+/**
+ * Polls may follow each other directly for about a millisecond. Then other work of the event loop gets its turn. An idle loop spins
+ * briefly, and then sleeps until its source is notified. The owner must call `cancel` when the loop ends.
+ */
+export class Waiter {
+  readonly #clock: Clock;
+  readonly #strategy: IdleStrategy;
+  /** Whether the application has chosen the strategy. */
+  readonly #followsStrategy: boolean;
+  readonly #mustPoll: boolean;
+  readonly #spin: Spin;
+  #source: WakeSource;
+  /** The version of the source before the last poll. */
+  #version: number;
+  /** Exists from the first wait until `cancel`. */
+  #duty: Duty | undefined;
+  #callback: (() => void) | undefined;
+  /** While a callback is scheduled: whether it waits for the next pass, for a signal, or for the end of a pause. */
+  #state: 'due' | 'sleeping' | 'polling' = 'due';
+  #keepAlive: boolean;
+  /** `keepAlive` at the start of this turn. A caller that has got its answer often calls again at once. */
+  #wasKeptAlive = false;
+  #idleRounds = 0;
+  #workCount = 0;
+  /** The clock is read after this many fragments. */
+  #stride = 1;
+  #lastReadNs: number;
+  #turnStartNs: number;
+  #isTurnOver = false;
+
+  constructor(source: WakeSource, options: WaiterOptions = {}) {
+    const { clock } = source.waits.ports;
+    const { idleStrategy, eagerTurns: maxYields = DEFAULT_LIMITS.maxYields } = options;
+    this.#source = source;
+    this.#version = source.version;
+    this.#clock = clock;
+    this.#strategy =
+      idleStrategy ??
+      new BackoffIdleStrategy({ ...DEFAULT_LIMITS, maxSpins: Math.min(DEFAULT_LIMITS.maxSpins, maxYields), maxYields });
+    this.#followsStrategy = idleStrategy !== undefined && idleStrategy.alias !== 'wake';
+    this.#mustPoll = options.mustPoll ?? false;
+    this.#spin = new Spin(clock, { yieldCore: () => this.#source.waits.yieldCore() });
+    this.#keepAlive = options.keepAlive ?? true;
+    this.#turnStartNs = this.#lastReadNs = clock.nanoTime();
+  }
+
+  /** Replaces what ends its sleep. Set it while no callback is scheduled, and before `wakeAt`. The loop then polls once more. */
+  set source(source: WakeSource) {
+    if (source !== this.#source) {
+      if (source.waits !== this.#source.waits) {
+        this.cancel(); // the duty belongs to the schedule of the other client
+      }
+      this.#source = source;
+      this.#version = NO_VERSION;
+    }
+  }
+
+  /** Sets whether a scheduled callback keeps the process alive. */
+  set keepAlive(keepAlive: boolean) {
+    if (keepAlive !== this.#keepAlive) {
+      this.#keepAlive = keepAlive;
+      if (this.#state !== 'due') {
+        this.#source.waits.hold(keepAlive ? 1 : -1);
+      }
+    }
+  }
+
+  /** Whether other work of the event loop should run before the next poll. */
+  get isTurnOver(): boolean {
+    return this.#isTurnOver;
+  }
+
+  /** Whether a callback is scheduled. */
+  get isScheduled(): boolean {
+    return this.#callback !== undefined;
+  }
+
+  /** Call this after a poll that found work. */
+  worked(workCount: number): void {
+    this.#strategy.idle(workCount);
+    this.#spin.onWork();
+    this.#idleRounds = 0;
+    this.#workCount += workCount;
+    if (this.#workCount >= this.#stride) {
+      const nowNs = this.#clock.nanoTime();
+      this.#workCount = 0;
+      this.#stride = nextStride(this.#stride, nowNs - this.#lastReadNs);
+      this.#lastReadNs = nowNs;
+      this.#isTurnOver = nowNs - this.#turnStartNs >= TURN_BUDGET_NS;
+    }
+  }
+
+  /**
+   * Call this after a poll that found nothing.
+   *
+   * @param mustPoll whether the caller also waits for something that nobody signals.
+   * @returns true: poll again now. false: `callback` is scheduled for the next poll; `cancel` prevents it.
+   */
+  idled(callback: () => void, mustPoll = this.#mustPoll): boolean {
+    const source = this.#source;
+    if (this.#followsStrategy || mustPoll || !source.waits.canBeWoken) {
+      return this.#followStrategy(callback);
+    }
+    if (source.hasSilentProducer) {
+      source.expectSignal(POLL_INTERVAL_MS); // finds out when that producer has gone
+      return this.#followStrategy(callback);
+    }
+    if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.goOn()) {
+      this.yieldTurn(callback);
+      return false;
+    }
+    return this.sleep(callback, POLL_INTERVAL_MS);
+  }
+
+  /**
+   * As `idled`, but without a spin or an idle strategy. Call it only if the client can be woken.
+   *
+   * @param pollIntervalMs the longest sleep if a producer wakes nobody.
+   */
+  sleep(callback: () => void, pollIntervalMs: number): boolean {
+    const source = this.#source;
+    if (source.version !== this.#version) {
+      this.#version = source.version;
+      return true;
+    }
+    source.expectSignal(pollIntervalMs);
+    this.#suspend(callback, 'sleeping');
+    source.add(this);
+    return false;
+  }
+
+  /** Schedules `callback` for the end of a pause. The source does not end the pause, but `wake` does. */
+  pause(callback: () => void, delayMs: number): void {
+    this.#source.waits.visitAfter(this.#suspend(callback, 'polling'), delayMs);
+  }
+
+  /** Schedules `callback` for the next turn of the event loop; `cancel` prevents it. */
+  yieldTurn(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
+    this.#source.waits.visitSoon(this.#duty ?? this.#addDuty(), keepAlive);
+    this.#endSleep();
+    this.#callback = callback;
+  }
+
+  /** Waits until the next poll is due. @param workCount what the last poll has found. */
+  async untilNextPoll(workCount: number): Promise<void> {
+    if (workCount > 0) {
+      this.worked(workCount);
+      if (this.isTurnOver) {
+        await new Promise<void>((resolve) => this.yieldTurn(resolve));
+      }
+      return;
+    }
+    await new Promise<void>((resolve) => {
+      if (this.idled(resolve)) {
+        resolve();
+      }
+    });
+  }
+
+  /** Ends a sleep: the scheduled callback runs in the next pass. */
+  wake(): void {
+    if (this.#callback !== undefined && this.#state !== 'due') {
+      this.yieldTurn(this.#callback);
+    }
+  }
+
+  /** Ends a sleep at this time. Only the earliest time is kept, so ask again before each sleep. */
+  wakeAt(deadlineNs: number): void {
+    (this.#duty ?? this.#addDuty()).wakeAt(deadlineNs);
+  }
+
+  /** Calls the scheduled callback before it returns. */
+  runNow(): void {
+    const callback = this.#callback;
+    if (callback !== undefined) {
+      this.#callback = undefined;
+      this.#endSleep();
+      callback();
+    }
+  }
+
+  /** Call this when work is expected soon. If nobody will signal it, the idle strategy starts again. */
+  expectWork(): void {
+    const callback = this.#callback;
+    this.#strategy.reset();
+    if (callback !== undefined && this.#state !== 'sleeping') {
+      this.yieldTurn(callback);
+    }
+  }
+
+  /** Drops the scheduled callback and the deadline, and leaves the schedule. The waiter can be used again. */
+  cancel(): void {
+    const duty = this.#duty;
+    this.#callback = undefined;
+    this.#duty = undefined;
+    this.#endSleep();
+    if (duty !== undefined) {
+      this.#source.waits.remove(duty);
+    }
+  }
+
+  /** For the schedule: begins a turn. */
+  doWork(): number {
+    const callback = this.#callback;
+    if (callback !== undefined) {
+      this.#callback = undefined;
+      this.#endSleep();
+      this.#version = this.#source.version;
+      this.#wasKeptAlive = this.#keepAlive;
+      this.#idleRounds = 0;
+      this.#workCount = 0;
+      this.#isTurnOver = false;
+      this.#turnStartNs = this.#lastReadNs = this.#clock.nanoTime();
+      callback();
+    }
+    return 0; // the callback has asked for its next visit, if it wants one
+  }
+
+  #followStrategy(callback: () => void): boolean {
+    const parkNs = this.#strategy.idle(0);
+    if (parkNs === 0 && ++this.#idleRounds < MAX_IDLE_ROUNDS) {
+      return true;
+    }
+    if (parkNs <= 0) {
+      this.yieldTurn(callback);
+    } else if (this.#followsStrategy) {
+      this.pause(callback, Math.max(1, Math.round(parkNs / NS_PER_MS)));
+    } else {
+      this.pause(callback, POLL_INTERVAL_MS);
+      this.#source.add(this);
+    }
+    return false;
+  }
+
+  #suspend(callback: () => void, state: 'sleeping' | 'polling'): Duty {
+    this.#endSleep();
+    this.#callback = callback;
+    this.#state = state;
+    if (this.#keepAlive) {
+      this.#source.waits.hold(1);
+    }
+    return this.#duty ?? this.#addDuty();
+  }
+
+  #endSleep(): void {
+    if (this.#state !== 'due') {
+      this.#state = 'due';
+      this.#source.remove(this);
+      if (this.#keepAlive) {
+        this.#source.waits.hold(-1);
+      }
+    }
+  }
+
+  #addDuty(): Duty {
+    this.#duty = this.#source.waits.schedule.add(this, { stage: WAITER_STAGE, startsResting: true });
+    return this.#duty;
+  }
+}
+
+/** What ends a wait early. */
+export interface WaitEnds {
+  readonly signal?: AbortSignal | undefined;
+  /** The wait fails with `error()` if a probe at or after `deadlineNs` finds nothing. */
+  readonly timeout?: { readonly clock: Pick<Clock, 'nanoTime'>; readonly deadlineNs: number; error(): Error };
+}
+
+/**
+ * Calls `probe` now, and again whenever `waiter` says so, until it returns something other than undefined.
+ *
+ * @param waiter is cancelled at the end.
+ * @returns the result of the probe. Rejects with what the probe throws, the reason of the signal, or the error of the timeout.
+ */
+export function waitUntil<T>(
+  waiter: Pick<Waiter, 'idled' | 'wakeAt' | 'cancel'>,
+  probe: () => T | undefined,
+  { signal, timeout }: WaitEnds = {},
+): Promise<T> {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    let hasEnded = false;
+    const end = <Value>(settle: (value: Value) => void, value: Value): void => {
+      hasEnded = true;
+      waiter.cancel();
+      removeListener();
+      settle(value);
+    };
+    const attempt = (): void => {
+      try {
+        const found = hasEnded ? undefined : probe();
+        if (hasEnded) {
+          return; // the signal has fired, possibly during the probe
+        }
+        if (found !== undefined) {
+          end(resolve, found);
+        } else if (timeout !== undefined && timeout.clock.nanoTime() >= timeout.deadlineNs) {
+          end(reject, timeout.error());
+        } else {
+          waiter.wakeAt(timeout?.deadlineNs ?? Number.POSITIVE_INFINITY);
+          if (waiter.idled(attempt)) {
+            queueMicrotask(attempt); // not directly: a later probe may run the client, and the caller may be one of its handlers
+          }
+        }
+      } catch (error) {
+        end(reject, error);
+      }
+    };
+    const removeListener = onAbort(signal, () => end(reject, signal?.reason));
+    attempt();
+  });
+}
