@@ -65,7 +65,6 @@ export * from './platform/time-units.ts';
 export * from './platform/unreadable-files.ts';
 export { ignoring, polling, settledPromise, type Task, until, watchProgress, within } from './task/task.ts';
 export * from './text/hex-dump.ts';
-export * from './threads/agent-thread.ts';
 export * from './threads/agent-threads.ts';
 export * from './threads/invoked-server.ts';
 export * from './threads/local-server.ts';

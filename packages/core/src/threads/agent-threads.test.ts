@@ -25,6 +25,12 @@ async function started() {
   return { ...all, threads: await all.starting };
 }
 
+/** What a thread does after `close`. */
+function end(thread: PlayedThread): void {
+  thread.emit({ kind: 'closed' });
+  thread.exit(0);
+}
+
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 describe('AgentThreads', () => {
@@ -48,7 +54,7 @@ describe('AgentThreads', () => {
     for (const [index, thread] of spawned.entries()) {
       expect(spawned.map(({ posted }) => posted.length)).toEqual(spawned.map((_, other) => (other <= index ? 1 : 0)));
       expect(isClosed).toBe(false);
-      thread.exit(0);
+      end(thread);
       await turn();
     }
     await closed;
@@ -64,10 +70,10 @@ describe('AgentThreads', () => {
     replayer.exit(1);
     await turn();
     expect(recorder.posted).toEqual([{ kind: 'close' }]);
-    recorder.exit(0);
+    end(recorder);
     await turn();
     expect(replayer.posted).toEqual([]);
-    cleaner.exit(0);
+    end(cleaner);
     expect(await failure).toMatchObject({ message: 'no room', code: 'STORAGE_SPACE' });
     expect(errors).toEqual([]);
   });
@@ -87,10 +93,10 @@ describe('AgentThreads', () => {
     expect((await threads.failed).message).toContain(message);
     expect(errors).toEqual([expect.stringContaining(message)]);
     const closed = threads.close().catch((error: unknown) => error);
-    recorder.exit(0);
+    end(recorder);
     await turn();
     expect(cleaner.posted).toHaveLength(1);
-    cleaner.exit(0);
+    end(cleaner);
     expect(await closed).toMatchObject({ message: expect.stringContaining(message) });
   });
 
@@ -98,6 +104,7 @@ describe('AgentThreads', () => {
     const { threads, recorder, errors } = await started();
     const error = { name: 'AgentTerminationError', message: 'disk is gone', code: 'TERMINATED' as const };
     recorder.emit({ kind: 'error', error });
+    recorder.emit({ kind: 'closed', error });
     recorder.exit(0);
     expect(await threads.failed).toMatchObject({ message: 'disk is gone', code: 'TERMINATED' });
     expect(errors).toEqual(['disk is gone']);
@@ -111,10 +118,10 @@ describe('AgentThreads', () => {
     world.step(2 * SECOND_NS);
     expect(recorder.isTerminated).toBe(true);
     await turn();
-    replayer.exit(0);
+    end(replayer);
     await turn();
-    cleaner.exit(0);
-    expect(await closed).toMatchObject({ message: 'thread did not end in time: name=recorder' });
+    end(cleaner);
+    expect(await closed).toMatchObject({ message: 'agent thread did not end in time: name=recorder' });
   });
 
   it.each([false, true])('sets whether the threads keep the process alive: %s', async (isHeld) => {

@@ -4,39 +4,43 @@
  * `failed` resolves, and the owner closes the other threads and itself.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { AeronError, isAeronError } from '../errors/aeron-error.ts';
-import { errorFromData } from '../errors/error-data.ts';
+import { isAeronError } from '../errors/aeron-error.ts';
 import { toError } from '../errors/to-error.ts';
-import type { Platform, ThreadHandle } from '../platform/ports.ts';
-import { AGENT_CLOSE_TIMEOUT_MS, CLOSE, type FromThread } from './thread-messages.ts';
-
-/** One thread. */
-export interface AgentThreadPlan {
-  /** Shown by tools of the operating system. */
-  readonly name: string;
-  /** File URL of the module that calls `serveAgentThread`. */
-  readonly module: string;
-  /** Everything that the agents need: plain data and SharedArrayBuffers. */
-  readonly data: unknown;
-}
+import type { Platform } from '../platform/ports.ts';
+import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 
 type Ports = Pick<Platform, 'threads' | 'scheduler'>;
 
 export class AgentThreads {
   /** Resolves with the reason when a thread has crashed. */
   readonly failed: Promise<Error>;
-  readonly #threads: readonly AgentThread[];
+  readonly #threads: readonly ThreadedServer[];
 
   private constructor(
     platform: Ports,
-    plans: readonly AgentThreadPlan[],
-    handlers: Omit<AgentThreadHandlers, 'onCrash'>,
+    plans: readonly ThreadPlan[],
+    onError: ErrorHandler,
+    notice?: (text: string) => void,
   ) {
-    let onFailed: (failure: Error) => void = () => undefined;
+    let onCrash: ErrorHandler = () => undefined;
     this.failed = new Promise((resolve) => {
-      onFailed = resolve;
+      onCrash = resolve;
     });
-    this.#threads = plans.map((plan) => new AgentThread(platform, plan, { ...handlers, onCrash: onFailed }));
+    this.#threads = plans.map((plan) => {
+      const onFailure = (failure: Error): void => {
+        if (thread.isClosing) {
+          return; // `close` rejects with it
+        }
+        // An agent that has ended itself has passed its error to the handler already.
+        if (!isAeronError(failure, 'TERMINATED')) {
+          onError(failure);
+        }
+        onCrash(failure);
+      };
+      const onMessage = (text: unknown): void => notice?.(text as string);
+      const thread = new ThreadedServer(platform, 'agent', plan, { onError, onMessage, onFailure });
+      return thread;
+    });
   }
 
   /**
@@ -49,11 +53,11 @@ export class AgentThreads {
    */
   static async start(
     platform: Ports,
-    plans: readonly AgentThreadPlan[],
+    plans: readonly ThreadPlan[],
     onError: ErrorHandler,
     notice?: (text: string) => void,
   ): Promise<AgentThreads> {
-    const threads = new AgentThreads(platform, plans, { onError, notice });
+    const threads = new AgentThreads(platform, plans, onError, notice);
     const starts = await Promise.allSettled(threads.#threads.map((thread) => thread.started));
     const failed = starts.find((start) => start.status === 'rejected');
     if (failed !== undefined) {
@@ -81,110 +85,5 @@ export class AgentThreads {
     for (const thread of this.#threads) {
       thread.holdProcess(isHeld);
     }
-  }
-}
-
-interface AgentThreadHandlers {
-  readonly onError: ErrorHandler;
-  readonly notice: ((text: string) => void) | undefined;
-  readonly onCrash: ErrorHandler;
-}
-
-class AgentThread {
-  /** Resolves when the agents run. Rejects if they failed to start. */
-  readonly started: Promise<void>;
-  readonly #platform: Ports;
-  readonly #handlers: AgentThreadHandlers;
-  readonly #handle: ThreadHandle;
-  readonly #ended: Promise<void>;
-  #onReady: () => void = () => undefined;
-  #failure: Error | undefined;
-  /** The error by which an agent ended itself. The error handler has it already. */
-  #termination: Error | undefined;
-  #isReady = false;
-  #isClosing = false;
-  #hasEnded = false;
-
-  constructor(platform: Ports, { name, module, data }: AgentThreadPlan, handlers: AgentThreadHandlers) {
-    this.#platform = platform;
-    this.#handlers = handlers;
-    this.#handle = platform.threads.spawn(name, module, data);
-    this.#handle.onMessage((message) => this.#onMessage(message as FromThread));
-    this.#handle.onError((error) => {
-      this.#failure ??= error;
-    });
-    const ready = new Promise<void>((resolve) => {
-      this.#onReady = resolve;
-    });
-    this.#ended = this.#handle.exited.then((exitCode) => this.#onExit(exitCode));
-    this.#ended.catch(() => undefined);
-    this.started = Promise.race([ready, this.#ended]);
-    this.started.catch(() => undefined);
-  }
-
-  close(): Promise<void> {
-    if (!this.#isClosing && !this.#hasEnded) {
-      this.#isClosing = true;
-      this.#handle.post(CLOSE);
-      const { scheduler } = this.#platform;
-      const timer = scheduler.after(AGENT_CLOSE_TIMEOUT_MS, () => this.#onCloseTimeout(), false);
-      const cancel = (): void => scheduler.cancel(timer);
-      this.#ended.then(cancel, cancel);
-    }
-    return this.#ended;
-  }
-
-  holdProcess(isHeld: boolean): void {
-    this.#handle.holdProcess(isHeld);
-  }
-
-  #onMessage(message: FromThread): void {
-    switch (message.kind) {
-      case 'ready':
-        this.#isReady = true;
-        this.#onReady();
-        break;
-      case 'error':
-        this.#onAgentError(errorFromData(message.error));
-        break;
-      case 'notice':
-        this.#handlers.notice?.(message.text);
-        break;
-      case 'failed':
-        this.#failure ??= errorFromData(message.error);
-        break;
-    }
-  }
-
-  #onAgentError(error: Error): void {
-    this.#termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
-    this.#handlers.onError(error);
-  }
-
-  #onCloseTimeout(): void {
-    const { name } = this.#handle;
-    this.#failure ??= new AeronError('AERON', `thread did not end in time: name=${name}`);
-    void this.#handle.terminate();
-  }
-
-  /** @throws Error if the thread failed, or ended without being closed. */
-  #onExit(exitCode: number): void {
-    this.#hasEnded = true;
-    if (this.#failure === undefined && this.#isClosing) {
-      return;
-    }
-    const failure = this.#failure ?? this.#termination ?? this.#unexpectedEnd(exitCode);
-    if (this.#isReady && !this.#isClosing) {
-      if (failure !== this.#termination) {
-        this.#handlers.onError(failure);
-      }
-      this.#handlers.onCrash(failure);
-    }
-    throw failure;
-  }
-
-  #unexpectedEnd(exitCode: number): Error {
-    const text = `agent thread ended unexpectedly: name=${this.#handle.name} exitCode=${exitCode}`;
-    return new AeronError('AERON', text, { category: 'FATAL' });
   }
 }

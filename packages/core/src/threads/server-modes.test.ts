@@ -15,13 +15,12 @@ import { AgentTerminationError } from '../errors/aeron-error.ts';
 import type { Platform } from '../platform/ports.ts';
 import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
-import { serveAgentThread } from './agent-thread.ts';
 import { AgentThreads } from './agent-threads.ts';
 import { invokeServer } from './invoked-server.ts';
 import { runServer } from './local-server.ts';
 import { runAgent, threadPlatform } from './run-agent.ts';
 import type { RunningServer, Server } from './server.ts';
-import { serveServerThread } from './server-thread.ts';
+import { serveAgentThread, serveServerThread } from './server-thread.ts';
 import { startServerThread } from './threaded-server.ts';
 
 interface Queues {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The inside of a thread that `startServerThread` has started. */
+/** The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the protocol. */
 import type { ErrorHandler } from '../agent/agent.ts';
+import { AeronError, isAeronError } from '../errors/aeron-error.ts';
 import { errorFromData, errorToData } from '../errors/error-data.ts';
 import type { Platform, ThreadContext } from '../platform/ports.ts';
 import type { LocalServer } from './local-server.ts';
+import type { RunningAgent } from './run-agent.ts';
 import type { FromThread, ToThread } from './thread-messages.ts';
 import { RelayedThreads } from './thread-relay.ts';
 
@@ -22,7 +24,7 @@ export interface ServerThread<Data, Message> {
 }
 
 export interface StartedServer {
-  readonly server: Pick<LocalServer, 'closed' | 'close' | 'fail' | 'closeNow'>;
+  readonly server: Pick<LocalServer, 'closed' | 'close' | 'closeNow'> & Partial<Pick<LocalServer, 'fail'>>;
   /** Plain data about the running server for its owner. */
   readonly info?: unknown;
 }
@@ -47,7 +49,7 @@ export async function serveServerThread<Data, Message>(
         void server?.close();
         break;
       case 'fail':
-        void server?.fail(errorFromData(received.error));
+        void server?.fail?.(errorFromData(received.error));
         break;
       case 'done':
         onDone?.();
@@ -86,4 +88,38 @@ export async function serveServerThread<Data, Message>(
     (error: unknown) => post({ kind: 'closed', error: errorToData(error) }),
   );
   context.close();
+}
+
+/**
+ * Runs some agents of a server until the owner of the thread closes them. If they end before that, the thread has failed. Call it once
+ * from the thread's module.
+ *
+ * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and functions that pass errors and notices to
+ * the owner. If it fails, the owner gets the error and the thread ends.
+ */
+export function serveAgentThread<Data>(
+  context: ThreadContext,
+  start: (data: Data, onError: ErrorHandler, notice: (text: string) => void) => RunningAgent | Promise<RunningAgent>,
+): Promise<void> {
+  return serveServerThread<Data, string>(context, async (thread) => {
+    let termination: Error | undefined;
+    let isClosing = false;
+    const onError = (error: Error): void => {
+      termination ??= isAeronError(error, 'TERMINATED') ? error : undefined;
+      thread.onError(error);
+    };
+    const agent = await start(thread.data, onError, thread.post);
+    const closed = agent.closed.then(() => {
+      if (!isClosing) {
+        throw (
+          termination ?? new AeronError('AERON', 'the agents of a thread ended unexpectedly', { category: 'FATAL' })
+        );
+      }
+    });
+    const close = (): Promise<void> => {
+      isClosing = true;
+      return agent.close();
+    };
+    return { server: { closed, close, closeNow: () => agent.closeNow() } };
+  });
 }

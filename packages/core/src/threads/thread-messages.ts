@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages between a thread that runs agents and the thread that started it. Plain data, because they are copied. */
+/**
+ * The protocol between a worker thread and its owner, for the thread of a server and for those of its agents. The messages are plain
+ * data, because they are copied. `threaded-server.ts` is the owner's side, and `server-thread.ts` the inside.
+ *
+ *     start ─┬─ `failed` ─▶ exit
+ *            └─ `ready` ─▶ runs until `close`, `fail` or its own end ─▶ `closed` ─▶ exit
+ *
+ * Any other exit is a crash.
+ */
 import type { ErrorData } from '../errors/error-data.ts';
 
 /** From the thread that runs agents. It ends after `failed` and `closed`. */
 export type FromThread =
   | { readonly kind: 'ready'; readonly info?: unknown }
-  /** A text for the operator. */
-  | { readonly kind: 'notice'; readonly text: string }
   /** The agents could not be started. */
   | { readonly kind: 'failed'; readonly error: ErrorData }
   /** An error for the error handler; the agents go on. */
   | { readonly kind: 'error'; readonly error: ErrorData }
-  /** Anything else that a server tells its owner. */
+  /** Anything else that a thread tells its owner. */
   | { readonly kind: 'message'; readonly message: unknown }
   /** The server waits for `done`. */
   | { readonly kind: 'call' }
@@ -27,10 +33,10 @@ export type ToThread =
   | { readonly kind: 'thread-event'; readonly event: ThreadEvent };
 
 export const CLOSE: ToThread = { kind: 'close' };
-/** A thread of agents that has not ended this long after `close` is terminated. */
-export const AGENT_CLOSE_TIMEOUT_MS = 5000;
-/** The same for the thread of a server, which first closes its other threads. */
-export const SERVER_CLOSE_TIMEOUT_MS = 10_000;
+
+export type ThreadRole = 'agent' | 'server';
+/** A thread that has not ended this long after `close` is terminated. A server first closes its other threads. */
+export const CLOSE_TIMEOUT_MS: Readonly<Record<ThreadRole, number>> = { agent: 5000, server: 10_000 };
 
 /** From the server's thread. `id` identifies the requested thread. */
 export type ThreadRequest =

@@ -12,7 +12,7 @@ import { AeronError } from '../errors/aeron-error.ts';
 import { errorFromData, errorToData } from '../errors/error-data.ts';
 import { toError } from '../errors/to-error.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
-import { AGENT_CLOSE_TIMEOUT_MS, CLOSE, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
+import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
 
 /** Replaces the platform's threads in the server's thread. */
 export class RelayedThreads implements Threads {
@@ -165,7 +165,7 @@ export class ThreadRelay {
 
   async #end(thread: ThreadHandle): Promise<void> {
     const { scheduler } = this.#platform;
-    const timer = scheduler.after(AGENT_CLOSE_TIMEOUT_MS, () => void thread.terminate(), false);
+    const timer = scheduler.after(CLOSE_TIMEOUT_MS.agent, () => void thread.terminate(), false);
     thread.post(CLOSE);
     await thread.exited;
     scheduler.cancel(timer);

@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A server in a worker thread, seen from the thread that started it. The owner also does what a crashed server can't: it closes the
- * other threads of the server, and `onFailure` cleans up its files.
+ * A worker thread that runs a server or some of its agents, seen from the thread that started it. `thread-messages.ts` describes the
+ * protocol. The owner also does what a crashed server can't: it closes the other threads of the server, and `onFailure` cleans up its
+ * files.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
 import { AeronError } from '../errors/aeron-error.ts';
 import { errorFromData, errorToData } from '../errors/error-data.ts';
 import type { Platform, ThreadHandle } from '../platform/ports.ts';
-import type { AgentThreadPlan } from './agent-threads.ts';
-import type { RunningServer } from './server.ts';
-import { CLOSE, type FromThread, SERVER_CLOSE_TIMEOUT_MS, type ToThread } from './thread-messages.ts';
+import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';
 
-export interface ServerThreadHandlers {
+/** One thread. */
+export interface ThreadPlan {
+  /** Shown by tools of the operating system. */
+  readonly name: string;
+  /** File URL of the module that calls `serveServerThread` or `serveAgentThread`. */
+  readonly module: string;
+  /** Everything that the thread needs: plain data and SharedArrayBuffers. */
+  readonly data: unknown;
+}
+
+export interface ThreadHandlers {
   /** Takes the errors that the server passes on. */
   readonly onError: ErrorHandler;
   /** Takes what the server sends with `post`. */
@@ -36,29 +45,35 @@ type Ports = Pick<Platform, 'threads' | 'scheduler'>;
  */
 export function startServerThread(
   platform: Ports,
-  { name, module, data }: AgentThreadPlan,
-  handlers: ServerThreadHandlers,
+  plan: ThreadPlan,
+  handlers: ThreadHandlers,
 ): Promise<ThreadedServer> {
-  return new ThreadedServer(platform, platform.threads.spawn(name, module, data), handlers).started;
+  return new ThreadedServer(platform, 'server', plan, handlers).started;
 }
 
-class ThreadedServer implements RunningServer {
+/** It has the calls of a `RunningServer`. */
+export class ThreadedServer {
   /** The `info` of `serveServerThread`. */
   info: unknown;
   readonly closed: Promise<void>;
+  /** Resolves when the thread is ready. Rejects if it has failed to start. */
   readonly started: Promise<ThreadedServer>;
   readonly #platform: Ports;
+  readonly #role: ThreadRole;
   readonly #thread: ThreadHandle;
   readonly #agentThreads: ThreadRelay;
-  readonly #handlers: ServerThreadHandlers;
+  readonly #handlers: ThreadHandlers;
   #onReady: () => void = () => undefined;
   #isReady = false;
   #failure: Error | undefined;
   /** Whether the server has closed its agents and released its files. */
   #hasClosed = false;
+  #hasExited = false;
   #closeTimer: unknown;
 
-  constructor(platform: Ports, thread: ThreadHandle, handlers: ServerThreadHandlers) {
+  constructor(platform: Ports, role: ThreadRole, { name, module, data }: ThreadPlan, handlers: ThreadHandlers) {
+    const thread = platform.threads.spawn(name, module, data);
+    this.#role = role;
     this.#platform = platform;
     this.#thread = thread;
     this.#agentThreads = new ThreadRelay(platform, (event) => this.#post({ kind: 'thread-event', event }));
@@ -66,6 +81,7 @@ class ThreadedServer implements RunningServer {
     thread.onMessage((message) => this.#onMessage(message as FromThread));
     thread.onError((error) => this.#fail(error));
     const ended = thread.exited.then(async (exitCode) => {
+      this.#hasExited = true;
       await this.#agentThreads.close();
       this.#onExit(exitCode);
     });
@@ -77,11 +93,16 @@ class ThreadedServer implements RunningServer {
     this.closed.catch(() => undefined);
   }
 
+  /** Whether the owner has asked the running thread to close. */
+  get isClosing(): boolean {
+    return this.#closeTimer !== undefined;
+  }
+
   close(): Promise<void> {
-    if (this.#closeTimer === undefined) {
+    if (!this.isClosing && !this.#hasExited) {
       this.#post(CLOSE);
       const { scheduler } = this.#platform;
-      this.#closeTimer = scheduler.after(SERVER_CLOSE_TIMEOUT_MS, () => this.#onCloseTimeout(), false);
+      this.#closeTimer = scheduler.after(CLOSE_TIMEOUT_MS[this.#role], () => this.#onCloseTimeout(), false);
     }
     return this.closed;
   }
@@ -132,7 +153,7 @@ class ThreadedServer implements RunningServer {
   }
 
   #onCloseTimeout(): void {
-    this.#fail(new AeronError('AERON', `server thread did not end in time: name=${this.#thread.name}`));
+    this.#fail(new AeronError('AERON', `${this.#role} thread did not end in time: name=${this.#thread.name}`));
     void this.#thread.terminate();
   }
 
@@ -146,7 +167,7 @@ class ThreadedServer implements RunningServer {
       this.#platform.scheduler.cancel(this.#closeTimer);
     }
     if (this.#failure === undefined && !this.#hasClosed) {
-      const text = `server thread ended unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
+      const text = `${this.#role} thread ended unexpectedly: name=${this.#thread.name} exitCode=${exitCode}`;
       this.#fail(new AeronError('AERON', text, { category: 'FATAL' }));
     }
     if (this.#failure !== undefined) {

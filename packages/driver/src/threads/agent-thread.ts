@@ -8,13 +8,13 @@
 import { CncFile, cncFilePath, SystemCounterId } from '@aeron/codecs/internal';
 import {
   type Agent,
-  type AgentThreadPlan,
   AtomicCounter,
   CompositeAgent,
   CountersManager,
   type Platform,
   type RunningAgent,
   runAgent,
+  type ThreadPlan,
   threadPlatform,
   WakeFile,
 } from '@aeron/core/internal';
@@ -78,7 +78,7 @@ const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRo
 };
 
 /** The agent threads for the threading mode DEDICATED or SHARED_NETWORK. */
-export function agentThreadPlans(shared: SharedThreadData): readonly AgentThreadPlan[] {
+export function agentThreadPlans(shared: SharedThreadData): readonly ThreadPlan[] {
   const { threadingMode, threadNaming } = shared.config;
   const rows = threadingMode === 'DEDICATED' ? THREADS.DEDICATED : THREADS.SHARED_NETWORK;
   return rows.map(({ thread, roles, classicName, newName }) => {

@@ -3,11 +3,11 @@
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { CountersReader, type ErrorHandler } from '@aeron/core';
 import {
-  type AgentThreadPlan,
   type Platform,
   type RingQueueMemory,
   type RunningAgent,
   runAgent,
+  type ThreadPlan,
   threadPlatform,
   WakeFile,
 } from '@aeron/core/internal';
@@ -35,7 +35,7 @@ export function agentThreadPlans(
   config: ArchiveConfig,
   queues: RingQueueMemory<ArchiveQueueContents>,
   { cycles, fileIo }: ServerCounters,
-): readonly AgentThreadPlan[] {
+): readonly ThreadPlan[] {
   return (['recorder', 'replayer'] as const).map((thread) => {
     const data = { thread, config, queues, cycles, fileIoCounterIds: fileIo };
     return { name: agentThreadName(thread, config), module: agentThreadModule(), data };
