@@ -6,7 +6,7 @@
  */
 
 import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@aeron/client';
-import { pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
+import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Task } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
@@ -76,17 +76,7 @@ export class AeronArchive extends ArchiveOperations<AeronArchiveEvents> {
   static async connect(options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {}): Promise<AeronArchive> {
     const { signal, ...others } = options;
     const config = resolveArchiveClientOptions(others);
-    const { platform, settings, errorHandler } = config;
-    const { aeronDirectoryName, clientName } = settings;
-    const aeron =
-      config.aeron ??
-      (await Aeron.connect({
-        aeronDirectoryName,
-        clientName,
-        platform,
-        errorHandler,
-        ...(signal === undefined ? {} : { signal }),
-      }));
+    const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const connecting = new AsyncConnect(aeron, config);
     try {
       return new AeronArchive(await untilConnected(aeron, config, connecting, signal));

@@ -5,7 +5,7 @@
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
-import { SessionRunner, type WaitLimits } from '@aeron/client/internal';
+import { ownAeronOptions, SessionRunner, type WaitLimits } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
@@ -84,7 +84,6 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #runner: SessionRunner;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
-  #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
@@ -93,8 +92,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
     super();
     this.config = config;
-    this.#aeron = aeron;
-    this.#link = new ArchiveLink(() => this.#openAeron(), config, {
+    this.#link = new ArchiveLink(aeron, config, {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
@@ -115,7 +113,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   ): Promise<ArchiveClient> {
     const { signal, ...others } = options;
     const config = resolveArchiveClientOptions(others);
-    const aeron = config.aeron ?? (await Aeron.connect({ ...aeronOptions(config), ...(signal && { signal }) }));
+    const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const client = new ArchiveClient(config, aeron);
     try {
       await client.#awaitSession(Number.POSITIVE_INFINITY, signal, () => client.#connectError);
@@ -131,7 +129,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * supplies it.
    */
   get aeron(): Aeron {
-    return this.#aeron;
+    return this.#link.aeron;
   }
 
   /** Identifies the archive among all archives; -1 if it is too old to report it. */
@@ -234,7 +232,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     this.#runner.wake();
-    const recorded = this.#aeron.waits.turns.pass(this.#recorded.wait(recordingId, position, options));
+    const recorded = this.#link.aeron.waits.turns.pass(this.#recorded.wait(recordingId, position, options));
     return this.#publications.checked(recordingId, recorded, options);
   }
 
@@ -287,7 +285,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * client have published. The error handler gets NOT_DELIVERED for each one that is left.
    */
   async close(): Promise<void> {
-    const ends = this.isConnected && this.#aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
+    const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
     if (ends.length > 0) {
       this.#closing ??= Promise.all(ends.map((end) => this.#awaitEnd(end)));
       await this.#closing;
@@ -296,9 +294,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#link.close();
     this.#recorded.close();
     this.#runner.stop();
-    if (this.config.aeron === undefined) {
-      await this.#aeron.close();
-    }
+    await this.#link.closeOwnAeron();
   }
 
   /** Like `close`, for `await using`. */
@@ -347,14 +343,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   async #awaitEnd({ recordingId, publication, position }: ReturnType<OwnPublications['ends']>[number]): Promise<void> {
-    const { deliveries } = this.#aeron;
+    const { deliveries } = this.#link.aeron;
     // A recording without a counter in this driver has stopped, so nothing more can be written.
-    const counterId = this.#aeron.isClosed
+    const counterId = this.#link.aeron.isClosed
       ? NULL_COUNTER_ID
-      : RecordingPos.findCounterIdByRecording(this.#aeron.countersReader, recordingId, this.#archiveId);
+      : RecordingPos.findCounterIdByRecording(this.#link.aeron.countersReader, recordingId, this.#archiveId);
     await deliveries.awaitOffers(publication);
     const end = Math.max(position, publication.position);
-    const aeron = this.#aeron;
+    const aeron = this.#link.aeron;
     const isWritten = (): boolean =>
       aeron.isClosed ||
       !RecordingPos.isActive(aeron.countersReader, counterId, recordingId) ||
@@ -371,13 +367,6 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
     const { platform, settings } = this.config;
     return platform.clock.nanoTime() + (timeoutMs === undefined ? settings.messageTimeoutNs : timeoutMs * NS_PER_MS);
-  }
-
-  #openAeron(): Aeron {
-    if (this.#aeron.isClosed && this.config.aeron === undefined) {
-      this.#aeron = Aeron.connectNow(aeronOptions(this.config));
-    }
-    return this.#aeron;
   }
 
   #onConnected(session: ArchiveSession): void {
@@ -419,8 +408,4 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const reason = cause === undefined ? 'the client is connecting again' : cause.message;
     return new AeronError('ARCHIVE_DISCONNECTED', `no connection to the archive: ${reason}`, { cause });
   }
-}
-
-function aeronOptions({ settings, platform, errorHandler }: ArchiveClientConfig) {
-  return { aeronDirectoryName: settings.aeronDirectoryName, clientName: settings.clientName, platform, errorHandler };
 }

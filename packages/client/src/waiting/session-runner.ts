@@ -206,7 +206,7 @@ export function pollUntil<T>(
 }
 
 /** Opens a session in steps. */
-interface Connecting<Session> {
+export interface Connecting<Session> {
   readonly step: string;
   /** See `Polled`. */
   readonly nextPollNs: number;

@@ -24,7 +24,7 @@ import {
   type Publication,
   type Subscription,
 } from '@aeron/client';
-import { untilConnected } from '@aeron/client/internal';
+import { ownAeronOptions, untilConnected } from '@aeron/client/internal';
 import {
   AdminRequestFlyweight,
   AdminRequestType,
@@ -148,7 +148,7 @@ export class AeronCluster {
   ): Promise<AeronCluster> {
     const { signal, ...others } = options;
     const config = resolveClusterClientOptions(others);
-    const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
+    const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const connecting = new AsyncConnect(aeron, config);
     try {
       const session = await untilConnected(aeron, config, connecting, signal);
@@ -489,19 +489,4 @@ const NO_PAYLOAD = new Uint8Array(0);
 
 function onlyQueries(): AeronError {
   return new AeronError('INVALID_ARGUMENT', 'a session with a standby takes only queries: readsStandby=true');
-}
-
-/** Options of the Aeron client that a cluster client connects for itself. */
-export function aeronOptions(
-  { settings, platform, errorHandler }: ClusterClientConfig,
-  signal?: AbortSignal | undefined,
-): Parameters<typeof Aeron.connect>[0] {
-  const { aeronDirectoryName, clientName } = settings;
-  return {
-    aeronDirectoryName,
-    clientName: clientName === '' ? 'cluster-client' : clientName,
-    platform,
-    errorHandler,
-    ...(signal === undefined ? {} : { signal }),
-  };
 }

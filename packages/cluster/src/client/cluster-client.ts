@@ -16,11 +16,10 @@ import {
   type OfferOptions,
   type Subscription,
 } from '@aeron/client';
-import { OfferQueue, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
+import { OfferQueue, ownAeronOptions, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
-import { aeronOptions } from './aeron-cluster.ts';
 import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
 import {
   type ClusterClientConfig,
@@ -103,7 +102,6 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   readonly #queues = new Set<MessageQueue>();
   readonly #requests: PendingRequests;
   readonly #adminRequests: AdminRequests;
-  #aeron: Aeron;
   #connectError: Error | undefined;
   #lossReason: Error | undefined;
   /** Whether a request has asked for the next poll. */
@@ -124,7 +122,6 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   ) {
     super();
     this.config = config;
-    this.#aeron = aeron;
     const listener: ClusterLinkListener = {
       onMessage: (timestamp, buffer, offset, length) => this.#onMessage(timestamp, buffer, offset, length),
       onNewLeader: () => this.#onNewLeader(),
@@ -147,7 +144,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
         return next;
       },
     };
-    this.#link = new ClusterLink(() => this.#openAeron(), config, listener, turn);
+    this.#link = new ClusterLink(aeron, config, listener, turn);
     this.#requests = new PendingRequests({
       clock: config.platform.clock,
       keyOf,
@@ -160,7 +157,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#adminRequests = new AdminRequests({
       clock: config.platform.clock,
       session: () => this.#link.session,
-      nextCorrelationId: () => this.#aeron.nextCorrelationId(),
+      nextCorrelationId: () => this.#link.aeron.nextCorrelationId(),
       until: (what, probe, options) => this.#until(what, probe, options),
     });
     const client = this;
@@ -201,7 +198,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const turn = await turns.take(cluster, isOverdue, signal);
     let client: ClusterClient;
     try {
-      const aeron = config.aeron ?? (await Aeron.connect(aeronOptions(config, signal)));
+      const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
       client = new ClusterClient(config, aeron, keyOf, {
         turn,
         takeTurn: (closed) => turns.take(cluster, () => false, closed),
@@ -251,7 +248,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * supplies it.
    */
   get aeron(): Aeron {
-    return this.#aeron;
+    return this.#link.aeron;
   }
 
   /**
@@ -293,7 +290,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#offerCount++;
     this.#runner.wake();
     try {
-      await this.#aeron.waits.turns.pass(this.#offers.offer(message, options));
+      await this.#link.aeron.waits.turns.pass(this.#offers.offer(message, options));
     } finally {
       this.#offerCount--;
     }
@@ -348,7 +345,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
     const limits = { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength: 0 };
-    return this.#aeron.waits.turns.pass(this.addRequest(message, match, limits));
+    return this.#link.aeron.waits.turns.pass(this.addRequest(message, match, limits));
   }
 
   /** For a protocol that packs several requests into one message. Set it before the first request. */
@@ -401,7 +398,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       },
       (result) => {
         this.#runner.wake();
-        return this.#aeron.waits.turns.pass(result);
+        return this.#link.aeron.waits.turns.pass(result);
       },
     );
     const onAbort = (): void => queue.end({ reason: signal?.reason });
@@ -502,12 +499,12 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   async #close(): Promise<void> {
-    const { deliveries } = this.#aeron;
+    const { deliveries } = this.#link.aeron;
     if (!this.#offers.isEmpty && this.isConnected && deliveries.closeTimeoutNs > 0) {
       await deliveries.until(this.#offers.mark());
     }
     this.#requests.send();
-    const ingress = this.isConnected && !this.#aeron.isClosed ? this.#link.session?.ingressPublication : undefined;
+    const ingress = this.isConnected && !this.#link.aeron.isClosed ? this.#link.session?.ingressPublication : undefined;
     if (ingress !== undefined && (this.#hasOffered || this.#requests.hasUnansweredCommands)) {
       deliveries.include(ingress);
     }
@@ -520,9 +517,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     }
     await this.#link.close();
     await deliveries.ended;
-    if (this.config.aeron === undefined) {
-      await this.#aeron.close();
-    }
+    await this.#link.closeOwnAeron();
   }
 
   /** Like `close`, for `await using`. */
@@ -549,7 +544,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
 
   /** Defined if the Aeron client of the application is closed, or if the media driver stays away for its timeout. */
   #driverFailure(): Error | undefined {
-    const { isClosed, closeReason: cause, settings } = this.#aeron;
+    const { isClosed, closeReason: cause, settings } = this.#link.aeron;
     if (!isClosed) {
       this.#driverLostAtNs = Number.POSITIVE_INFINITY;
       return undefined;
@@ -587,13 +582,6 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /** @internal */
   get subscription(): Subscription | undefined {
     return this.#link.session?.egressSubscription;
-  }
-
-  #openAeron(): Aeron {
-    if (this.#aeron.isClosed && this.config.aeron === undefined) {
-      this.#aeron = Aeron.connectNow(aeronOptions(this.config));
-    }
-    return this.#aeron;
   }
 
   #onConnected(cause: SessionLossCause | undefined): void {

@@ -5,19 +5,16 @@
  */
 
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
-import { RETRY_SOON } from '@aeron/client/internal';
-import { toError } from '@aeron/core/internal';
+import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
 import type { SessionName } from '../state/replaced-session.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import type { ClusterClientConfig } from './config/cluster-client-options.ts';
-import { AsyncConnect } from './connect/async-connect.ts';
+import { AsyncConnect, type OpenedSession } from './connect/async-connect.ts';
 import type { ConnectTurn } from './connect/connect-turns.ts';
 import { withEndpoints } from './connect/ingress-members.ts';
 import type { EgressListener } from './egress/egress-listener.ts';
 import { inferLossCause, type SessionLossCause } from './session-loss.ts';
 
-/** Pause after an attempt that has failed at once, such as one with wrong credentials. */
-const RETRY_DELAY_NS = 1_000_000_000;
 /** Pause after a service has closed the session. It doubles as long as sessions last less than the longest pause. */
 const FIRST_BACK_OFF_NS = 200_000_000;
 const LONGEST_BACK_OFF_NS = 10e9;
@@ -33,18 +30,16 @@ export interface ClusterLinkListener extends EgressListener {
   takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
 }
 
-export class ClusterLink {
+export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** The last time at which the stream to the leader was connected. */
   leaderSeenNs = 0;
   /** Whether the last poll has left the session without a leader. Then nothing can be sent until a message arrives. */
   awaitsLeader = false;
-  readonly #aeron: () => Aeron;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
   /** It ends with the first result of an attempt to connect. */
   #turn: ConnectTurn | undefined;
-  #connecting: AsyncConnect | undefined;
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
@@ -52,19 +47,15 @@ export class ClusterLink {
   #ingressEndpoints = '';
   /** Set if the cause was known when the last session ended. */
   #knownCause: SessionLossCause | undefined;
-  #retryAtNs = Number.NEGATIVE_INFINITY;
   #lastSentNs = 0;
   #hasSent = false;
   #openedNs = 0;
   #backOffNs = 0;
 
-  /**
-   * @param aeron gives the client of the media driver for each attempt to connect. It may throw.
-   * @param turn for the first attempt.
-   */
-  constructor(aeron: () => Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
+  /** @param turn for the first attempt. */
+  constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
+    super(aeron, config);
     this.#turn = turn;
-    this.#aeron = aeron;
     this.#config = config;
     this.#listener = {
       ...listener,
@@ -98,7 +89,7 @@ export class ClusterLink {
   poll(): number {
     const session = this.#session;
     if (session === undefined) {
-      return this.#connect();
+      return this.connect();
     }
     let workCount = 0;
     for (let i = 0; i < POLLS_PER_TURN && !session.aeron.isClosed; i++) {
@@ -122,14 +113,14 @@ export class ClusterLink {
   async close(): Promise<void> {
     this.#closed.abort();
     this.#endTurn();
-    this.#connecting?.close();
+    this.stopConnecting();
     await this.#session?.close();
   }
 
   /** The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
     if (this.#session === undefined) {
-      return this.#connecting?.nextPollNs ?? this.#retryAtNs;
+      return this.nextConnectNs;
     }
     if (this.awaitsLeader) {
       return this.#config.platform.clock.nanoTime() + CALL_INTERVAL_NS;
@@ -147,7 +138,7 @@ export class ClusterLink {
       const nowNs = this.#config.platform.clock.nanoTime();
       const doubledNs = nowNs - this.#openedNs < LONGEST_BACK_OFF_NS ? 2 * this.#backOffNs : 0;
       this.#backOffNs = Math.min(Math.max(doubledNs, FIRST_BACK_OFF_NS), LONGEST_BACK_OFF_NS);
-      this.#retryAtNs = nowNs + this.#backOffNs;
+      this.retryAtNs = nowNs + this.#backOffNs;
     }
     this.#listener.onSessionLost(reason, isClosedByService);
   }
@@ -170,17 +161,17 @@ export class ClusterLink {
     }
   }
 
-  /** @returns whether the link may begin an attempt to connect. */
-  #tryTakeTurn(): boolean {
+  /** The link needs a turn for each attempt. */
+  protected override mayBeginAttempt(): boolean {
     const turn = this.#turn ?? this.#listener.takeTurn(this.#closed.signal);
     if (!(turn instanceof Promise)) {
       this.#turn = turn;
       return true;
     }
-    this.#retryAtNs = Number.POSITIVE_INFINITY;
+    this.retryAtNs = Number.POSITIVE_INFINITY;
     const onTurn = (given: ConnectTurn): void => {
       this.#turn = given;
-      this.#retryAtNs = Number.NEGATIVE_INFINITY;
+      this.retryAtNs = Number.NEGATIVE_INFINITY;
       if (this.#closed.signal.aborted) {
         this.#endTurn();
       }
@@ -194,49 +185,26 @@ export class ClusterLink {
     this.#turn = undefined;
   }
 
-  #onConnectError(error: Error): void {
+  protected onAttemptFailed(error: Error): void {
     this.#endTurn();
     this.#listener.onConnectError(error);
   }
 
-  #connect(): number {
-    const nowNs = this.#config.platform.clock.nanoTime();
-    if (
-      nowNs < this.#retryAtNs ||
-      this.#closed.signal.aborted ||
-      (this.#connecting === undefined && !this.#tryTakeTurn())
-    ) {
-      return 0;
-    }
-    const step = this.#connecting?.step;
-    try {
-      const aeron = this.#aeron();
-      if (this.#connecting === undefined) {
-        this.#connecting = new AsyncConnect(
-          aeron,
-          withEndpoints(this.#config, this.#ingressEndpoints),
-          this.#lastSession,
-          this.#turn?.leaderEndpoint,
-        );
-        this.#connecting.onTimeout = (error) => this.#onConnectError(error);
-      }
-      const opened = this.#connecting.poll();
-      if (opened !== undefined) {
-        this.#connecting = undefined;
-        this.#endTurn(opened.ingress.endpoint ?? '');
-        const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
-        this.#knownCause = undefined;
-        this.#lastSession = opened;
-        this.#openedNs = nowNs;
-        this.#lastSentNs = nowNs;
-        this.#session = new AeronCluster(aeron, this.#config, this.#listener, opened);
-        this.#listener.onConnected(cause);
-      }
-    } catch (error) {
-      this.#connecting = undefined;
-      this.#retryAtNs = nowNs + RETRY_DELAY_NS;
-      this.#onConnectError(toError(error));
-    }
-    return step === this.#connecting?.step ? 0 : 1;
+  protected beginAttempt(): AsyncConnect {
+    const config = withEndpoints(this.#config, this.#ingressEndpoints);
+    const attempt = new AsyncConnect(this.aeron, config, this.#lastSession, this.#turn?.leaderEndpoint);
+    attempt.onTimeout = (error) => this.onAttemptFailed(error);
+    return attempt;
+  }
+
+  protected onOpened(opened: OpenedSession, nowNs: number): void {
+    this.#endTurn(opened.ingress.endpoint ?? '');
+    const cause = this.#lastSession && (this.#knownCause ?? inferLossCause(this.#lastTermId, opened));
+    this.#knownCause = undefined;
+    this.#lastSession = opened;
+    this.#openedNs = nowNs;
+    this.#lastSentNs = nowNs;
+    this.#session = new AeronCluster(this.aeron, this.#config, this.#listener, opened);
+    this.#listener.onConnected(cause);
   }
 }

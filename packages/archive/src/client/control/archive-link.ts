@@ -6,13 +6,10 @@
  * @source aeron-archive/AsyncAeronArchive
  */
 import type { Aeron } from '@aeron/client';
-import { toError } from '@aeron/core/internal';
+import { ReconnectingLink } from '@aeron/client/internal';
 import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
 import { AsyncConnect } from '../connect/async-connect.ts';
 import type { ArchiveSession } from './archive-session.ts';
-
-/** Pause after an attempt that has failed at once, such as one with wrong credentials. */
-const RETRY_DELAY_NS = 1_000_000_000;
 
 export interface ArchiveLinkListener {
   /** A session is open. Called before it is polled. */
@@ -21,20 +18,16 @@ export interface ArchiveLinkListener {
   onConnectError(error: Error): void;
 }
 
-export class ArchiveLink {
+export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
   /** When the last session was lost. Infinity while there is one, and before the first. */
   lostAtNs = Number.POSITIVE_INFINITY;
-  readonly #aeron: () => Aeron;
   readonly #config: ArchiveClientConfig;
   readonly #listener: ArchiveLinkListener;
-  #connecting: AsyncConnect | undefined;
-  #retryAtNs = Number.NEGATIVE_INFINITY;
   #session: ArchiveSession | undefined;
   #isClosed = false;
 
-  /** @param aeron gives the client of the media driver for each attempt to connect. It may throw. */
-  constructor(aeron: () => Aeron, config: ArchiveClientConfig, listener: ArchiveLinkListener) {
-    this.#aeron = aeron;
+  constructor(aeron: Aeron, config: ArchiveClientConfig, listener: ArchiveLinkListener) {
+    super(aeron, config);
     this.#config = config;
     this.#listener = listener;
   }
@@ -47,7 +40,7 @@ export class ArchiveLink {
 
   /** The time at which `poll` has work that no wake-up announces. */
   get nextPollNs(): number {
-    return (this.session ?? this.#connecting)?.nextPollNs ?? this.#retryAtNs;
+    return this.session?.nextPollNs ?? this.nextConnectNs;
   }
 
   /** Polls the session, or connects. @returns the work count. */
@@ -63,34 +56,26 @@ export class ArchiveLink {
       this.#session.close();
       this.#session = undefined;
     }
-    return this.#connect();
+    return this.connect();
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#connecting?.close();
+    this.stopConnecting();
     this.#session?.close();
   }
 
-  #connect(): number {
-    const nowNs = this.#config.platform.clock.nanoTime();
-    if (nowNs < this.#retryAtNs) {
-      return 0;
-    }
-    const step = this.#connecting?.step;
-    try {
-      this.#connecting ??= new AsyncConnect(this.#aeron(), this.#config);
-      this.#session = this.#connecting.poll();
-      if (this.#session !== undefined) {
-        this.#connecting = undefined;
-        this.lostAtNs = Number.POSITIVE_INFINITY;
-        this.#listener.onConnected?.(this.#session);
-      }
-    } catch (error) {
-      this.#connecting = undefined;
-      this.#retryAtNs = nowNs + RETRY_DELAY_NS;
-      this.#listener.onConnectError(toError(error));
-    }
-    return step === this.#connecting?.step ? 0 : 1;
+  protected beginAttempt(): AsyncConnect {
+    return new AsyncConnect(this.aeron, this.#config);
+  }
+
+  protected onOpened(session: ArchiveSession): void {
+    this.#session = session;
+    this.lostAtNs = Number.POSITIVE_INFINITY;
+    this.#listener.onConnected?.(session);
+  }
+
+  protected onAttemptFailed(error: Error): void {
+    this.#listener.onConnectError(error);
   }
 }

@@ -39,7 +39,8 @@ export class PersistentSubscription {
     const { listener = {}, startPosition = FROM_LIVE, liveChannel, liveStreamId, ...recording } = options;
     this.#aeron = aeron;
     this.#config = config;
-    this.#link = new ArchiveLink(() => aeron, config, { onConnectError: (error) => listener.onError?.(error) });
+    // The live subscription belongs to this Aeron client, so the link must not replace it.
+    this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: (error) => listener.onError?.(error) });
     this.#stream = new PolledStream(startPosition);
     this.#events = findEvents(archiveEvents, config.platform);
     const { recordingId, replayChannel, replayStreamId } = recording;

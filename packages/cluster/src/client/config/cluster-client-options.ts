@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options for connecting to a cluster: the settings of cluster-client-settings.ts, and objects. */
 
-import { type Aeron, type ConnectDependencies, type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
-import {
-  type AgentInvoker,
-  type ErrorHandler,
-  nodePlatform,
-  type Platform,
-  resolveSettings,
-  type SettingsOptions,
-} from '@aeron/core/internal';
+import type { ConnectDependencies } from '@aeron/client';
+import { type ConnectConfig, resolveConnectOptions } from '@aeron/client/internal';
+import type { SettingsOptions } from '@aeron/core/internal';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
 
@@ -17,15 +11,8 @@ import { type ClusterClientSettings, clusterClientSettings } from './cluster-cli
 export type ClusterClientOptions = SettingsOptions<typeof clusterClientSettings> & ConnectDependencies;
 
 /** The resolved options of a cluster client, frozen. */
-export interface ClusterClientConfig {
-  readonly settings: ClusterClientSettings;
+export interface ClusterClientConfig extends ConnectConfig<ClusterClientSettings> {
   readonly channels: ClusterChannels;
-  readonly platform: Platform;
-  /** Undefined if the cluster client has to connect its own. */
-  readonly aeron: Aeron | undefined;
-  readonly credentialsSupplier: CredentialsSupplier;
-  readonly errorHandler: ErrorHandler;
-  readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
 }
 
 /**
@@ -34,25 +21,10 @@ export interface ClusterClientConfig {
  * @throws ConfigurationError with everything that is wrong.
  */
 export function resolveClusterClientOptions(options: ClusterClientOptions): ClusterClientConfig {
-  const { aeron, credentialsSupplier, errorHandler, agentInvoker, properties = {}, ...rest } = options;
-  const { platform = aeron?.platform ?? nodePlatform(), ...data } = rest;
-  const settings = resolveSettings(clusterClientSettings, {
-    options: data as SettingsOptions<typeof clusterClientSettings>,
-    environment: platform.host.environment,
-    host: platform.host,
-    properties,
-  });
+  const config = resolveConnectOptions('cluster', clusterClientSettings, options);
   return Object.freeze({
-    settings,
-    channels: clusterChannels(settings, platform),
-    platform,
-    aeron,
-    credentialsSupplier: credentialsSupplier ?? NULL_CREDENTIALS,
-    errorHandler: errorHandler ?? printError,
-    agentInvoker,
+    ...config,
+    defaultClientName: 'cluster-client',
+    channels: clusterChannels(config.settings, config.platform),
   });
-}
-
-function printError(error: Error): void {
-  console.error(`Aeron cluster client: ${error.message}`);
 }
