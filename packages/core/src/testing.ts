@@ -9,3 +9,4 @@ export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
 export { SeededRandom } from './testing/seeded-random.ts';
+export { wokenPlatform } from './testing/woken-platform.ts';

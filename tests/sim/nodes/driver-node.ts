@@ -3,13 +3,12 @@
 
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';
-import { ManyToOneRingBuffer } from '@aeron/core/internal';
-import type { SeededRandom, SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { ManyToOneRingBuffer, type Platform, threadWatches } from '@aeron/core/internal';
+import { type SimulatedPlatform, type SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
-import { launchInterleaved, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
+import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
 import { ClientTimeouts } from '../model/client-timeouts.ts';
 import { expectThat } from '../model/expect.ts';
-import { wokenPlatform } from '../wake/woken-platform.ts';
 
 export type DriverState = 'absent' | 'live' | 'paused';
 
@@ -24,10 +23,8 @@ export interface DriverNodeOptions {
   readonly toleratedErrors: readonly RegExp[];
   /** Gets all other errors. */
   readonly onProblem: (problem: Error) => void;
-  /** Interleaves its agents at random, as threads do. Otherwise each pass runs each agent once, in the same order. */
-  readonly interleaving?: SeededRandom | undefined;
-  /** Whether its agents visit only what was woken, as in a thread with the default idle strategy. */
-  readonly isWoken?: boolean;
+  /** Whether its agents use the queues between threads, and not those within one thread. */
+  readonly hasRingQueues?: boolean;
 }
 
 export class DriverNode {
@@ -154,15 +151,17 @@ export class DriverNode {
   }
 
   async #launch(platform: SimulatedPlatform): Promise<SteppedDriver> {
-    const { interleaving } = this.options;
-    if (interleaving !== undefined) {
-      return launchInterleaved(this.#launchOptions(platform), interleaving);
-    }
-    const driver = await MediaDriver.launch(this.#launchOptions(platform));
-    return { invoke: () => driver.invoker.invoke(), close: () => driver.close() };
+    const woken = wokenPlatform(platform, this.#world.seed);
+    const launch = this.options.hasRingQueues ? launchWithRingQueues : launchInvoked;
+    const driver = await launch(this.#launchOptions(woken));
+    const close = async (): Promise<void> => {
+      await driver.close();
+      threadWatches(woken)?.sleeper.close(); // as the runner of a real thread does
+    };
+    return { invoke: driver.invoke, close };
   }
 
-  #launchOptions(platform: SimulatedPlatform): MediaDriverOptions {
+  #launchOptions(platform: Platform): MediaDriverOptions {
     const { settings, driverTimeoutMs, timerIntervalMs, toleratedErrors, onProblem } = this.options;
     return {
       ...settings,
@@ -170,7 +169,7 @@ export class DriverNode {
       threadingMode: 'INVOKER',
       timerIntervalNs: `${timerIntervalMs}ms`,
       driverTimeoutMs,
-      platform: this.options.isWoken ? wokenPlatform(platform) : platform,
+      platform,
       environment: {},
       notice: () => undefined,
       errorHandler: (error) => {
@@ -185,4 +184,9 @@ export class DriverNode {
       },
     };
   }
+}
+
+async function launchInvoked(options: MediaDriverOptions): Promise<SteppedDriver> {
+  const driver = await MediaDriver.launch(options);
+  return { invoke: () => driver.invoker.invoke(), close: () => driver.close() };
 }

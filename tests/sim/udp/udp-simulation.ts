@@ -7,7 +7,7 @@
  *     liveness   the network heals, all come back: every route carries again, and everything that is published is heard
  *     end        all close; no counter, log file or socket may remain
  */
-import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
@@ -46,7 +46,7 @@ export class UdpSimulation {
   readonly #watches: readonly CounterWatch[];
   readonly #actionCounts = new Map<string, number>();
   readonly #problems: Error[] = [];
-  readonly #interleaving: SeededRandom | undefined;
+  readonly #hasRingQueues: boolean;
   readonly #phases: number;
   readonly #stepsPerPhase: number;
   readonly #attacker: Attacker | undefined;
@@ -71,14 +71,13 @@ export class UdpSimulation {
       }
       this.#attacker = new Attacker(this.world);
     }
-    this.#interleaving = random.chance(0.5) ? random.fork() : undefined;
+    this.#hasRingQueues = random.chance(0.5);
     this.drivers = hosts.map(
       ({ name }) =>
         new DriverNode(this.world, {
           ...driverOptions(name, random, isSecure),
           onProblem,
-          interleaving: this.#interleaving,
-          isWoken: this.#interleaving === undefined && seed % 4 !== 0,
+          hasRingQueues: this.#hasRingQueues,
         }),
     );
     this.#watches = this.drivers.map((driver) => new CounterWatch(driver));
@@ -110,7 +109,7 @@ export class UdpSimulation {
     for (const { kind } of this.routes) {
       this.#count(`route ${kind}`);
     }
-    this.#count(this.#interleaving === undefined ? 'agents in one thread' : 'agents in threads of their own');
+    this.#count(this.#hasRingQueues ? 'queues between threads' : 'queues within a thread');
     this.#count(`sends up to ${this.world.network.runLimit} at once`);
     for (let phase = 0; phase < this.#phases; phase++) {
       await this.#actAtRandom();

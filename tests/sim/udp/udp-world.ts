@@ -7,9 +7,8 @@
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
-import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
+import { type SimulatedPlatform, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
-import { wokenPlatform } from '../wake/woken-platform.ts';
 
 const MS = 1_000_000;
 const STEP_NS = 100_000;

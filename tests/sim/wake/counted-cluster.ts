@@ -36,14 +36,15 @@ const echo = defineService({ version: 1, state: { last: table<Uint8Array, number
 const MESSAGE = new Uint8Array(32);
 const members = HOSTS.map((host, id) => [id, ...[9002, 9003, 9004, 9005, 9001].map((port) => `${host}:${port}`)]);
 const ingressEndpoints = HOSTS.map((host, id) => `${id}=${host}:9002`).join();
-const world = new SleepyWorld(1, {
+const properties = {
   'aeron.cluster.members': members.join('|'),
   // `SleepyWorld` turns syncs off. This restores the level that a cluster is shipped with.
   'aeron.archive.file.sync.level': '1',
   'aeron.archive.protect.recordings': 'true',
   'aeron.archive.max.concurrent.recordings': '100',
   'aeron.cluster.ingress.channel': 'aeron:udp?term-length=64k',
-});
+};
+const world = new SleepyWorld(1, properties, true);
 
 for (const host of HOSTS) {
   world.world.host(host); // so that their names resolve from the start

@@ -36,10 +36,13 @@ export class SleepyWorld {
   readonly #processes: SimulatedPlatform[] = [];
   readonly #properties: Readonly<Record<string, string>>;
 
-  /** @param properties for all servers. */
-  constructor(seed: number, properties: Readonly<Record<string, string>> = {}) {
+  /**
+   * @param properties for all servers.
+   * @param hasFixedOrder for a test that counts calls.
+   */
+  constructor(seed: number, properties: Readonly<Record<string, string>> = {}, hasFixedOrder = false) {
     this.#properties = { ...PROPERTIES, ...properties };
-    this.world = new SimulatedWorld(seed, { loopTurnNs: TURN_NS });
+    this.world = new SimulatedWorld(seed, { loopTurnNs: TURN_NS, hasFixedOrder });
   }
 
   get ringCount(): number {

@@ -2,8 +2,14 @@
 /** For tests: a media driver and an archive in one simulated world. The test lets time pass. */
 
 import { Aeron } from '@aeron/client';
-import { NS_PER_MS } from '@aeron/core/internal';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, type UnsyncedFate } from '@aeron/core/testing';
+import { NS_PER_MS, threadWatches } from '@aeron/core/internal';
+import {
+  type SimulatedHost,
+  type SimulatedPlatform,
+  SimulatedWorld,
+  type UnsyncedFate,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions } from '../server/archive-options.ts';
@@ -56,7 +62,7 @@ export class ArchiveStage {
     this.#driver = await MediaDriver.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       threadingMode: 'INVOKER',
-      platform: this.platform(),
+      platform: wokenPlatform(this.platform(), this.world.seed),
       environment: {},
       ...this.#driverOptions,
     });
@@ -97,19 +103,22 @@ export class ArchiveStage {
   }
 
   async #launch(platform: SimulatedPlatform, options: ArchiveOptions): Promise<Archive> {
+    const woken = wokenPlatform(platform, this.world.seed);
     const launching = Archive.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       archiveDirectoryName: ARCHIVE_DIRECTORY,
       threadingMode: 'INVOKER',
       segmentFileLength: '256k',
       replayLingerTimeoutNs: '10ms', // or each test that reads a replay to its end takes seconds
-      platform,
+      platform: woken,
       environment: {},
       errorHandler: (error) => this.errors.push(error),
       notice: () => undefined,
       ...options,
     });
     const archive = await this.settle(launching);
+    const release = (): void => threadWatches(woken)?.sleeper.close(); // as the runner of a real thread does
+    archive.closed.then(release, release);
     this.#invoked.add(archive.invoker);
     return archive;
   }

@@ -12,6 +12,7 @@ import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import {
   type AtomicBuffer,
   createIdleStrategy,
+  interleaved,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
   type Server,
@@ -177,7 +178,7 @@ async function assemble(
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
     failures,
-    agent: new ServiceAgent(dependencies, markFile),
+    agent: interleaved(new ServiceAgent(dependencies, markFile), platform),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

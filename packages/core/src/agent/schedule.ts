@@ -320,6 +320,11 @@ export class Schedule implements DutyWork {
     return workCount;
   }
 
+  /** Whether a duty has been woken and waits for its visit. */
+  get isDue(): boolean {
+    return this.counts[DUE] !== 0;
+  }
+
   /** For the runner, after a pass. @returns the time until the next deadline in ns, at most a second, or a `REST_` constant. */
   restNs(): number {
     const { counts } = this;

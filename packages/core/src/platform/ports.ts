@@ -391,6 +391,14 @@ export interface Threads {
   readonly mayBlock: boolean;
   /** Blocks the calling thread. */
   park(durationNs: number): void;
+  /** Only a simulation has this. It decides for one agent when the agent falls behind the others (ADR 210). */
+  readonly newLag?: (() => Lag) | undefined;
+}
+
+/** Stands for an operating system that takes the core away from the thread of an agent. */
+export interface Lag {
+  /** Call it before each pass in which the agent has work. @returns whether the agent must miss this pass. */
+  missesPass(): boolean;
 }
 
 /** Properties of this process and its machine. */

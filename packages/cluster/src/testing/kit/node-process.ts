@@ -7,7 +7,7 @@ import { Archive } from '@aeron/archive';
 import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { type AgentInvoker, AtomicCounter, CountersReader, invokeServer, toError } from '@aeron/core/internal';
-import type { SimulatedPlatform } from '@aeron/core/testing';
+import { type SimulatedPlatform, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
 import { endingOnlyByFailure, startRestartable } from '../../launcher/restartable.ts';
@@ -124,7 +124,7 @@ export class NodeProcess {
     const errorHandler = (error: Error): void => (this.isAlive ? onError(error) : undefined);
     const platform = this.#platform;
     const notice = (text: string): void => this.#timeline.note(`${hostName}: ${text}`);
-    const common = { platform, properties, errorHandler, notice };
+    const common = { platform: wokenPlatform(platform, this.#timeline.world.seed), properties, errorHandler, notice };
     const { member, aeronDirectoryName } = (await planConsensusModule({ ...common, ...firstCode.module })).config;
     const driver = await MediaDriver.launch({ ...common, notice: (_, text) => notice(text), threadingMode: 'INVOKER' });
     this.#add(this.#invoked('driver', driver));

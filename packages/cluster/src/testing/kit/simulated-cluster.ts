@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
+import {
+  type MemoryPool,
+  type SeededRandom,
+  type SimulatedHost,
+  type SimulatedWorld,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
@@ -189,6 +195,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
       notice: (_, text) => notice(text),
+      platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
 import { NS_PER_MS } from '@aeron/core/internal';
-import { type MemoryPool, type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
 import type { Duty } from './duty.ts';
 
 /** While nobody has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;
-/** An agent misses some of its turns, so that each seed has another order of events. */
-const MISSED_TURN_RATE = 0.1;
 /** The cluster is calm after this many steps without a `stir`. */
 const STIRRED_STEPS = 24;
 /** Taken before a test can install fake timers. */
@@ -25,7 +23,6 @@ export class Timeline {
   tickMs = 1;
   #stirredMs = 0;
   readonly #waiters = new Set<() => void>();
-  readonly #random: SeededRandom;
   readonly #log: ((line: string) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
   readonly #busyStepMs: number;
@@ -33,7 +30,6 @@ export class Timeline {
 
   constructor(seed: number, busyStepMs: number, log: ((line: string) => void) | undefined, memory?: MemoryPool) {
     this.world = new SimulatedWorld(seed, { memory });
-    this.#random = this.world.random.fork();
     this.#log = log;
     this.#busyStepMs = busyStepMs;
   }
@@ -118,7 +114,7 @@ export class Timeline {
     const { nowMs } = this;
     let workCount = 0;
     for (const duty of this.duties) {
-      if (duty.isDue(nowMs) && !this.#random.chance(MISSED_TURN_RATE)) {
+      if (duty.isDue(nowMs)) {
         workCount += duty.run(nowMs, this.#busyStepMs);
       }
     }

@@ -12,6 +12,7 @@ import type {
   FileMapper,
   Files,
   Host,
+  Lag,
   Names,
   NetworkInterface,
   Platform,
@@ -38,6 +39,8 @@ export interface SharedDependencies {
   readonly names: SimulatedNameService;
   readonly nonces: NonceLedger;
   readonly threadFunctions: ReadonlyMap<string, SimulatedThreadFunction>;
+  /** Undefined in a world whose agents have a fixed order. */
+  readonly newLag: (() => Lag) | undefined;
   readonly socketBuffers: BufferBounds;
   /** Virtual duration of one turn of the event loop, and of opening a socket. */
   readonly loopTurnNs: number;
@@ -84,7 +87,7 @@ export class SimulatedPlatform implements Platform {
     this.scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
     this.files = new SimulatedFiles(owner, this.scheduler);
     this.doorbells = new SimulatedDoorbells(owner, this.scheduler);
-    this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions);
+    this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
     const offered = new Map<string, SharedArrayBuffer>();
     this.host = {
       pid: owner.pid,

@@ -2,9 +2,22 @@
 /**
  * Threads of a simulated process. A registered function stands for the module of a thread and runs in the calling thread. Messages are
  * copied, as between real threads, and delivered in virtual time.
+ *
+ * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each of them fall behind the others, as if
+ * it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
  */
-import type { Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
+import { NS_PER_MS } from '../time-units.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
+
+/** The share of the passes with work at which an agent begins to lag. */
+const LAG_RATE = 0.12;
+/** Most lags are one pass, which swaps the order of two agents. The others let a request and its answer overtake the agent. */
+const LONG_LAG_RATE = 0.25;
+const LONGEST_LAG_PASSES = 8;
+/** Some simulations leave much time between passes. There a lag ends early, because it would otherwise cause timeouts. */
+const LONGEST_LAG_NS = 20 * NS_PER_MS;
 
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
 export interface SimulatedThreadContext extends ThreadContext {
@@ -113,6 +126,31 @@ class SimulatedThread implements ThreadHandle {
   }
 }
 
+/** Decides by the seed which passes an agent misses. The agent runs at least once between two lags. */
+export class SimulatedLag implements Lag {
+  readonly #random: SeededRandom;
+  readonly #clock: Pick<Clock, 'nanoTime'>;
+  /** The passes that the agent misses in the present lag, including the latest one. */
+  #passesLeft = 0;
+  #endNs = 0;
+
+  constructor(random: SeededRandom, clock: Pick<Clock, 'nanoTime'>) {
+    this.#random = random;
+    this.#clock = clock;
+  }
+
+  missesPass(): boolean {
+    const random = this.#random;
+    if (this.#passesLeft > 0) {
+      this.#passesLeft = this.#clock.nanoTime() < this.#endNs ? this.#passesLeft - 1 : 0;
+    } else if (random.chance(LAG_RATE)) {
+      this.#passesLeft = random.chance(LONG_LAG_RATE) ? random.nextBetween(2, LONGEST_LAG_PASSES) : 1;
+      this.#endNs = this.#clock.nanoTime() + LONGEST_LAG_NS;
+    }
+    return this.#passesLeft > 0;
+  }
+}
+
 /** Records how long agents have parked. */
 export class SimulatedThreads implements Threads {
   /** False, as on a main thread, because all agents of a world share one thread. */
@@ -120,11 +158,18 @@ export class SimulatedThreads implements Threads {
   /** Total time and number of parks. Parking does not move virtual time. */
   parkedNs = 0;
   parkCount = 0;
+  readonly newLag: (() => Lag) | undefined;
   readonly #process: SimulatedProcess;
   readonly #scheduler: Scheduler;
   readonly #functions: ReadonlyMap<string, SimulatedThreadFunction>;
 
-  constructor(owner: SimulatedProcess, scheduler: Scheduler, functions: ReadonlyMap<string, SimulatedThreadFunction>) {
+  constructor(
+    owner: SimulatedProcess,
+    scheduler: Scheduler,
+    functions: ReadonlyMap<string, SimulatedThreadFunction>,
+    newLag: (() => Lag) | undefined,
+  ) {
+    this.newLag = newLag;
     this.#process = owner;
     this.#scheduler = scheduler;
     this.#functions = functions;

@@ -4,6 +4,7 @@
  * files. All random decisions follow from one seed, so a failure can be repeated.
  *
  * Time moves only in `step` and `runUntil`. Tests either call the `doWork` of agents between steps, or use runners on the simulated schedulers.
+ * In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
  */
 
 import { SeededRandom } from '../../testing/seeded-random.ts';
@@ -18,7 +19,7 @@ import { SimulatedHost } from './simulated-host.ts';
 import { SimulatedNameService } from './simulated-names.ts';
 import { type SharedDependencies, SimulatedPlatform, type SimulatedProcessOptions } from './simulated-platform.ts';
 import type { BufferBounds } from './simulated-socket.ts';
-import type { SimulatedThreadFunction } from './simulated-threads.ts';
+import { SimulatedLag, type SimulatedThreadFunction } from './simulated-threads.ts';
 import type { VolumeOptions } from './volume.ts';
 
 const DEFAULT_EPOCH_MS = 1_700_000_000_000;
@@ -34,6 +35,8 @@ export interface SimulatedWorldOptions {
   readonly loopTurnNs?: number;
   /** Provides the memory of mapped files. */
   readonly memory?: MemoryPool | undefined;
+  /** Whether no agent ever falls behind the others; default false. Only for tests that count passes or calls. */
+  readonly hasFixedOrder?: boolean;
 }
 
 /** Options of a host. */
@@ -70,12 +73,16 @@ export class SimulatedWorld {
     this.#startEpochMs = options.epochMs ?? DEFAULT_EPOCH_MS;
     this.network = new SimulatedNetwork(this.#events, this.#portRandom.fork());
     this.names = new SimulatedNameService(this.#events);
+    // Lags have their own generator, so that `hasFixedOrder` changes no other decision.
+    const lagRandom = new SeededRandom(-seed - 1);
+    const clock = { nanoTime: () => this.#events.nowNs };
     this.#shared = {
       events: this.#events,
       network: this.network,
       names: this.names,
       nonces: this.nonces,
       threadFunctions: this.#threadFunctions,
+      newLag: options.hasFixedOrder ? undefined : () => new SimulatedLag(lagRandom.fork(), clock),
       socketBuffers: options.socketBuffers ?? DEFAULT_SOCKET_BUFFERS,
       loopTurnNs: options.loopTurnNs ?? DEFAULT_LOOP_TURN_NS,
     };

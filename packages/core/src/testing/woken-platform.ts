@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Platform } from '../platform/ports.ts';
+import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
+import { threadPlatform } from '../threads/run-agent.ts';
+
+const POLLING_SEED_INTERVAL = 4;
+
+/**
+ * For agents that a simulation invokes. Their passes visit only the duties that were woken, as under the idle strategy `wake`. The sweep
+ * is off, so work that nothing announces is never done, and the test fails.
+ *
+ * @param seed of a random run. With every fourth seed the agents poll instead, as under the other idle strategies.
+ */
+export function wokenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
+  if (seed % POLLING_SEED_INTERVAL === 0) {
+    return platform;
+  }
+  const woken = threadPlatform(platform);
+  platform.doorbells.fallbackIntervalMs = Number.POSITIVE_INFINITY;
+  woken.watches.isWoken = true;
+  woken.watches.isArming = true;
+  return woken;
+}
