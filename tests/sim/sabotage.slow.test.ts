@@ -2,9 +2,12 @@
 /** Checks that the simulation detects errors: each kind of damage must make runs fail. */
 import type { LogBuffers } from '@aeron/codecs/internal';
 import { AtomicCounter } from '@aeron/core/internal';
+import { SendEndpointRegistry } from '@aeron/driver/conductor/network/send-endpoint-registry';
 import { InvariantViolation } from './model/expect.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { Simulation } from './simulation.ts';
+import { UDP_ACTIONS } from './udp/udp-actions.ts';
+import { UdpSimulation } from './udp/udp-simulation.ts';
 
 const SEEDS = 10;
 const WEIGHT = 5;
@@ -107,5 +110,44 @@ describe('the simulation detects', () => {
     }
     expect(done).toBeGreaterThan(SEEDS / 2);
     expect(noticed).toBeGreaterThan(0.7 * done); // no subscriber has read the rest
+  });
+});
+
+/** Takes out the fix of commit 27e1d526: the conductor tells the sender of a change of destinations, and does not wait for it. */
+function confirmDestinationsEarly(): void {
+  const { changeDestinations } = SendEndpointRegistry.prototype;
+  jest.spyOn(SendEndpointRegistry.prototype, 'changeDestinations').mockImplementation(function (
+    this: SendEndpointRegistry,
+    command,
+  ) {
+    const steps = changeDestinations.call(this, command);
+    steps.next();
+    steps.return(undefined);
+    return steps;
+  });
+}
+
+describe('a race between conductor and sender', () => {
+  /** Its route has a publication with manual destinations. */
+  const RACE_SEED = 39;
+  /**
+   * The run has no faults, and so removes many destinations while messages flow. The same seed then still meets the race after a change
+   * of the driver's timing has moved its lags.
+   */
+  const actions = UDP_ACTIONS.filter(({ name }) => /^(traffic|start |remove destination)/.test(name)).map((action) => ({
+    ...action,
+    weight: 1,
+  }));
+  const run = (): Promise<string> => new UdpSimulation(RACE_SEED, false, actions).run().then(() => 'passed', String);
+
+  afterEach(() => jest.restoreAllMocks());
+
+  it('fails a fixed seed each time, and that seed passes with the fix', async () => {
+    confirmDestinationsEarly();
+    const failure = await run();
+    expect(failure).toContain('sent to a removed destination');
+    expect(await run()).toBe(failure);
+    jest.restoreAllMocks();
+    expect(await run()).toBe('passed');
   });
 });

@@ -4,7 +4,7 @@
 export { changesDisk } from './platform/sim/disk-faults.ts';
 export type { UnsyncedFate } from './platform/sim/inode.ts';
 export { MemoryPool } from './platform/sim/memory.ts';
-export type { LinkModel } from './platform/sim/network-model.ts';
+export type { DatagramInFlight, LinkModel } from './platform/sim/network-model.ts';
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';

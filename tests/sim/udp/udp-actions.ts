@@ -3,7 +3,7 @@
 
 import { BufferClaim, CLOSED, ExclusivePublication } from '@aeron/client';
 import { AtomicBuffer } from '@aeron/core';
-import type { LinkModel } from '@aeron/core/testing';
+import type { DatagramInFlight, LinkModel } from '@aeron/core/testing';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';
 import { alignedFrameLength } from '../model/stream-ledger.ts';
@@ -19,6 +19,12 @@ const US = 1000;
 const MESSAGE_LENGTH_MAX = 16 * 1024;
 /** Much shorter than the unblock timeout of the drivers. */
 export const CLAIM_AGE_LIMIT_NS = 800 * NS_PER_MS;
+/** Enough for the removal of a destination, and for some messages after it, unless the driver lags or pauses. */
+const TRICKLE_PASSES = 12;
+const TRICKLE_LENGTH_MAX = 32;
+const FRAME_TYPE_OFFSET = 6;
+const DATA_FRAME_TYPE = 1;
+const SESSION_ID_OFFSET = 12;
 const scratch = AtomicBuffer.allocate(MESSAGE_LENGTH_MAX);
 
 export interface UdpAction {
@@ -72,9 +78,9 @@ function actionOn<T>(
 }
 
 /** @returns whether it was accepted. */
-export function offer(simulation: UdpSimulation, publisher: Publisher): boolean {
+export function offer(simulation: UdpSimulation, publisher: Publisher, lengthMax = MESSAGE_LENGTH_MAX): boolean {
   const { publication, ledger } = publisher;
-  const length = messageLength(simulation, Math.min(MESSAGE_LENGTH_MAX, publication.maxMessageLength));
+  const length = messageLength(simulation, Math.min(lengthMax, publication.maxMessageLength));
   const messageNumber = simulation.messageCount + 1;
   fillPattern(scratch.bytes, 0, length, messageNumber);
   const { position, positionLimit } = publication;
@@ -217,16 +223,73 @@ const fallAsleep = actionOn('slow receiver', 1, openSubscriptions, ({ applicatio
   return `${application.name} ${end.wish.channel} ms=${durationMs}`;
 });
 
-const dropDestination = actionOn('remove destination', 0.6, openPublications, ({ application, end }, { world }) => {
-  if (end.destinations.size === 0) {
-    return undefined;
+const castingPublications = (simulation: UdpSimulation) =>
+  openPublications(simulation).filter(({ end }) => end.destinations.size > 0);
+
+/** Removes a destination while messages flow. Once the driver has confirmed that, the destination must get no more of them. */
+const dropDestination = actionOn(
+  'remove destination',
+  4,
+  castingPublications,
+  async ({ application, end }, simulation) => {
+    const { random, network } = simulation.world;
+    const { publisher } = end;
+    const destination = random.pick([...end.destinations]);
+    const isToDestination = dataFilter(simulation, destination, publisher.publication.sessionId);
+    let isConfirmed = false;
+    let lateCount = 0;
+    const countLate = (datagram: DatagramInFlight): boolean => {
+      lateCount += isConfirmed && isToDestination(datagram) ? 1 : 0;
+      return false;
+    };
+    // The subscribers first catch up. Otherwise the window would mostly be full, and nothing would be sent.
+    await trickle(simulation, end, NS_PER_MS);
+    if (end.publisher !== publisher || !end.destinations.delete(destination)) {
+      return undefined;
+    }
+    network.filters.push(countLate);
+    end.retryNs = Number.POSITIVE_INFINITY;
+    publisher.publication.removeDestination(destination).then(
+      () => {
+        isConfirmed = true;
+      },
+      () => undefined, // its driver has ended
+    );
+    await trickle(simulation, end, 10 * US);
+    network.filters.splice(network.filters.indexOf(countLate), 1);
+    expectThat(lateCount === 0, () => `sent to a removed destination: count=${lateCount} channel=${destination}`);
+    end.retryNs = simulation.world.nowNs + random.pick([0, random.nextInt(1000)]) * NS_PER_MS;
+    return `${application.name} ${destination} isConfirmed=${isConfirmed}`;
+  },
+);
+
+/** For some passes, offers a short message, runs all nodes, polls all subscriptions, and lets promises settle. */
+async function trickle(simulation: UdpSimulation, source: PublicationEnd, stepNs: number): Promise<void> {
+  for (let pass = 0; pass < TRICKLE_PASSES && source.publisher !== undefined; pass++) {
+    offer(simulation, source.publisher, TRICKLE_LENGTH_MAX);
+    simulation.elapse(stepNs);
+    simulation.serveAll();
+    for (const { application, end } of openSubscriptions(simulation)) {
+      application.poll(end, 'poll', 100);
+    }
+    await new Promise((resolve) => setImmediate(resolve));
   }
-  const destination = world.random.pick([...end.destinations]);
-  end.publisher.publication.asyncRemoveDestination(destination);
-  end.destinations.delete(destination);
-  end.retryNs = world.nowNs + world.random.nextInt(1000) * NS_PER_MS;
-  return `${application.name} ${destination}`;
-});
+}
+
+/** @returns a test for the data frames of a session that are sent to the endpoint of a channel. */
+function dataFilter({ world, applications }: UdpSimulation, channel: string, sessionId: number) {
+  const [, name = '', port] = /endpoint=(.+):(\d+)$/.exec(channel) ?? [];
+  const address = applications.some((each) => each.name === name) ? world.host(name).addresses[0] : name;
+  return ({ targetAddress, targetPort, content }: DatagramInFlight): boolean => {
+    const frame = Buffer.from(content.buffer, content.byteOffset, content.length);
+    return (
+      targetAddress === address &&
+      targetPort === Number(port) &&
+      frame.readUInt16LE(FRAME_TYPE_OFFSET) === DATA_FRAME_TYPE &&
+      frame.readInt32LE(SESSION_ID_OFFSET) === sessionId
+    );
+  };
+}
 
 const dropReceiveDestination = actionOn(
   'remove receive destination',

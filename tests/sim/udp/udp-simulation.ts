@@ -32,7 +32,6 @@ const FIRST_PORT = 20_100;
 const PORTS_PER_ROUTE = 10;
 /** Maximum datagrams per system call of a driver: one for dgram, several for the transports of Linux. */
 const RUN_LIMITS = [1, 2, 16, 64];
-const TOTAL_WEIGHT = UDP_ACTIONS.reduce((sum, { weight }) => sum + weight, 0);
 
 export class UdpSimulation {
   readonly world: SimulatedWorld;
@@ -47,14 +46,19 @@ export class UdpSimulation {
   readonly #actionCounts = new Map<string, number>();
   readonly #problems: Error[] = [];
   readonly #hasRingQueues: boolean;
+  readonly #actions: readonly UdpAction[];
   readonly #phases: number;
   readonly #stepsPerPhase: number;
   readonly #attacker: Attacker | undefined;
   #fingerprint = 0;
   #stepCount = 0;
 
-  /** @param isSecure whether the drivers have keys, and the network has an attacker. */
-  constructor(seed: number, isSecure = false) {
+  /**
+   * @param isSecure whether the drivers have keys, and the network has an attacker.
+   * @param actions what the seed chooses from.
+   */
+  constructor(seed: number, isSecure = false, actions = UDP_ACTIONS) {
+    this.#actions = actions;
     this.world = new SimulatedWorld(seed);
     const { random } = this.world;
     const hosts = HOST_NAMES.slice(0, random.nextBetween(2, 3)).map((name) => ({
@@ -229,8 +233,8 @@ export class UdpSimulation {
   }
 
   #pickAction(): UdpAction {
-    let rest = this.world.random.nextFloat() * TOTAL_WEIGHT;
-    const found = UDP_ACTIONS.find(({ weight }) => {
+    let rest = this.world.random.nextFloat() * this.#actions.reduce((sum, { weight }) => sum + weight, 0);
+    const found = this.#actions.find(({ weight }) => {
       rest -= weight;
       return rest < 0;
     });

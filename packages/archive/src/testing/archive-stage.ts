@@ -187,17 +187,29 @@ export class ArchiveStage {
     return promise;
   }
 
-  /** Lets time pass until the condition holds. */
-  async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
-    for (let elapsedMs = 0; !condition(); elapsedMs++) {
+  /** Lets time pass until the condition holds. @param stepMs long steps let much time pass quickly. */
+  async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS, stepMs = 1): Promise<void> {
+    for (let elapsedMs = 0; !condition(); elapsedMs += stepMs) {
       if (elapsedMs > limitMs) {
         throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
       }
-      await this.tick();
+      await this.tick(stepMs);
     }
   }
 
-  /** @param stepMs long steps let much time pass quickly. */
+  /** Shows that nothing happens for a while: lets time pass, and calls `check` after each step. */
+  async throughout(durationMs: number, check: () => void, stepMs = 1): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
+      await this.tick(stepMs);
+      check();
+    }
+  }
+
+  /**
+   * Only for a time that is the subject of the test, such as a timeout or the length of a fault. To wait for an outcome, use `until`.
+   *
+   * @param stepMs long steps let much time pass quickly.
+   */
   async advance(durationMs: number, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
       await this.tick(stepMs);

@@ -10,14 +10,7 @@ import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { failClosed } from '@aeron/client/internal';
 import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/internal';
-import {
-  createIdleStrategy,
-  interleaved,
-  type MarkFile,
-  type Server,
-  ServerErrors,
-  startWithMarkFile,
-} from '@aeron/core/internal';
+import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
@@ -51,10 +44,7 @@ import { MemberProgresses } from './services/service-requests.ts';
 const RESPONSE_STREAM_BASE = 120;
 const STREAMS_PER_CLUSTER = 100;
 
-export type ModuleServer = Server & {
-  readonly operator: ConsensusModuleAgent['operator'];
-  readonly config: ConsensusModuleConfig;
-};
+export type ModuleServer = Server & { readonly agent: ConsensusModuleAgent; readonly config: ConsensusModuleConfig };
 
 /** The resources of a running module, besides its agent. */
 interface Resources {
@@ -203,11 +193,9 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   servedDirectory.open(config.clusterDirectoryName);
   writeHeader(plan, markFile);
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
-  const agent = new ConsensusModuleAgent(dependencies, markFile, archiveConfig);
   return {
     config,
-    operator: agent.operator,
-    agent: interleaved(agent, platform),
+    agent: new ConsensusModuleAgent(dependencies, markFile, archiveConfig),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

@@ -56,6 +56,7 @@ export class ConsensusModuleAgent implements Agent {
       cycleTimeThresholdNs: config.cycleThresholdNs,
     });
     this.schedule = new Schedule(platform, { tracker });
+    this.schedule.interleave(platform.threads);
     aeron.poller.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
     this.#slowDuty = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
     this.#startDuty = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });

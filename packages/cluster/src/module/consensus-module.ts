@@ -67,7 +67,7 @@ export class ConsensusModule implements AsyncDisposable {
       const { members, member: _, ...settings } = config;
       notice(describeSettings(consensusModuleSettings, { ...settings, clusterMembers: formatClusterMembers(members) }));
     }
-    return new ConsensusModule(server.config, running, server.operator);
+    return new ConsensusModule(server.config, running, server.agent.operator);
   }
 
   /** Whether this member leads. */

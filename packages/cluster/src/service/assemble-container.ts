@@ -12,7 +12,6 @@ import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
 import {
   type AtomicBuffer,
   createIdleStrategy,
-  interleaved,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
   type Server,
@@ -178,7 +177,7 @@ async function assemble(
   markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
   return {
     failures,
-    agent: interleaved(new ServiceAgent(dependencies, markFile), platform),
+    agent: new ServiceAgent(dependencies, markFile),
     idleStrategy: createIdleStrategy(config.idleStrategy, { initArgs: config.idleStrategyInitArgs }),
     onError,
     close: () => {

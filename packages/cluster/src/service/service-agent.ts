@@ -44,6 +44,7 @@ export class ServiceAgent implements Agent {
     this.#task = this.#life.run();
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
+    this.schedule.interleave(aeron.platform.threads);
     this.#duty = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
     aeron.poller.anything.wakes(this.#duty);
   }

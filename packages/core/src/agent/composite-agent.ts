@@ -10,10 +10,6 @@ import type { Threads } from '../platform/ports.ts';
 import type { Agent } from './agent.ts';
 import { Schedule, type ScheduleDependencies } from './schedule.ts';
 
-interface ThreadPorts {
-  readonly threads: Pick<Threads, 'newLag'>;
-}
-
 export class CompositeAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule | undefined;
@@ -24,7 +20,11 @@ export class CompositeAgent implements Agent {
    * @param roleName default: the names of the agents, as in `[a,b]`.
    * @param ports for agents that have schedules. Only those that are due then run.
    */
-  constructor(agents: readonly Agent[], roleName?: string, ports?: ScheduleDependencies & ThreadPorts) {
+  constructor(
+    agents: readonly Agent[],
+    roleName?: string,
+    ports?: ScheduleDependencies & { readonly threads: Threads },
+  ) {
     assert(agents.length > 0, 'a composite agent needs at least one agent');
     this.#agents = agents.slice();
     this.roleName = roleName ?? `[${agents.map((agent) => agent.roleName).join(',')}]`;
@@ -32,8 +32,9 @@ export class CompositeAgent implements Agent {
     for (const [stage, agent] of agents.entries()) {
       assert(ports === undefined || agent.schedule !== undefined, `agent has no schedule: role=${agent.roleName}`);
       if (ports !== undefined) {
-        this.schedule?.add(interleaved(agent, ports), { stage, inner: agent.schedule });
+        agent.schedule?.interleave(ports.threads);
       }
+      this.schedule?.add(agent, { stage, inner: agent.schedule });
     }
   }
 
@@ -73,35 +74,4 @@ export class CompositeAgent implements Agent {
       throw new AggregateError(errors, `agents failed to ${what}: role=${this.roleName} failures=${errors.length}`);
     }
   }
-}
-
-/**
- * Lets a simulation hold the agent back while others run (ADR 210). Each agent that can have a thread of its own goes through here.
- *
- * @returns the agent itself on a real platform.
- */
-export function interleaved(agent: Agent, { threads }: ThreadPorts): Agent {
-  const { schedule } = agent;
-  const lag = threads.newLag?.();
-  if (lag === undefined || schedule === undefined) {
-    return agent;
-  }
-  return {
-    roleName: agent.roleName,
-    schedule,
-    get needsEventLoop() {
-      return agent.needsEventLoop === true;
-    },
-    onStart: () => agent.onStart?.(),
-    doWork: () => {
-      schedule.watches?.sleeper.takeSignals();
-      if (!schedule.isDue || !lag.missesPass()) {
-        return agent.doWork();
-      }
-      // The agent stays due and counts as busy, so that neither its runner nor a test takes the missed pass for rest.
-      schedule.outer?.wake();
-      return 1;
-    },
-    onClose: () => agent.onClose?.(),
-  };
 }

@@ -11,7 +11,7 @@
  *
  * @hot
  */
-import type { Clock, Doorbells } from '../platform/ports.ts';
+import type { Clock, Doorbells, Lag, Threads } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { ASLEEP, type Topic } from '../wake/topic.ts';
 import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
@@ -240,6 +240,7 @@ export class Schedule implements DutyWork {
   #timerCount = 0;
   #visited: Duty | undefined = undefined;
   #firstStage = 0;
+  #lag: Lag | undefined = undefined;
   #cycleNs = 0;
   #probeNs = Number.NEGATIVE_INFINITY;
   #sweepNs = Number.NEGATIVE_INFINITY;
@@ -266,6 +267,16 @@ export class Schedule implements DutyWork {
     }
     duty.wake();
     return duty;
+  }
+
+  /**
+   * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread (ADR 210). Call it for
+   * each agent that can have a thread of its own. It has no effect on a real platform.
+   *
+   * @cold
+   */
+  interleave(threads: Pick<Threads, 'newLag'>): void {
+    this.#lag = threads.newLag?.();
   }
 
   /** Runs one pass. @returns the sum of the work counts. */
@@ -302,6 +313,10 @@ export class Schedule implements DutyWork {
           watches.surveySockets?.();
         }
         if (stage.length > 0) {
+          if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
+            this.#firstStage--; // the next call goes on with this stage
+            return workCount + 1; // so that no caller takes the agent for idle
+          }
           workCount += this.#visit(stage);
           if (watches?.isSurveyDue === true) {
             watches.isSurveyDue = false;
@@ -318,11 +333,6 @@ export class Schedule implements DutyWork {
       }
     }
     return workCount;
-  }
-
-  /** Whether a duty has been woken and waits for its visit. */
-  get isDue(): boolean {
-    return this.counts[DUE] !== 0;
   }
 
   /** For the runner, after a pass. @returns the time until the next deadline in ns, at most a second, or a `REST_` constant. */

@@ -397,8 +397,8 @@ export interface Threads {
 
 /** Stands for an operating system that takes the core away from the thread of an agent. */
 export interface Lag {
-  /** Call it before each pass in which the agent has work. @returns whether the agent must miss this pass. */
-  missesPass(): boolean;
+  /** Asked before each stage of an agent that has work. @returns whether the agent must stop there until its next pass. */
+  isStopped(): boolean;
 }
 
 /** Properties of this process and its machine. */

@@ -159,10 +159,19 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.leader as SimulatedNode<Service>;
   }
 
-  /** Lets at least this much virtual time pass. */
+  /** Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. */
   advance(durationMs: number): Promise<void> {
     const endMs = this.nowMs + durationMs;
     return this.#timeline.when(() => this.nowMs >= endMs);
+  }
+
+  /** Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step. Rejects with what it throws. */
+  throughout(durationMs: number, check: () => void): Promise<void> {
+    const endMs = this.nowMs + durationMs;
+    return this.#timeline.when(() => {
+      check();
+      return this.nowMs >= endMs;
+    });
   }
 
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */

@@ -11,8 +11,8 @@ import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from
 import { NS_PER_MS } from '../time-units.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-/** The share of the passes with work at which an agent begins to lag. */
-const LAG_RATE = 0.12;
+/** The share of the stages with work before which an agent begins to lag. */
+const LAG_RATE = 0.08;
 /** Most lags are one pass, which swaps the order of two agents. The others let a request and its answer overtake the agent. */
 const LONG_LAG_RATE = 0.25;
 const LONGEST_LAG_PASSES = 8;
@@ -126,7 +126,7 @@ class SimulatedThread implements ThreadHandle {
   }
 }
 
-/** Decides by the seed which passes an agent misses. The agent runs at least once between two lags. */
+/** Decides by the seed where an agent stops, and for how many passes. The agent runs at least one stage between two lags. */
 export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
   readonly #clock: Pick<Clock, 'nanoTime'>;
@@ -139,7 +139,7 @@ export class SimulatedLag implements Lag {
     this.#clock = clock;
   }
 
-  missesPass(): boolean {
+  isStopped(): boolean {
     const random = this.#random;
     if (this.#passesLeft > 0) {
       this.#passesLeft = this.#clock.nanoTime() < this.#endNs ? this.#passesLeft - 1 : 0;
