@@ -7,7 +7,7 @@
  *     liveness   the network heals, all come back: every route carries again, and everything that is published is heard
  *     end        all close; no counter, log file or socket may remain
  */
-import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld } from '@aeron/core/testing';
 import { testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { Attacker } from '../attacker.ts';
 import { expectThat } from '../model/expect.ts';
@@ -32,7 +32,6 @@ const FIRST_PORT = 20_100;
 const PORTS_PER_ROUTE = 10;
 /** Maximum datagrams per system call of a driver: one for dgram, several for the transports of Linux. */
 const RUN_LIMITS = [1, 2, 16, 64];
-const TOTAL_WEIGHT = UDP_ACTIONS.reduce((sum, { weight }) => sum + weight, 0);
 
 export class UdpSimulation {
   readonly world: SimulatedWorld;
@@ -46,15 +45,20 @@ export class UdpSimulation {
   readonly #watches: readonly CounterWatch[];
   readonly #actionCounts = new Map<string, number>();
   readonly #problems: Error[] = [];
-  readonly #interleaving: SeededRandom | undefined;
+  readonly #hasRingQueues: boolean;
+  readonly #actions: readonly UdpAction[];
   readonly #phases: number;
   readonly #stepsPerPhase: number;
   readonly #attacker: Attacker | undefined;
   #fingerprint = 0;
   #stepCount = 0;
 
-  /** @param isSecure whether the drivers have keys, and the network has an attacker. */
-  constructor(seed: number, isSecure = false) {
+  /**
+   * @param isSecure whether the drivers have keys, and the network has an attacker.
+   * @param actions what the seed chooses from.
+   */
+  constructor(seed: number, isSecure = false, actions = UDP_ACTIONS) {
+    this.#actions = actions;
     this.world = new SimulatedWorld(seed);
     const { random } = this.world;
     const hosts = HOST_NAMES.slice(0, random.nextBetween(2, 3)).map((name) => ({
@@ -71,14 +75,13 @@ export class UdpSimulation {
       }
       this.#attacker = new Attacker(this.world);
     }
-    this.#interleaving = random.chance(0.5) ? random.fork() : undefined;
+    this.#hasRingQueues = random.chance(0.5);
     this.drivers = hosts.map(
       ({ name }) =>
         new DriverNode(this.world, {
           ...driverOptions(name, random, isSecure),
           onProblem,
-          interleaving: this.#interleaving,
-          isWoken: this.#interleaving === undefined && seed % 4 !== 0,
+          hasRingQueues: this.#hasRingQueues,
         }),
     );
     this.#watches = this.drivers.map((driver) => new CounterWatch(driver));
@@ -110,7 +113,7 @@ export class UdpSimulation {
     for (const { kind } of this.routes) {
       this.#count(`route ${kind}`);
     }
-    this.#count(this.#interleaving === undefined ? 'agents in one thread' : 'agents in threads of their own');
+    this.#count(this.#hasRingQueues ? 'queues between threads' : 'queues within a thread');
     this.#count(`sends up to ${this.world.network.runLimit} at once`);
     for (let phase = 0; phase < this.#phases; phase++) {
       await this.#actAtRandom();
@@ -230,8 +233,8 @@ export class UdpSimulation {
   }
 
   #pickAction(): UdpAction {
-    let rest = this.world.random.nextFloat() * TOTAL_WEIGHT;
-    const found = UDP_ACTIONS.find(({ weight }) => {
+    let rest = this.world.random.nextFloat() * this.#actions.reduce((sum, { weight }) => sum + weight, 0);
+    const found = this.#actions.find(({ weight }) => {
       rest -= weight;
       return rest < 0;
     });

@@ -11,7 +11,7 @@
  *
  * @hot
  */
-import type { Clock, Doorbells } from '../platform/ports.ts';
+import type { Clock, Doorbells, Lag, Threads } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
 import { ASLEEP, type Topic } from '../wake/topic.ts';
 import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
@@ -248,6 +248,7 @@ export class Schedule implements DutyWork {
   #timerCount = 0;
   #visited: Duty | undefined = undefined;
   #firstStage = 0;
+  #lag: Lag | undefined = undefined;
   #cycleNs = 0;
   #probeNs = Number.NEGATIVE_INFINITY;
   #sweepNs = Number.NEGATIVE_INFINITY;
@@ -292,6 +293,16 @@ export class Schedule implements DutyWork {
     return this.#sweepNs;
   }
 
+  /**
+   * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread (ADR 210). Call it for
+   * each agent that can have a thread of its own. It has no effect on a real platform.
+   *
+   * @cold
+   */
+  interleave(threads: Pick<Threads, 'newLag'>): void {
+    this.#lag = threads.newLag?.();
+  }
+
   /** Runs one pass. @returns the sum of the work counts. */
   doWork(): number {
     const { watches, outer } = this;
@@ -326,6 +337,10 @@ export class Schedule implements DutyWork {
           watches.surveySockets?.();
         }
         if (stage.length > 0) {
+          if (this.#lag !== undefined && this.counts[DUE] !== 0 && this.#lag.isStopped()) {
+            this.#firstStage--; // the next call goes on with this stage
+            return workCount + 1; // so that no caller takes the agent for idle
+          }
           workCount += this.#visit(stage);
           if (watches?.isSurveyDue === true) {
             watches.isSurveyDue = false;

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
+import {
+  type MemoryPool,
+  type SeededRandom,
+  type SimulatedHost,
+  type SimulatedWorld,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
@@ -153,10 +159,19 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.leader as SimulatedNode<Service>;
   }
 
-  /** Lets at least this much virtual time pass. */
+  /** Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. */
   advance(durationMs: number): Promise<void> {
     const endMs = this.nowMs + durationMs;
     return this.#timeline.when(() => this.nowMs >= endMs);
+  }
+
+  /** Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step. Rejects with what it throws. */
+  throughout(durationMs: number, check: () => void): Promise<void> {
+    const endMs = this.nowMs + durationMs;
+    return this.#timeline.when(() => {
+      check();
+      return this.nowMs >= endMs;
+    });
   }
 
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
@@ -189,6 +204,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
       notice: (_, text) => notice(text),
+      platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;
