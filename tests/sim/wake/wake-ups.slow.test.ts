@@ -119,6 +119,47 @@ describe('wake-ups and polls', () => {
     await world.afterPause(2.2, () => foreign.addSubscription(IPC, 2));
   });
 
+  it('cost a producer nothing once the iteration has ended, and the consumer polls by itself', async () => {
+    const { world, publication, subscription } = await stream(IPC);
+    const messages = subscription.messages();
+    void messages.next();
+    await world.pass(10);
+    await messages.return();
+    const offerAndPoll = async (): Promise<number> => {
+      publication.offer('x');
+      await world.pass(2);
+      return subscription.poll(() => undefined, 10);
+    };
+    await offerAndPoll(); // the topic was armed for the iteration
+    await offerAndPoll();
+    const before = world.ringCount;
+    for (let i = 0; i < 20; i++) {
+      expect(await offerAndPoll()).toBe(1);
+    }
+    expect(world.ringCount - before).toBe(0);
+  });
+
+  it('of a publisher that wakes nobody do not follow the turns of a busy loop', async () => {
+    const { world, subscriber, publication, subscription } = await stream(IPC);
+    const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, doorbells: undefined } });
+    const quiet = await world.within(5, subscriber.addSubscription(IPC, 2));
+    await world.afterPause(1000, () => foreign.addPublication(IPC, 2));
+    quiet.startPolling(() => undefined);
+    let messageCount = 0;
+    subscription.startPolling(() => {
+      messageCount++;
+    });
+    await world.pass(50);
+    const poll = jest.spyOn(quiet, 'poll');
+    for (let i = 0; i < 200; i++) {
+      publication.offer('x');
+      await world.pass(0.05);
+    }
+    expect(messageCount).toBe(200);
+    expect(poll.mock.calls.length).toBeGreaterThanOrEqual(9);
+    expect(poll.mock.calls.length).toBeLessThanOrEqual(25); // at most twice in each of the 10 ms
+  });
+
   it('make up for a lost ring within the fall-back interval', async () => {
     const { world } = await stream(IPC);
     const [producer, consumer] = [world.process('a'), world.process('a')];

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { getEventListeners } from 'node:events';
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '@aeron/core/internal';
 import { ManualLoop } from '../testing/subscription-fixture.ts';
 import { WaitSchedule } from './wait-schedule.ts';
-import { Waiter } from './waiter.ts';
+import { Waiter, waitUntil } from './waiter.ts';
 
 describe('Waiter', () => {
   it('polls directly, then once per turn, then once per millisecond', async () => {
@@ -103,5 +104,52 @@ describe('Waiter', () => {
     waiter.cancel();
     await loop.turn();
     expect(called).toEqual(['second']);
+  });
+});
+
+describe('waitUntil', () => {
+  async function wait() {
+    const loop = new ManualLoop();
+    const source = new WaitSchedule({ clock: loop, scheduler: loop }).anything;
+    const abort = new AbortController();
+    const probe = jest.fn((): string | undefined => undefined);
+    const timeout = { clock: loop, deadlineNs: 5e6, error: () => new Error('too late') };
+    const result = waitUntil(new Waiter(source, { eagerTurns: 0 }), probe, { signal: abort.signal, timeout });
+    const outcome = result.catch((error: Error) => error.message);
+    await loop.turn();
+    await loop.turn();
+    return { loop, source, abort, probe, outcome };
+  }
+
+  type Wait = Awaited<ReturnType<typeof wait>>;
+  const fail = (): never => {
+    throw new Error('broken');
+  };
+
+  it.each<[string, (all: Wait) => unknown]>([
+    ['found', ({ probe }) => probe.mockReturnValue('found')],
+    ['broken', ({ probe }) => probe.mockImplementation(fail)],
+    ['aborted', ({ abort }) => abort.abort(new Error('aborted'))],
+    ['too late', ({ loop }) => loop.spend(5e6)],
+  ])('ends with "%s", and leaves nothing behind', async (expected, cause) => {
+    const all = await wait();
+    const { loop, source, abort, probe, outcome } = all;
+    expect(loop.keepsAlive).toBe(true);
+    cause(all);
+    source.notify();
+    await loop.turn();
+    expect(await outcome).toBe(expected);
+    probe.mockClear();
+    source.notify();
+    expect([loop.pendingCount, getEventListeners(abort.signal, 'abort')]).toEqual([0, []]);
+    await loop.turn(10);
+    expect(probe).not.toHaveBeenCalled();
+  });
+
+  it('prefers a result to the timeout', async () => {
+    const { loop, probe, outcome } = await wait();
+    probe.mockReturnValue('found');
+    await loop.turn(10);
+    expect(await outcome).toBe('found');
   });
 });

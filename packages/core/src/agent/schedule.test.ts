@@ -45,6 +45,21 @@ function scene(isWoken = true, options: ScheduleOptions = {}) {
 }
 
 describe('a schedule', () => {
+  it('neither visits nor arms a duty for its topics while the duty does not watch', () => {
+    const { add, pass, topic, schedule } = scene();
+    const duty = add('a', undefined, { startsResting: true });
+    duty.isWatching = false;
+    duty.watch(topic);
+    expect([pass(), schedule.isDue]).toEqual(['a', false]); // the first sweep
+    topic.signal();
+    expect([pass(), duty.hasUnarmed]).toEqual(['', true]);
+    duty.isWatching = true;
+    duty.wake();
+    expect([pass(), duty.hasUnarmed]).toEqual(['a', false]);
+    topic.signal();
+    expect(pass()).toBe('a');
+  });
+
   it('visits new and woken duties once, in the order of their stages, and no others', () => {
     const { add, pass, schedule } = scene();
     const late = add('c', undefined, { stage: 2 });
