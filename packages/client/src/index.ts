@@ -72,7 +72,7 @@ export type {
   UnavailableCounterHandler,
 } from './config/client-options.ts';
 export { type ClientSettings, clientSettings } from './config/client-settings.ts';
-export type { ConnectDependencies } from './config/connect-dependencies.ts';
+export type { ConnectConfig, ConnectDependencies } from './config/connect-dependencies.ts';
 export * from './counter/aeron-counters.ts';
 export { Counter } from './counter/counter.ts';
 export {

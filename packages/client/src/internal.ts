@@ -5,7 +5,7 @@ export { delay } from './conductor/delay.ts';
 export { onAbort } from './conductor/on-abort.ts';
 export * from './conductor/ports.ts';
 export { MAX_CLIENT_NAME_LENGTH } from './config/client-settings.ts';
-export { type ConnectConfig, resolveConnectOptions } from './config/connect-dependencies.ts';
+export { resolveConnectOptions } from './config/connect-dependencies.ts';
 export * from './counter/limit-counters.ts';
 export { DriverShutdownError } from './errors/client-errors.ts';
 export * from './index.ts';
@@ -16,7 +16,6 @@ export * from './security/fail-closed.ts';
 export { MessageReader, type ReadMode } from './streams/message-reader.ts';
 export { PeerReader } from './subscription/peer-reader.ts';
 export { CounterWatch } from './waiting/counter-watch.ts';
-export { DeadlineTimer } from './waiting/deadline-timer.ts';
 export { type PendingCall, PendingCalls } from './waiting/pending-calls.ts';
 export {
   hasInvokedAgents,

@@ -13,7 +13,6 @@ import type { ClientConductor } from './client-conductor.ts';
 
 /** Timers are rounded, and can fire a millisecond early. A duty cycle just before its deadline would be in vain. */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;
-const POLL_INTERVAL_MS = 1;
 
 export interface ClientDrive {
   /** The invoker for the application. Undefined when the event loop runs the client. */
@@ -88,7 +87,7 @@ class LoopDrive implements ClientDrive {
     if (workCount > 0 || isChosen || !this.#agent.waits.canBeWoken) {
       return strategy.idle(workCount);
     }
-    if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent, POLL_INTERVAL_MS)) {
+    if (!this.#events.isScheduled && this.#events.sleep(this.#onEvent)) {
       return IDLE_CONTINUE;
     }
     return Math.max(this.#agent.nextDeadlineNs - platform.clock.nanoTime(), 0) + DEADLINE_MARGIN_NS;

@@ -65,8 +65,8 @@ export class SessionRunner {
   /** Polls soon, because what is awaited has changed. */
   wake(): void {
     if (!this.#isStopped) {
-      this.#waiter.yieldTurn(this.#run, true);
       this.#waiter.expectWork();
+      this.#waiter.yieldTurn(this.#run, true);
     }
   }
 

@@ -11,7 +11,7 @@ import { WAITER_STAGE, type WakeSource } from './wait-schedule.ts';
 
 /** Limit for strategies that never yield, such as busy spinning. */
 const MAX_IDLE_ROUNDS = 64;
-const POLL_INTERVAL_MS = 1;
+const SHORTEST_PAUSE_MS = 1;
 const NO_VERSION = -1;
 
 /**
@@ -140,14 +140,14 @@ export class Waiter {
       return this.#followStrategy(callback);
     }
     if (source.hasSilentProducer) {
-      source.expectSignal(POLL_INTERVAL_MS); // finds out when that producer has gone
+      source.expectSignal(SHORTEST_PAUSE_MS); // finds out when that producer has gone
       return this.#followStrategy(callback);
     }
     if ((this.#keepAlive || this.#wasKeptAlive) && this.#spin.goOn()) {
       this.yieldTurn(callback);
       return false;
     }
-    return this.sleep(callback, POLL_INTERVAL_MS);
+    return this.sleep(callback);
   }
 
   /**
@@ -155,7 +155,7 @@ export class Waiter {
    *
    * @param pollIntervalMs the longest sleep if a producer wakes nobody.
    */
-  sleep(callback: () => void, pollIntervalMs: number): boolean {
+  sleep(callback: () => void, pollIntervalMs = SHORTEST_PAUSE_MS): boolean {
     const source = this.#source;
     if (source.version !== this.#version) {
       this.#version = source.version;
@@ -264,7 +264,7 @@ export class Waiter {
     } else if (this.#followsStrategy) {
       this.pause(callback, Math.max(1, Math.round(parkNs / NS_PER_MS)));
     } else {
-      this.pause(callback, POLL_INTERVAL_MS);
+      this.pause(callback, SHORTEST_PAUSE_MS);
       this.#source.add(this);
     }
     return false;
