@@ -128,26 +128,36 @@ function confirmDestinationsEarly(): void {
 }
 
 describe('a race between conductor and sender', () => {
-  /** Its route has a publication with manual destinations. */
-  const RACE_SEED = 39;
   /**
-   * The run has no faults, and so removes many destinations while messages flow. The same seed then still meets the race after a change
-   * of the driver's timing has moved its lags.
+   * These seeds have a publication with manual destinations. The first one meets the race. The others stand in for it if a change of
+   * the driver's timing moves its lags.
    */
-  const actions = UDP_ACTIONS.filter(({ name }) => /^(traffic|start |remove destination)/.test(name)).map((action) => ({
-    ...action,
-    weight: 1,
-  }));
-  const run = (): Promise<string> => new UdpSimulation(RACE_SEED, false, actions).run().then(() => 'passed', String);
+  const RACE_SEEDS = [39, 1, 13, 31, 22, 29, 33, 47];
+  /** A run without faults removes more destinations while messages flow. */
+  const actions = UDP_ACTIONS.filter(({ name }) => /^(traffic|time passes|start |remove destination)/.test(name)).map(
+    (action) => ({ ...action, weight: 1 }),
+  );
+  const run = (seed: number): Promise<string> =>
+    new UdpSimulation(seed, false, actions).run().then(() => 'passed', String);
+
+  async function firstFailure(): Promise<{ seed: number; failure: string }> {
+    for (const seed of RACE_SEEDS) {
+      const failure = await run(seed);
+      if (failure !== 'passed') {
+        return { seed, failure };
+      }
+    }
+    throw new Error(`no seed has met the race: seeds=${RACE_SEEDS}`);
+  }
 
   afterEach(() => jest.restoreAllMocks());
 
   it('fails a fixed seed each time, and that seed passes with the fix', async () => {
     confirmDestinationsEarly();
-    const failure = await run();
+    const { seed, failure } = await firstFailure();
     expect(failure).toContain('sent to a removed destination');
-    expect(await run()).toBe(failure);
+    expect(await run(seed)).toBe(failure);
     jest.restoreAllMocks();
-    expect(await run()).toBe('passed');
+    expect(await run(seed)).toBe('passed');
   });
 });

@@ -2,6 +2,7 @@
 /** The test kit itself. The other files of this folder use it on the cluster. */
 import type { ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
+import { SimulatedLag } from '@aeron/core/platform/sim/simulated-threads';
 import { createTally } from './tally-service.ts';
 
 const CALM = { durationMs: 0, clients: 1, message: () => 'hello' };
@@ -63,3 +64,28 @@ it.each([
   [{ service: createTally, nodes: 0 }, 'nodes=0'],
   [{ service: createTally, seed: Number.NaN }, 'seed=NaN'],
 ])('refuses wrong options: %#', (options, message) => expect(simulate(options)).rejects.toThrow(message));
+
+it('lets each agent of a node fall behind the others', async () => {
+  const stoppedLags = new Set<SimulatedLag>();
+  const allLags = new Set<SimulatedLag>();
+  const { isStopped } = SimulatedLag.prototype;
+  const spy = jest.spyOn(SimulatedLag.prototype, 'isStopped').mockImplementation(function (this: SimulatedLag) {
+    const result = isStopped.call(this);
+    (result ? stoppedLags : allLags).add(this);
+    return result;
+  });
+  try {
+    await simulate({ service: createTally, nodes: 1 }, async (cluster) => {
+      const client = await cluster.connect();
+      for (let i = 0; i < 100; i++) {
+        await client.request('hello', () => true);
+      }
+    });
+  } finally {
+    spy.mockRestore();
+  }
+  // Four agents in each of two drivers, three in the archive, the module and the service.
+  expect(allLags.size).toBe(13);
+  // The replayer and the native resources have so little work here that the seed may spare them.
+  expect(stoppedLags.size).toBeGreaterThanOrEqual(10);
+});

@@ -267,12 +267,13 @@ const dropDestination = actionOn(
 async function trickle(simulation: UdpSimulation, source: PublicationEnd, stepNs: number): Promise<void> {
   for (let pass = 0; pass < TRICKLE_PASSES && source.publisher !== undefined; pass++) {
     offer(simulation, source.publisher, TRICKLE_LENGTH_MAX);
-    simulation.elapse(stepNs);
     simulation.serveAll();
     for (const { application, end } of openSubscriptions(simulation)) {
       application.poll(end, 'poll', 100);
     }
     await new Promise((resolve) => setImmediate(resolve));
+    simulation.elapse(stepNs);
+    await new Promise((resolve) => setImmediate(resolve)); // a call may have waited for the next turn of the event loop
   }
 }
 

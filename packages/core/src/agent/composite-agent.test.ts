@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { AtomicCounter } from '../counters/atomic-counter.ts';
+import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { CachedClock } from './cached-clock.ts';
 import { CompositeAgent } from './composite-agent.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
+import { Schedule } from './schedule.ts';
 
 describe('CompositeAgent', () => {
   it('returns the sum of the work counts, and is named after its agents', () => {
@@ -89,5 +91,42 @@ describe('CachedClock', () => {
       return clock.coarseNanoTime();
     });
     expect(times).toEqual([5, 5, 1_000_005, 1_000_005, 9e9]);
+  });
+});
+
+describe('agents on a simulated platform', () => {
+  /** @returns the stages in the order of their visits: `a` and `b` of one agent, and `x` of another. All always have work. */
+  function visitsOf(seed: number, hasFixedOrder = false): string {
+    const platform = new SimulatedWorld(seed, { hasFixedOrder }).platform('host');
+    let visits = '';
+    const agents = ['ab', 'x'].map((roleName) => {
+      const schedule = new Schedule(platform);
+      for (const [stage, name] of [...roleName].entries()) {
+        const doWork = (): number => {
+          visits += name;
+          return 1;
+        };
+        schedule.add({ doWork }, { stage });
+      }
+      return { roleName, schedule, doWork: () => schedule.doWork() };
+    });
+    const composite = new CompositeAgent(agents, 'both', platform);
+    for (let pass = 0; pass < 1000; pass++) {
+      expect(composite.doWork()).toBeGreaterThan(0);
+    }
+    return visits;
+  }
+
+  it('fall several passes behind each other, also between two stages, and skip no stage', () => {
+    const visits = visitsOf(1);
+    expect(visits).toMatch(/ax{4,}b/);
+    expect(visits).toMatch(/(ab){4}/);
+    expect(visits.replaceAll('x', '')).toMatch(/^(ab)+a?$/);
+  });
+
+  it('lag as their seed says, unless the world has a fixed order', () => {
+    expect(visitsOf(1)).toBe(visitsOf(1));
+    expect(visitsOf(2)).not.toBe(visitsOf(1));
+    expect(visitsOf(1, true)).toBe('abx'.repeat(1000));
   });
 });
