@@ -179,8 +179,8 @@ export class ChangesSimulation implements SimulatedRun {
     for (const model of this.#models) {
       await this.#stage.settle(client.tryStopRecordingByIdentity(model.recordingId));
     }
-    await this.#stage.advance(100, 4);
     for (const model of this.#models) {
+      await this.#stage.poll(async () => (await client.getStopPosition(model.recordingId)) >= 0);
       const stopPosition = await this.#stage.settle(client.getStopPosition(model.recordingId));
       model.messages = model.messages.filter(({ end }) => end > model.purgedPosition && end <= stopPosition);
     }

@@ -28,7 +28,7 @@ async function prepared(scene: CallScene, kind: Kind): Promise<[string, Call][]>
 async function loseDriver({ stage, aeron }: CallScene): Promise<void> {
   stage.killArchive();
   await stage.settle(stage.driver.close());
-  await stage.advance(1000, 50);
+  await stage.until(() => aeron.closeReason !== undefined, 1000, 50);
   expect(aeron.closeReason).toMatchObject({ code: 'DRIVER_TIMEOUT' });
 }
 
@@ -117,6 +117,7 @@ describe('each public call', () => {
       );
     };
     const wrong = (): unknown[] => [...outcomes].filter(([, outcome]) => outcome !== 'right');
+    const isAnswered = (): boolean => ![...outcomes.values()].includes('pending');
     for (const [name, call] of calls) {
       watch(name, call);
     }
@@ -128,12 +129,12 @@ describe('each public call', () => {
     }
     expect(outcomes.size).toBeGreaterThan(20);
     await loseDriver(scene);
-    await scene.stage.advance(1500, 50);
+    await scene.stage.until(isAnswered, 1500, 50);
     expect(wrong()).toEqual([]);
     for (const [name, call] of calls) {
       watch(name, call);
     }
-    await scene.stage.advance(1500, 50);
+    await scene.stage.until(isAnswered, 1500, 50);
     expect(wrong()).toEqual([]);
   });
 });
@@ -150,7 +151,7 @@ describe('a loop over a recording', () => {
     const loops = Promise.all(loopsOf(scene));
     await scene.stage.advance(300);
     await scene.stage.stopArchive();
-    await scene.stage.advance(40_000, 100);
+    await scene.stage.advance(40_000, 100); // longer than the time for reconnecting
     expect(await scene.stage.settle(loops, 10)).toEqual(['ARCHIVE_DISCONNECTED', 'ARCHIVE_DISCONNECTED']);
   });
 
@@ -179,6 +180,6 @@ it('a typed command keeps its timeout when one message answers commands of two m
       ]),
     ),
   );
-  await stage.advance(31_000, 100);
+  await stage.advance(31_000, 100); // longer than the timeout of the second
   expect(await stage.settle(Promise.all([...first, second]), 10)).toEqual(['first', 'TIMEOUT', 'third']);
 });

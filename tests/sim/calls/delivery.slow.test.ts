@@ -5,7 +5,7 @@ import { RecordingPos } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { Aeron, DRIVER_COUNTERS, type Publication, writable, writableStream } from '@aeron/client';
 import { Receipts } from '@aeron/codecs/internal';
-import { SimulatedWorld } from '@aeron/core/testing';
+import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { deliverAtClose } from '../../../packages/driver/src/deliver-at-close.ts';
 import { IPC, openScene } from './call-scene.ts';
@@ -23,7 +23,12 @@ async function openStream(channel = CHANNEL) {
   const { world } = stage;
   await stage.startDriver();
   const far = { aeronDirectoryName: AERON_DIRECTORY, platform: world.platform('far') };
-  const farDriver = await MediaDriver.launch({ ...far, threadingMode: 'INVOKER', environment: {} });
+  const farDriver = await MediaDriver.launch({
+    ...far,
+    platform: wokenPlatform(world.platform('far')),
+    threadingMode: 'INVOKER',
+    environment: {},
+  });
   stage.invoke(farDriver.invoker);
   const errors: Error[] = [];
   const aeron = Aeron.connectNow({
@@ -202,8 +207,8 @@ it('a requester that stops reading delays no other', async () => {
   await stage.settle(aeron.addSubscription(`${IPC}|session-id=5`, 51));
   const stalled = await stage.settle(aeron.addExclusivePublication(`${channels.requestChannel}|session-id=5`, 50));
   await stage.settle(Promise.all(Array.from({ length: 3000 }, () => stalled.offerAsync('request'))));
-  await stage.advance(50);
-  expect(handledCount).toBeLessThan(500); // the other requests stay in their log
+  // the other requests stay in their log
+  await stage.throughout(50, () => expect(handledCount).toBeLessThan(500));
   const requester = await stage.settle(aeron.addRequester(channels));
   expect((await stage.settle(requester.request('request'), 50)).length).toBe(MESSAGE.length);
 });
@@ -232,6 +237,6 @@ it.each(['flush', 'close'] as const)('ClusterClient.%s waits until the leader ha
   const offers = Array.from({ length: COUNT }, () => cluster.offerAsync('x'.repeat(1000)));
   await stage.settle(Promise.all([cluster[name](), ...offers]));
   stage.world.network.setLoopback({ lossRate: 1 });
-  await stage.advance(10);
+  await stage.until(() => (members[0]?.texts.length ?? 0) >= COUNT); // only what the leader has can still be read
   expect([members[0]?.texts.length, errors]).toEqual([COUNT, []]);
 });

@@ -50,9 +50,7 @@ async function openHistory() {
   };
   const stop = async (): Promise<void> => {
     recorded.publication.close();
-    while ((await stage.settle(archive.getStopPosition(0))) === -1) {
-      await stage.advance(100, 10);
-    }
+    await stage.poll(async () => (await archive.getStopPosition(0)) >= 0);
   };
   const { disk } = stage.host;
   const withoutArchive = async (change: () => void): Promise<void> => {

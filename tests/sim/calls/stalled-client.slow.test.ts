@@ -66,7 +66,7 @@ it.each([
     for (let count = 0; count < 50; count++) {
       stalled.request('ListRecordingRequest', { recordingId: 0 });
     }
-    await stage.advance(5);
+    await stage.advance(5); // paces the requests
     expect(await stage.settle(archive.listRecording(0), MAX_DELAY_MS)).toMatchObject({ streamId: 1 });
   }
   expect((await replayDurationMs()) - usualMs).toBeLessThan(MAX_DELAY_MS);

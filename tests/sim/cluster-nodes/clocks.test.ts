@@ -87,8 +87,8 @@ it('a single member follows a step only when it has lasted for a minute', () =>
   play(1, async (cluster, error) => {
     const leader = await cluster.awaitLeader();
     leader.stepClock(DAY_MS);
-    await cluster.advance(50_000);
+    await cluster.advance(50_000); // less than the minute
     expect(Math.abs(await error())).toBeLessThan(CLOSE_MS);
-    await cluster.advance(11_000);
+    await cluster.advance(11_000); // the rest of the minute
     expect(Math.abs((await error()) - DAY_MS)).toBeLessThan(CLOSE_MS);
   }));

@@ -50,7 +50,7 @@ it('a session waits for its turn as long as the new leader contacts others of it
     const endMs = cluster.nowMs + TIMEOUT_MS;
     follower?.resume();
     await cluster.until(() => first.isConnected && first.session?.leaderMemberId !== leader.id);
-    await cluster.advance(endMs + 500 - cluster.nowMs);
+    await cluster.advance(endMs + 500 - cluster.nowMs); // longer than the timeout of a session
     expect(late.session?.leaderMemberId).toBe(leader.id);
     unreachable.delete(7001);
     await cluster.until(() => late.isConnected);

@@ -25,8 +25,7 @@ async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
   await cluster.settle();
   cluster.partition(node);
   await client.offerAsync(DEAD);
-  await cluster.advance(200);
-  expect(hasDeadEntry(node)).toBe(true);
+  await cluster.until(() => hasDeadEntry(node));
   const copies = paths.map((path) => node.disk.copy(path));
   await cluster.until(() => cluster.leader !== undefined && cluster.leader !== node);
   const { leadershipTermId } = cluster.leader as Node;

@@ -94,9 +94,8 @@ it('a bad snapshot is not stored, even while the deciding member is down', () =>
     const odd = await nodeWith(cluster, 'FOLLOWER');
     sumOf(odd).total = 9000;
     await cluster.until(() => cluster.requestSnapshot());
-    await cluster.advance(2000);
-    expect(reports(odd)).toContain('the snapshots differ');
-    expect(odd.counter('SNAPSHOT_COUNT')?.get()).toBe(0);
+    await cluster.until(() => reports(odd).includes('the snapshots differ'));
+    await cluster.throughout(2000, () => expect(odd.counter('SNAPSHOT_COUNT')?.get()).toBe(0));
     absent.start();
     await agreement(cluster, 1);
   }));
@@ -146,7 +145,6 @@ it('correct services raise no alarm through faults, also if they answer only as 
   ];
   return simulate<ClusteredService>({ service, checksDeterminism: false }, async (cluster) => {
     await cluster.runFaults({ durationMs: 5000, faults: ['kill'], message: (_, index) => `${index}` });
-    await cluster.advance(1500);
-    expect(cluster.nodes.map(reports)).toEqual(['', '', '']);
+    await cluster.throughout(1500, () => expect(cluster.nodes.map(reports)).toEqual(['', '', '']));
   });
 });

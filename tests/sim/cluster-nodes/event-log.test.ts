@@ -40,11 +40,11 @@ it('members log every event of the cluster, with all its fields', async () => {
 
     await cluster.snapshot();
     const archive = await ArchiveClient.connect({ aeron: first.aeron });
-    await cluster.advance(1000); // the recording of the snapshot stops
+    await cluster.poll(async () => (await archive.getStopPosition(1)) >= 0); // the recording of the snapshot
     await archive.purgeRecording(1);
     await archive.close();
     first.counter('NODE_CONTROL_TOGGLE')?.set(VALIDATE_RECORDING_LOG);
-    await cluster.advance(300);
+    await cluster.until(() => first.counter('NODE_CONTROL_TOGGLE')?.get() !== VALIDATE_RECORDING_LOG);
     cluster.leader?.counter('CONTROL_TOGGLE')?.set(TOGGLE.ABORT);
     await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
   });

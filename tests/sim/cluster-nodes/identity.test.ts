@@ -85,8 +85,7 @@ it('neither uses nor deletes the log of another cluster, if only the archive is 
     mount(node, archive, '/data/archive/');
     await expectCount(cluster, 1);
     expect(hasReported(node, 'the archive has another log')).toBe(true);
-    await cluster.advance(2000);
-    expect(node.disk.files()).toContain('/data/archive/0-0.rec');
+    await cluster.throughout(2000, () => expect(node.disk.files()).toContain('/data/archive/0-0.rec'));
   });
 });
 
@@ -147,8 +146,8 @@ it('a member whose archive has gone back by a moment elects nobody', () =>
   run(1, async (cluster, roles) => {
     const answered = await goBack(cluster, roles, '/data/archive/');
     await cluster.until(() => hasReported(roles[1], 'the log has lost committed entries'));
-    await cluster.advance(ELECTION_MS);
-    expect(cluster.leader).toBeUndefined();
+    await cluster.until(() => cluster.leader === undefined);
+    await cluster.throughout(ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
     await expectCount(cluster, answered);
   }));
 

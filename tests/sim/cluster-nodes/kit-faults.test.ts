@@ -61,8 +61,7 @@ it('drops the log, or long datagrams', () =>
       const before = leader.service.count;
       fault();
       client.offer('x'.repeat(1000));
-      await cluster.advance(300);
-      expect(leader.service.count).toBe(before);
+      await cluster.throughout(300, () => expect(leader.service.count).toBe(before));
       cluster.heal();
       await cluster.until(() => leader.service.count > before);
     }
@@ -77,7 +76,7 @@ it('still sees a node whose driver has paused for longer than a client may be si
     node.pause();
     await cluster.advance(3020);
     node.resume();
-    await cluster.advance(15_000);
+    await cluster.advance(15_000); // longer than any liveness timeout
     expect(node.aeron?.isClosed).toBe(false);
     const { failure, isRunning, role, isReady } = node;
     expect({ failure, isRunning, role, isReady }).toEqual({ isRunning: true, role: 'FOLLOWER', isReady: true });

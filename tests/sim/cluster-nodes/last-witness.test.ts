@@ -154,8 +154,7 @@ it('a member with an empty disk founds no new cluster with one that has only see
         delete node.properties[APPOINTED_LEADER];
         node.start();
       }
-      await cluster.advance(2 * ELECTION_MS);
-      expect(cluster.leader).toBeUndefined();
+      await cluster.throughout(2 * ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
       delete leader.properties[APPOINTED_LEADER];
       await expectCount(cluster, 1);
     },
@@ -185,8 +184,7 @@ it.each<[string, readonly string[]]>([
     await cluster.advance(REBOOT_MS);
     witness.start();
     lagging.start();
-    await cluster.advance(ELECTION_MS);
-    expect(cluster.leader).toBeUndefined();
+    await cluster.throughout(ELECTION_MS, () => expect(cluster.leader).toBeUndefined());
     await expectCount(cluster, answered);
   }),
 );

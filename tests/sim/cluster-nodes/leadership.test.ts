@@ -99,9 +99,8 @@ describe.each([
         cluster.nodes.find((node) => node !== follower && node !== cluster.leader)?.kill();
       }
       follower.start();
-      await cluster.advance(15_000);
-      expect(hasReported(follower, 'makes no progress')).toBe(false);
-      expect(follower.isReady).toBe(true);
+      await cluster.throughout(15_000, () => expect(hasReported(follower, 'makes no progress')).toBe(false));
+      await cluster.until(() => follower.isReady);
     }, properties),
   );
 });
@@ -297,9 +296,10 @@ describe('during a snapshot', () => {
       for (const node of cluster.nodes) {
         node.disk.slowSyncs(Number.POSITIVE_INFINITY);
       }
-      await cluster.advance(15_000);
-      expect(leader.counter('CONSENSUS_MODULE_STATE')?.get()).toBe(MODULE_STATES.SNAPSHOT);
-      expect(leader).toMatchObject({ role: 'LEADER', leadershipTermId });
+      await cluster.throughout(15_000, () => {
+        expect(leader.counter('CONSENSUS_MODULE_STATE')?.get()).toBe(MODULE_STATES.SNAPSHOT);
+        expect(leader).toMatchObject({ role: 'LEADER', leadershipTermId });
+      });
       await cluster.recover();
     }));
 });
@@ -340,9 +340,10 @@ describe('during a snapshot that is replayed', () => {
       for (const node of cluster.nodes) {
         node.disk.slowSyncs(Number.POSITIVE_INFINITY);
       }
-      await cluster.advance(15_000);
-      expect(isNewLeaderInSnapshot(leader)).toBe(true);
-      expect(hasReported(leader, 'does not finish its snapshot')).toBe(false);
+      await cluster.throughout(15_000, () => {
+        expect(isNewLeaderInSnapshot(leader)).toBe(true);
+        expect(hasReported(leader, 'does not finish its snapshot')).toBe(false);
+      });
       await cluster.recover();
     }));
 });

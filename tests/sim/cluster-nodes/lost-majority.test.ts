@@ -39,7 +39,7 @@ it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluste
     await client.add();
     const kept = (await client.status()).checkpoint;
     await cluster.settle();
-    await cluster.advance(200);
+    await cluster.advance(200); // the survivor stores the commit position in its own time
     await expect(force(cluster, survivor)).rejects.toThrow('stop it first');
     survivor.kill();
     await client.add();
@@ -47,7 +47,7 @@ it.each(['follower', 'standby'])('a %s that has missed calls begins a new cluste
     const others = cluster.nodes.filter((node) => node !== survivor);
     others.map((node) => node.kill());
     cluster.permitLoss();
-    await cluster.advance(11_000);
+    await cluster.advance(11_000); // the mark files of the killed nodes expire
 
     expect(await force(cluster, survivor, true)).toEqual([0, expect.stringMatching(/may be lost.*dry run/s)]);
     expect(await force(cluster, survivor)).toEqual([0, expect.stringMatching(/commitPosition=[1-9].*new cluster/s)]);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of the members that meet a snapshot, a damaged directory or a mistake of the operator. */
+
 import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 
@@ -34,9 +36,7 @@ async function addVoter(cluster: Cluster, client: ClusterClient): Promise<void> 
   const node = cluster.addNode();
   node.start();
   await cluster.until(() => node.isReady);
-  while ((await roles(client)).includes('learner')) {
-    await cluster.advance(100);
-  }
+  await cluster.poll(async () => !(await roles(client)).includes('learner'));
 }
 
 it('a change that has waited for a snapshot is refused if a voter has died meanwhile', () => {
@@ -54,7 +54,7 @@ it('a change that has waited for a snapshot is refused if a voter has died meanw
     await cluster.advance(1000);
     gate = cluster.advance(3000);
     await cluster.until(() => cluster.requestSnapshot());
-    await cluster.advance(200);
+    await cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
     const answer = tool(cluster, leader, 'remove-member', String(alive.id));
     await cluster.advance(500);
     dead.kill();
@@ -118,8 +118,9 @@ it.each([
       await cluster.until(() => !founder.isRunning || founder.isReady);
     }
     cluster.heal();
-    await cluster.advance(2000);
-    expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]);
+    await cluster.throughout(2000, () =>
+      expect(cluster.nodes.slice(1).map(({ isRunning }) => isRunning)).toEqual([true, true]),
+    );
     await expectCount(cluster, answered);
     expect(hasReported(founder, 'has gone back')).toBe(true);
   }),
@@ -139,8 +140,9 @@ it('a removed member that is started again does not repair a member with its old
     cluster.partition(founder, removed);
     removed.start();
     founder.start();
-    await cluster.advance(5000);
-    expect([founder.role, removed.failure?.message]).toEqual([undefined, expect.stringContaining('was removed')]);
+    await cluster.until(() => removed.failure !== undefined);
+    expect(removed.failure?.message).toContain('was removed');
+    await cluster.throughout(5000, () => expect(founder.role).toBeUndefined());
 
     founder.kill();
     founder.properties['aeron.cluster.join'] = 'node2:9202';

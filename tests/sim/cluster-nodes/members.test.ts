@@ -42,9 +42,7 @@ async function join(cluster: Cluster, client: ClusterClient, standby = false): P
   await cluster.until(() => node.isReady);
   const isThere = async () =>
     (await client.members()).some(({ address, role }) => address === node.address && role !== 'learner');
-  while (!(await isThere())) {
-    await cluster.advance(100);
-  }
+  await cluster.poll(isThere);
   return node;
 }
 
@@ -115,8 +113,8 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
 
     followers.map((node) => node.kill());
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();
-    await cluster.advance(6000);
-    expect(cluster.leader).toBeUndefined();
+    await cluster.until(() => cluster.leader === undefined);
+    await cluster.throughout(6000, () => expect(cluster.leader).toBeUndefined());
     expect((await tool(cluster, leader, 'members'))[1]).toContain(`member ${leader.id} knows no leader`);
     await cluster.recover();
 
@@ -174,7 +172,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     const leader = await cluster.awaitLeader();
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     dead.kill();
-    await cluster.advance(1000);
+    await cluster.advance(1000); // long enough for the leader to miss its heartbeats
     await expect(client.removeMember(alive.id)).rejects.toThrow('would cost the quorum');
     await expect(client.moveMember(alive.id, 'node9:9000')).rejects.toThrow('would cost the quorum');
     await expect(client.addMember(`node${alive.id}:${9001 + 100 * alive.id}`)).rejects.toThrow('is in use');
@@ -335,7 +333,7 @@ it('a member that was joining an earlier cluster at the same addresses does not 
     founder.start();
     const { leadershipTermId } = await cluster.awaitLeader();
     added.start();
-    await cluster.advance(2000);
+    await cluster.throughout(2000, () => expect(founder.leadershipTermId).toBe(leadershipTermId));
     const [, members] = await tool(cluster, founder, 'list-members');
     expect([members, founder.leadershipTermId]).toEqual([expect.not.stringContaining('node1'), leadershipTermId]);
   });
@@ -359,9 +357,7 @@ describe('a founder that has lost its disk, and whose settings name no present m
       while (cluster.nodes.length < 3) {
         await join(cluster, client);
       }
-      while ((await roles(client)) !== '0:voter 1:voter 2:voter') {
-        await cluster.advance(100);
-      }
+      await cluster.poll(async () => (await roles(client)) === '0:voter 1:voter 2:voter');
       await count(client);
       founder.kill();
       founder.wipeDisk();
@@ -373,8 +369,7 @@ describe('a founder that has lost its disk, and whose settings name no present m
       // Their silence does not make it forget them.
       const others = cluster.nodes.slice(1);
       others.map((node) => node.kill());
-      await cluster.advance(4000);
-      expect(founder.role).not.toBe('LEADER');
+      await cluster.throughout(4000, () => expect(founder.role).not.toBe('LEADER'));
 
       founder.kill();
       founder.properties[JOIN] = 'node1:9102';
@@ -393,8 +388,8 @@ describe('a founder that has lost its disk, and whose settings name no present m
       founders.map((node) => node.kill());
       founders.map((node) => node.wipeDisk());
       founders.map((node) => node.start());
-      await cluster.advance(6000);
-      expect(founders.map(({ role }) => role)).not.toContain('LEADER');
+      await cluster.until(() => hasReported(founders[0], 'aeron.cluster.join'));
+      await cluster.throughout(6000, () => expect(founders.map(({ role }) => role)).not.toContain('LEADER'));
       expect([hasReported(founders[0], 'aeron.cluster.join'), await count(client)]).toEqual([true, 2]);
     }));
 });

@@ -165,8 +165,7 @@ it('does not lose entries that only a stopped member still has', () =>
     followers[1].wipeDisk();
     followers[0].start();
     followers[1].start();
-    await cluster.advance(6000);
-    expect(cluster.leader).toBeUndefined();
+    await cluster.throughout(6000, () => expect(cluster.leader).toBeUndefined());
     await site.expectEqualServices();
   }));
 

@@ -31,8 +31,7 @@ it('keeps its leader when all members stall together', () =>
     }
     await cluster.advance(3000);
     await cluster.recover();
-    await cluster.advance(1000);
-    expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId);
+    await cluster.throughout(1000, () => expect(cluster.leader?.leadershipTermId).toBe(leadershipTermId));
   }));
 
 it('replaces a leader whose service does not read the log', () =>

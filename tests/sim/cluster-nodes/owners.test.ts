@@ -7,6 +7,7 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client';
 import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
@@ -35,7 +36,11 @@ function prepare(cluster: SimulatedCluster): void {
 async function otherClient({ world }: SimulatedCluster, properties: Record<string, string>): Promise<Aeron> {
   const platform = world.platform('other');
   const options = { platform, properties, errorHandler: () => undefined, notice: () => undefined };
-  const { aeronDirectoryName, invoker } = await MediaDriver.launch({ ...options, threadingMode: 'INVOKER' });
+  const { aeronDirectoryName, invoker } = await MediaDriver.launch({
+    ...options,
+    platform: wokenPlatform(world.platform('other')),
+    threadingMode: 'INVOKER',
+  });
   const work = (): void => {
     invoker.invoke();
     platform.scheduler.after(2, work, false);

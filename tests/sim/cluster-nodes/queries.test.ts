@@ -110,8 +110,9 @@ function readFromDeposedLeader(): Promise<unknown> {
 
     const answer = read(reader);
     deposed.resume();
-    await cluster.advance(100);
-    expect([deposed.role, reader.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]);
+    await cluster.throughout(100, () =>
+      expect([deposed.role, reader.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]),
+    );
     cluster.heal();
     const text = await answer;
     if (text !== '1 barrier') {

@@ -184,8 +184,9 @@ it('a damaged member does not vote, says why, and keeps its log while no intact 
     await site.says(damaged, `waits for other members: memberIds=${leader.id}: the log is damaged`);
     leader.start();
     await site.says(damaged, 'no member is known to have an intact copy: the log is damaged');
-    await cluster.advance(6000);
-    expect([cluster.leader, damaged.isReady, site.segment(damaged)]).toEqual([undefined, false, path]);
+    await cluster.throughout(6000, () =>
+      expect([cluster.leader, damaged.isReady, site.segment(damaged)]).toEqual([undefined, false, path]),
+    );
   }));
 
 it('a repair survives power cuts', () =>

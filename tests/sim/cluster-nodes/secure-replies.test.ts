@@ -59,7 +59,8 @@ it('the replies of a client take no port, session id, spy or ingress of a member
       askForReplies(CHANNEL, 7);
       askForReplies(`${CHANNEL}|session-id=5`, LOG_STREAM_ID);
       askForReplies(`aeron:udp?endpoint=${ingress}`, INGRESS_STREAM_ID);
-      await cluster.advance(500);
+      await cluster.until(() => spyForClients.imageCount > 0);
+      await cluster.throughout(500, () => expect([spy.imageCount, cluster.entryCount]).toEqual([0, entryCount]));
 
       expect({
         logPort: await outcomeOf(member.addSubscription(`aeron:udp?endpoint=${log}`, LOG_STREAM_ID)),

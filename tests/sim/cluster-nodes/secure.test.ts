@@ -61,8 +61,7 @@ it('playing a capture back changes nothing, also after restarts', () =>
         tap.inject(datagram);
         await (i % 10 === 0 ? cluster.advance(1) : undefined);
       }
-      await cluster.advance(2000);
-      expect(state()).toEqual(before);
+      await cluster.throughout(2000, () => expect(state()).toEqual(before));
     };
     await playBack();
     for (const node of cluster.nodes) {
@@ -90,8 +89,10 @@ it('a client reaches no port of a member except ingress', () =>
       await add(log, 100),
       await add(archive, 10),
     ];
-    await cluster.advance(2000);
-    expect(publications.map(({ isConnected }) => isConnected)).toEqual([true, false, false, false]);
+    await cluster.until(() => publications[0]?.isConnected === true);
+    await cluster.throughout(2000, () =>
+      expect(publications.map(({ isConnected }) => isConnected)).toEqual([true, false, false, false]),
+    );
     const refusals = follower.errors.filter(({ message }) => message.includes('it is a client'));
     expect(refusals.map(({ message }) => /localPort=(\d+)/.exec(message)?.[1]).sort()).toEqual(
       [consensus, log, archive].map((endpoint) => endpoint?.split(':')[1]).sort(),
@@ -127,8 +128,7 @@ it('a client cannot have the leader write to a member, or answer without securit
       });
     }
     // The leader looks only for the key of the client, so the follower drops its handshake.
-    await cluster.advance(2000);
-    expect([cluster.entryCount, follower.errors]).toEqual([entryCount, []]);
+    await cluster.throughout(2000, () => expect([cluster.entryCount, follower.errors]).toEqual([entryCount, []]));
     await cluster.until(() => hasReported(cluster.leader as SimulatedNode, 'asks for replies over IPC'));
     await cluster.until(() => tap.seen.some(({ target }) => target.port === 7000));
     expect(tap.seen.filter(({ content }) => content[4] !== 0xae)).toEqual([]);

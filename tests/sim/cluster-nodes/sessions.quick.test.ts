@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sessions between the real client and real members. */
+
 import { once } from 'node:events';
 import { ALLOW_ALL_AUTHENTICATOR, type Authenticator, NULL_CREDENTIALS, type Publication } from '@aeron/client';
 import type { ClusterClientOptions } from '@aeron/cluster';
+import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
@@ -83,7 +85,8 @@ it('a stranger who guesses the id of a session can neither answer its challenge,
     const forge = forger(cluster, await admin.aeron.addExclusivePublication(ingressOf(0), 101));
     await forge('SessionMessageHeader', { timestamp: 0n });
     await forge('AdminRequest', { requestType: AdminRequestType.SNAPSHOT, payload: new Uint8Array(0) });
-    await cluster.advance(300);
+    await cluster.until(() => hasReported(node, 'another publication'));
+    await cluster.throughout(300, () => expect(node.counter('SNAPSHOT_COUNT')?.get()).toBe(0));
     await forge('SessionCloseRequest');
     expect({
       messages: node.service.count,
@@ -228,10 +231,9 @@ it('a suspension holds messages back, and costs no session', () =>
     const node = await cluster.awaitLeader();
     const client = await cluster.connect();
     node.counter('CONTROL_TOGGLE')?.set(TOGGLE.SUSPEND);
-    await cluster.advance(50);
+    await cluster.until(() => node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SUSPENDED);
     const answer = count(client);
-    await cluster.advance(2000);
-    expect(node.service.count).toBe(0);
+    await cluster.throughout(2000, () => expect(node.service.count).toBe(0));
     node.counter('CONTROL_TOGGLE')?.set(TOGGLE.RESUME);
     expect(await answer).toBe(1);
     expect(node.counter('CLIENT_TIMEOUTS')?.get()).toBe(0);

@@ -29,7 +29,7 @@ it('clients are served during a snapshot in the background, which counts only wh
     await count(client);
     gate = cluster.advance(3000);
     await cluster.until(() => cluster.requestSnapshot());
-    await cluster.advance(200);
+    await cluster.until(() => !isReady(leader));
     expect(await count(client)).toBe(2);
     expect([snapshotCount(leader), isReady(leader)]).toEqual([0, false]);
     await cluster.until(() => isReady(leader));
@@ -42,8 +42,8 @@ it('clients are served during a snapshot in the background, which counts only wh
     cluster.leader?.counter('CONTROL_TOGGLE')?.set(TOGGLE.SHUTDOWN);
     await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
     await cluster.recover();
-    await cluster.advance(200);
-    expect(cluster.nodes.map(snapshotCount)).toEqual([0, 0, 0]); // a replay would take a missing snapshot again
+    // a replay would take a missing snapshot again
+    await cluster.throughout(200, () => expect(cluster.nodes.map(snapshotCount)).toEqual([0, 0, 0]));
   });
 });
 

@@ -11,10 +11,12 @@ function service() {
   let cluster: Cluster;
   return {
     expired: [] as (number | bigint)[],
+    isScheduled: false,
     onStart(started: Cluster) {
       cluster = started;
     },
     onSessionMessage(_session: unknown, time: number) {
+      this.isScheduled = true;
       for (const [index, id] of KEPT.entries()) {
         cluster.scheduleTimer(id, time + DELAY_MS + index);
         cluster.scheduleTimer(id - 1n, time + DELAY_MS);
@@ -32,11 +34,11 @@ it('timers keep all 64 bits of their ids in requests, snapshot and log', () =>
   simulate({ service, nodes: 1 }, async (cluster) => {
     const node = await cluster.awaitLeader();
     await (await cluster.connect()).offerAsync('schedule');
-    await cluster.advance(100);
+    await cluster.until(() => node.service.isScheduled);
     await cluster.snapshot();
     await node.stop();
     node.start();
     await cluster.awaitLeader();
-    await cluster.advance(DELAY_MS);
+    await cluster.until(() => node.service.expired.length >= KEPT.length);
     expect(node.service.expired).toEqual(KEPT);
   }));

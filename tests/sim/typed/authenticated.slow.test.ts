@@ -45,9 +45,7 @@ it('queries pass the log, also after a failover, and an upgrade begins', () =>
       expect([await client.balance('a'), cluster.entryCount]).toEqual([999n, entryCount]);
 
       cluster.nodes.forEach((node) => void deploy(node, bankV2));
-      while ((await client.status()).version < 2) {
-        await cluster.advance(100);
-      }
+      await cluster.poll(async () => (await client.status()).version >= 2);
       expect(await client.migrations()).toBe(1);
     },
   ));
@@ -65,8 +63,7 @@ it('nobody else can ask a query in the name of a session', () =>
     channel.put('endpoint', endpoints?.get(0) as string);
     const forger = await victim.aeron.addExclusivePublication(String(channel), victim.config.settings.ingressStreamId);
     await forger.offerAsync([header.buffer, query]);
-    await cluster.advance(500);
-    expect(answers).toHaveLength(0);
+    await cluster.throughout(500, () => expect(answers).toHaveLength(0));
     victim.offerQuery(query);
     await cluster.until(() => answers.length === 1);
   }));

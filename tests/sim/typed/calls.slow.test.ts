@@ -18,6 +18,13 @@ function muteCluster(cluster: SimulatedCluster): void {
   }
 }
 
+/** Waits until all members have applied this many more entries. */
+async function untilApplied(cluster: SimulatedCluster, count: number): Promise<void> {
+  const goal = cluster.entryCount + count;
+  await cluster.until(() => cluster.entryCount >= goal);
+  await cluster.settle();
+}
+
 describe('a command', () => {
   it('gives typed results and errors, and leaves nothing behind when it fails', async () => {
     await simulateService({ service: bankV1, nodes: 1 }, async ({ connect }) => {
@@ -54,7 +61,7 @@ describe('a command', () => {
     await simulateService({ service, allowsServiceErrors: true }, async ({ cluster, connect }) => {
       const client = await connect();
       const results = await Promise.allSettled([client.put('a'), client.put('b'), client.crash(), client.put('c')]);
-      await cluster.advance(100);
+      await cluster.advance(100); // the timer of the failed call would have fired
       expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected', 'fulfilled']);
       expect(results[2]).toMatchObject({ reason: notApplied('HANDLER_FAILED') });
       expect(await client.all()).toBe('a,1 b,1 c,1');
@@ -69,7 +76,8 @@ describe('a command', () => {
       const firstSessionId = client.cluster.session?.clusterSessionId;
       muteCluster(cluster);
       const first = client.transfer(pay(1));
-      await cluster.advance(100);
+      await untilApplied(cluster, 1);
+      await cluster.advance(1); // so that the command is older than the kill
       const killedAtMs = client.cluster.config.platform.clock.epochMs();
       cluster.leader?.kill();
       cluster.heal();
@@ -78,7 +86,7 @@ describe('a command', () => {
 
       muteCluster(cluster);
       const second = client.transfer(pay(2));
-      await cluster.advance(100);
+      await untilApplied(cluster, 1);
       await cluster.snapshot();
       cluster.nodes.forEach((node) => void node.losePower());
       await cluster.recover();
@@ -138,11 +146,10 @@ describe('a command', () => {
       await other.transfer(pay(2));
       muteCluster(cluster);
       const unanswered = other.transfer(pay(3));
-      await cluster.advance(100); // it is applied before the next registration
-      await cluster.advance(10); // two clients have no order, and this command must run before its caller is forgotten
+      await untilApplied(cluster, 1); // two clients have no order, and this command must run before its caller is forgotten
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
       const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
-      await cluster.advance(100);
+      await untilApplied(cluster, 2);
       cluster.leader?.kill();
       cluster.heal();
       expect(registration).toBeGreaterThan(0);
@@ -216,8 +223,9 @@ describe('a query', () => {
       cluster.partition(deposed);
       await writer.transfer(pay(2));
       const read = reader.applied(2);
-      await cluster.advance(500);
-      expect([deposed.role, reader.cluster.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]);
+      await cluster.throughout(500, () =>
+        expect([deposed.role, reader.cluster.session?.leaderMemberId]).toEqual(['LEADER', deposed.id]),
+      );
       cluster.heal();
       expect(await read).toBe(1);
     });
@@ -278,8 +286,8 @@ describe('events', () => {
       await cluster.advance(100);
       const { entryCount } = cluster;
       abort.abort('enough');
-      await cluster.advance(500);
-      expect([cluster.entryCount, await aborted]).toEqual([entryCount, 'enough']);
+      await cluster.throughout(500, () => expect(cluster.entryCount).toBe(entryCount));
+      expect(await aborted).toBe('enough');
       await client.transfer(pay(1));
       cluster.leader?.kill();
       await Promise.all([client.transfer(pay(2)), client.transfer(pay(3))]);

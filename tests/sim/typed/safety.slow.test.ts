@@ -49,7 +49,7 @@ describe('a leader that differs', () => {
       const { leader } = simulation.cluster;
       onLeader(() => 2);
       await client.pay(100);
-      await simulation.cluster.advance(2000);
+      await simulation.cluster.until(() => leader?.errors.join().includes('diverged') === true, 2000);
       expect([leader?.errors.join(), await client.total()]).toEqual([expect.stringContaining('diverged'), 100]);
     }));
 });
@@ -82,8 +82,8 @@ it('a query that a client puts into the log runs only on the leader', () => {
     const client = await connect();
     await client.cluster.offerAsync(Buffer.from(encode([2, 99, 'count', ''])));
     await expect(client.count(7 as never)).rejects.toMatchObject({ data: [{ expected: 'string' }] });
-    await cluster.advance(300);
-    expect(count).toBe(1);
+    await cluster.until(() => count > 0);
+    await cluster.throughout(300, () => expect(count).toBe(1));
   });
 });
 

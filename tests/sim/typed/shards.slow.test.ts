@@ -68,9 +68,7 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
           const lasts = await Promise.all(shards.map((shard, id) => shard.lastReceived(1 - id)));
           return lasts.reduce((sum, last) => sum + (last?.sequence ?? 0), 0);
         };
-        while ((await deliveredCount()) < counts.crossing) {
-          await cluster.advance(100);
-        }
+        await cluster.poll(async () => (await deliveredCount()) >= counts.crossing);
         isOver = true;
       };
       await Promise.all([check(), ...[0, 0, 1, 1].map(keepRelay)]);

@@ -105,8 +105,7 @@ it('answers without an entry in the log, tells a growing age without a leader, a
     expect(() => second.cluster.offer('x')).toThrow('only queries');
     await expect(second.cluster.members()).rejects.toThrow('only queries');
     await second.close();
-    await cluster.advance(500);
-    expect(positions()).toEqual(before);
+    await cluster.throughout(500, () => expect(positions()).toEqual(before));
     for (const voter of voters) {
       await expect(connectStandby(voter)).rejects.toMatchObject({ code: 'CLUSTER_NOT_STANDBY' });
     }
@@ -120,7 +119,7 @@ it('answers without an entry in the log, tells a growing age without a leader, a
     }
     await expect(reader.count(undefined, { maxAgeMs: 10_000 })).rejects.toMatchObject({ code: 'TOO_OLD' });
     await cluster.recover();
-    await cluster.advance(1000);
+    await cluster.poll(async () => (await reader.status()).ageMs <= IDLE_AGE_MS / 2);
     await reader.status({ maxAgeMs: IDLE_AGE_MS });
     expect(reader.cluster.session?.clusterSessionId).toBe(clusterSessionId);
   }));
@@ -132,7 +131,7 @@ it('shows nothing that is not committed, and takes no deposed leader for a proof
     const leader = await cluster.awaitLeader();
     cluster.partition(leader, standby);
     const cutMs = cluster.nowMs;
-    await cluster.advance(20);
+    await cluster.advance(20); // datagrams from before the cut arrive
     await expect(client.add(undefined, { timeoutMs: 100 })).rejects.toMatchObject({ code: 'TIMEOUT' });
     while (cluster.nowMs < cutMs + 4000) {
       const { value, ageMs } = await reader.count();
@@ -352,8 +351,7 @@ describe('security', () => {
       channel.put('endpoint', endpoints?.get(0) as string);
       const forger = await victim.aeron.addExclusivePublication(`${channel}`, victim.config.settings.ingressStreamId);
       await forger.offerAsync([header.buffer, query]);
-      await cluster.advance(500);
-      expect(answers).toHaveLength(0);
+      await cluster.throughout(500, () => expect(answers).toHaveLength(0));
       victim.offerQuery(query);
       await cluster.until(() => answers.length === 1);
     }));
@@ -383,7 +381,7 @@ describe('security', () => {
       const silent = await connectStandby(standby, { keepAliveIntervalNs: 60e9 });
       silent.cluster.on('sessionLost', ({ message }) => reasons.push(message));
       reasons.length = 0;
-      await cluster.advance(12_000);
+      await cluster.until(() => reasons.length > 0, 12_000);
       expect(reasons).toEqual([expect.stringContaining('TIMEOUT')]);
     }));
 

@@ -22,9 +22,7 @@ describe('an upgrade', () => {
       const [a, b, c] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
       const client = await connect();
       const readyCount = async (count: number) => {
-        while ((await client.status()).readyMembers.length !== count) {
-          await cluster.advance(100);
-        }
+        await cluster.poll(async () => (await client.status()).readyMembers.length === count);
       };
       await client.transfer(pay(1, 1000n)); // version 2 would refuse it, because of the fee
       deploy(a, bankV2);
@@ -136,9 +134,7 @@ describe('an upgrade', () => {
       }
       await expect(client.activate(2)).rejects.toMatchObject({ code: 'NOT_READY' });
       await rollOut(second);
-      while ((await client.status()).readyMembers.length < 3) {
-        await cluster.advance(100);
-      }
+      await cluster.poll(async () => (await client.status()).readyMembers.length >= 3);
       await rollOut(first);
       expect((await client.status()).version).toBe(1);
       await rollOut(second);
@@ -162,10 +158,7 @@ describe('an upgrade', () => {
             deploy(node, release);
             await cluster.settle();
           }
-          // Each member announces its version through a client session. If the leader is killed while it connects, the
-          // member tries another one only after 3 s, so the wait must be longer than that.
-          await cluster.advance(4000);
-          expect((await client.status()).readyMembers).toHaveLength(readyCount);
+          await cluster.poll(async () => (await client.status()).readyMembers.length === readyCount);
         };
         await rollOut(second, 3);
         await rollOut(bankV1, 0);
@@ -186,8 +179,10 @@ describe('an upgrade', () => {
           );
         }
       }
-      await cluster.advance(500);
-      expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([undefined, undefined, undefined]);
+      await cluster.until(() => /announcement of a version is ignored/.test(cluster.leader?.errors.join() ?? ''));
+      await cluster.throughout(500, () =>
+        expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([undefined, undefined, undefined]),
+      );
       expect(await client.status()).toMatchObject({ version: 1, readyMembers: [] });
       expect(cluster.leader?.errors.join()).toMatch(/announcement of a version is ignored.*secret/);
     });

@@ -9,6 +9,8 @@ const A = '10.0.0.1';
 const B = '10.0.0.2';
 const C = '10.0.0.3';
 const MESSAGES = 300;
+/** By default the fastest receiver sets the pace. These terms hold a whole transfer, so that a receiver that lags can still get it. */
+const LONG_TERMS = '|term-length=2m';
 const CHANNEL_TO_B = `aeron:udp?endpoint=${B}:40123`;
 
 /** Moves the messages of one producer to all consumers. */
@@ -45,7 +47,8 @@ function expectNoErrors(...all: UdpNode[]): void {
 describe('a unicast channel', () => {
   it('delivers a stream from one driver to another', async () => {
     const [world, a, b] = (await nodes(1, 'a', 'b')) as [UdpWorld, UdpNode, UdpNode];
-    const subscription = world.addSubscription(b, CHANNEL_TO_B);
+    // With a window of half a term, the padding at the end of a term can count as an overrun, and is then sent again.
+    const subscription = world.addSubscription(b, `${CHANNEL_TO_B}|rcv-wnd=16k`);
     const publication = world.addPublication(a, CHANNEL_TO_B);
     connect(world, publication, subscription);
     transfer(world, new Producer(publication), [new Consumer(subscription)]);
@@ -70,7 +73,7 @@ describe('a unicast channel', () => {
     });
     expect(consumer.count).toBe(3);
     subscription.close();
-    world.elapse(25_000);
+    world.elapse(25_000); // all that lingers must be gone within this time
     for (const node of [a, b]) {
       expect([1, 2, 3, 4, 5, 6, 7, 9, 12, 13, 14, 19, 20].flatMap((type) => node.labelsOf(type))).toEqual([]);
       expect(node.counters.getCounterValue(SystemCounterId.FREE_FAILS)).toBe(0);
@@ -132,7 +135,7 @@ describe('a multicast channel', () => {
     const [world, a, b, c] = (await nodes(10, 'a', 'b', 'c')) as [UdpWorld, UdpNode, UdpNode, UdpNode];
     const channel = 'aeron:udp?endpoint=224.20.30.39:40456|interface=10.0.0.0/16';
     const subscriptions = [b, c].map((node) => world.addSubscription(node, channel));
-    const publication = world.addPublication(a, channel);
+    const publication = world.addPublication(a, channel + LONG_TERMS);
     connect(world, publication, ...subscriptions);
     transfer(
       world,
@@ -150,7 +153,7 @@ describe('multi-destination cast', () => {
     const subscriptions = [b, c].map((node, index) =>
       world.addSubscription(node, `aeron:udp?endpoint=10.0.0.${index + 2}:0|${control}|control-mode=dynamic`),
     );
-    const publication = world.addPublication(a, `aeron:udp?${control}|control-mode=dynamic`);
+    const publication = world.addPublication(a, `aeron:udp?${control}|control-mode=dynamic${LONG_TERMS}`);
     connect(world, publication, ...subscriptions);
     const consumers = subscriptions.map((subscription) => new Consumer(subscription));
     transfer(world, new Producer(publication), consumers);
@@ -173,7 +176,7 @@ describe('multi-destination cast', () => {
     transfer(world, producer, consumers, 100);
     await world.settle('removal by id', publication.removeDestination(idOfB as number));
     await world.settle('removal', publication.removeDestination(ends[1]));
-    world.elapse(50);
+    world.until('no destinations', () => a.valuesOf(18)[0] === 0);
     expect(a.valuesOf(18)).toEqual([0]);
     expectNoErrors(a, b, c);
   });

@@ -50,11 +50,10 @@ it('refuses each kind of socket that listens, if security is required', async ()
   world.addSubscription(node, 'aeron:udp?endpoint=127.0.0.1:4000');
   const subscription = world.addSubscription(node, 'aeron:udp?control-mode=manual');
   const adding = subscription.addDestination('aeron:udp?endpoint=10.0.0.1:4000');
-  world.elapse(50);
-  await expect(adding).rejects.toThrow(REFUSAL);
+  await expect(world.settle('refusal', adding)).rejects.toThrow(REFUSAL);
 
   const gossip = await start({ securityRequired: true, resolverName: 'a', resolverInterface: '0.0.0.0:8050' });
-  gossip.world.elapse(50);
+  gossip.world.until('refusal', () => gossip.node.errors.length > 0);
   expect(gossip.node.errors).toEqual([expect.stringContaining(REFUSAL)]);
 });
 

@@ -217,8 +217,7 @@ describe('the end of a stream', () => {
     const startNs = world.world.nowNs;
     world.until('image gone', () => subscription.imageCount === 0, 30_000);
     expect((world.world.nowNs - startNs) / 1e6).toBeGreaterThan(9_900);
-    world.elapse(25_000);
-    expect(b.labelsOf(5)).toEqual([]);
+    world.until('counters gone', () => b.labelsOf(5).length === 0, 25_000);
   });
 
   it('releases all resources of a dead client', async () => {
@@ -226,12 +225,12 @@ describe('the end of a stream', () => {
     const subscription = world.addSubscription(b, CHANNEL);
     const publication = world.addPublication(a, CHANNEL);
     world.until('connection', () => publication.isConnected && subscription.isConnected);
-    world.elapse(15_000);
+    world.elapse(15_000); // longer than the liveness timeout of an image
     expect(subscription.isConnected).toBe(true);
     for (const node of [a, b]) {
       node.abandonClient();
     }
-    world.elapse(35_000);
+    world.elapse(35_000); // clients, streams and their lingering must time out within this time
     for (const node of [a, b]) {
       expect([1, 2, 3, 4, 5, 6, 7, 9, 11, 12, 13, 14, 19, 20].flatMap((type) => node.labelsOf(type))).toEqual([]);
       expect(node.system(SystemCounterId.CLIENT_TIMEOUTS)).toBe(1);

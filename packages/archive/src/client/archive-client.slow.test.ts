@@ -36,11 +36,16 @@ describe('an ArchiveClient', () => {
     stage.host.disk.faults.failNext({ pathIncludes: '.rec' }, 'ENOSPC');
     publication.offer('lost');
     await stage.settle(once(other, 'requestError'));
-    await stage.advance(3000, 10);
-    expect(states).toEqual([
-      [true, 1],
-      [false, 1],
-    ]);
+    await stage.until(() => states.length >= 2, undefined, 10);
+    await stage.throughout(
+      3000,
+      () =>
+        expect(states).toEqual([
+          [true, 1],
+          [false, 1],
+        ]),
+      10,
+    );
     const [late] = await stage.settle(once(await connect(), 'storageSpace'));
     expect(late).toMatchObject({ isLow: false, failedRecordingCount: 1 });
   });

@@ -197,6 +197,15 @@ export class ArchiveStage {
     }
   }
 
+  /** As `until`, for a condition that has to ask the archive. */
+  async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
+    for (const endNs = this.world.nowNs + limitMs * NS_PER_MS; !(await this.settle(condition())); await this.tick()) {
+      if (this.world.nowNs > endNs) {
+        throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
+      }
+    }
+  }
+
   /** Shows that nothing happens for a while: lets time pass, and calls `check` after each step. */
   async throughout(durationMs: number, check: () => void, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {

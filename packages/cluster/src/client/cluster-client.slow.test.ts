@@ -255,7 +255,7 @@ describe('a ClusterClient', () => {
 
   it('shows that it is alive while it sends nothing', async () => {
     await connected();
-    await stage.advance(5000, 5);
+    await stage.advance(5000, 5); // the rate is the subject
     expect(first().keepAliveCount).toBeGreaterThanOrEqual(4);
     expect(first().keepAliveCount).toBeLessThanOrEqual(6);
   });

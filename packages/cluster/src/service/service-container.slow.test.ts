@@ -99,8 +99,7 @@ describe('a service container', () => {
     module.message(1, 'two');
     module.commit(position);
     await module.until(() => service.list.length === 1);
-    await stage.advance(100);
-    expect(service.list).toEqual(['one']);
+    await stage.throughout(100, () => expect(service.list).toEqual(['one']));
     expect(service.cluster).toMatchObject({ logPosition: position, time: module.time - 1, role: 'LEADER' });
     module.commit();
     await module.until(() => service.list.length === 2);
@@ -111,9 +110,10 @@ describe('a service container', () => {
     module.join({ logSessionId: 99 }); // this log does not exist
     module.join();
     expect(await module.awaitAck(3)).toMatchObject({ ackId: 3 });
-    await stage.advance(100);
-    expect(module.acks).toHaveLength(4);
-    expect(errors).toEqual([]);
+    await stage.throughout(100, () => {
+      expect(module.acks).toHaveLength(4);
+      expect(errors).toEqual([]);
+    });
   });
 
   it('sends every request in order, however slow the consensus module is', async () => {
@@ -131,8 +131,7 @@ describe('a service container', () => {
       module.message(1, `m${i}`);
     }
     module.commit();
-    await stage.advance(500);
-    expect(service.list.length).toBeLessThan(5);
+    await stage.throughout(500, () => expect(service.list.length).toBeLessThan(5));
     module.isReading = true;
     await module.until(() => module.requests.length === 55);
     const expected = [0, 1, 2, 3, 4].flatMap((m) => [
@@ -202,8 +201,7 @@ describe('a service container', () => {
   it('does no background work before the service has started', async () => {
     const doBackgroundWork = jest.fn(() => 0);
     await launch({ onSessionMessage: () => undefined, doBackgroundWork });
-    await stage.advance(10);
-    expect(doBackgroundWork).not.toHaveBeenCalled();
+    await stage.throughout(10, () => expect(doBackgroundWork).not.toHaveBeenCalled());
   });
 
   it('offers the same bytes, and refuses the same messages, with and without back pressure', async () => {
@@ -284,7 +282,7 @@ describe('a service container', () => {
     await launch(service);
     await module.awaitAck(0);
     await module.openLog({ logSessionId: 1234 });
-    await stage.advance(11_000, 10);
+    await stage.until(() => errors.length > 0, 11_000, 10);
     expect(errors[0]).toContain('trying again');
     module.join();
     await module.awaitAck(1);

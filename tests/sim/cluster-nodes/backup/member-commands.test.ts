@@ -82,8 +82,9 @@ describe('cluster-tool', () => {
           platform: stage.cluster.world.platform('node0'),
           aeronDirectoryName: '/dev/shm/aeron',
         });
-        await stage.cluster.advance(1000);
-        await archive.purgeRecording(stage.entries('node0', DIRECTORY).at(-1)?.recordingId ?? -1);
+        const recordingId = stage.entries('node0', DIRECTORY).at(-1)?.recordingId ?? -1;
+        await stage.cluster.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
+        await archive.purgeRecording(recordingId);
         expect(await on(stage, 0, 'validate-recording-log')).toMatch(/^0 /);
         await stage.cluster.until(() => countOf(stage, 'SNAPSHOT') === 1);
         expect(await on(stage, 0, 'abort')).toMatch(/^0 /);
@@ -132,8 +133,10 @@ describe('a member', () => {
         await announce({ archiveEndpoint: 'node0:9001', recordingId: 99 });
         await announce({ logPosition: 2 * logPosition });
         expect(String(await announce({ archiveEndpoint: 'a:1|mtu=32' }))).toContain('invalid StandbySnapshot');
-        await cluster.advance(1000);
-        expect([countOf(stage, 'STANDBY_SNAPSHOT'), countOf(stage, 'SNAPSHOT')]).toEqual([4, 2]);
+        await cluster.until(() => countOf(stage, 'STANDBY_SNAPSHOT') >= 4);
+        await cluster.throughout(1000, () =>
+          expect([countOf(stage, 'STANDBY_SNAPSHOT'), countOf(stage, 'SNAPSHOT')]).toEqual([4, 2]),
+        );
         await (when === 'when asked' ? on(stage, 0, 'replicate-standby-snapshot') : restart());
         await cluster.until(() => countOf(stage, 'SNAPSHOT') === 4);
         expect(String(cluster.nodes[0]?.errors)).toContain('archiveEndpoint=node0:9001');

@@ -95,7 +95,7 @@ describe('a named consumer', () => {
     const second = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await publish(second, 'b');
     second.publication.close();
-    await stage.advance(100);
+    await stage.poll(async () => (await archive.getStopPosition(second.recording.recordingId)) >= 0);
     expect(await consume(2)).toEqual(['a', 'b']);
   });
 
@@ -106,9 +106,7 @@ describe('a named consumer', () => {
       const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
       await publish(recorded, text);
       recorded.publication.close();
-      while ((await stage.settle(archive.getStopPosition(recorded.recording.recordingId))) === -1) {
-        await stage.advance(100);
-      }
+      await stage.poll(async () => (await archive.getStopPosition(recorded.recording.recordingId)) >= 0);
     };
     await record('a');
     await consume(1, { onError });

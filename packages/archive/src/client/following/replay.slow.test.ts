@@ -77,7 +77,7 @@ describe('the messages of a recording', () => {
     for (let round = 0; round < 10; round++) {
       await publish(10);
       publication.close();
-      await stage.advance(500);
+      await stage.poll(async () => (await archive.getStopPosition(recordingId)) >= 0);
       ({ publication } = await stage.settle(archive.resumeRecording(recordingId)));
     }
     expect(await stage.settle(reading)).toEqual(upTo(100));
@@ -153,7 +153,7 @@ describe('the messages of a recording', () => {
       expect(numbers[0]).toBeLessThanOrEqual(index);
       expect(isOlderByASecond(numbers[0] ?? 0, time)).toBe(false);
     }
-    await stage.advance(1000);
+    await stage.advance(1000); // longer than the resolution of the time index
     expect(await stage.settle(read({ from: new Date(archive.config.platform.clock.epochMs()) }))).toEqual([]);
   });
 

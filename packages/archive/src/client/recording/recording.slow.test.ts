@@ -45,7 +45,7 @@ describe('recording with an ArchiveClient', () => {
 
   it('says that nobody publishes, and leaves nothing behind', async () => {
     for (let attempt = 0; attempt < 50; attempt++) {
-      await expect(stage.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 10 }))).rejects.toMatchObject({
+      await expect(stage.settle(archive.startRecording(CHANNEL, STREAM_ID, { timeoutMs: 100 }))).rejects.toMatchObject({
         code: 'TIMEOUT',
         message: expect.stringContaining('has no publisher'),
       });

@@ -8,10 +8,11 @@ describe('an archive that starts', () => {
     const replicationChannel = `aeron:udp?endpoint=${host}:9000`;
     const stage = await ArchiveStage.open({ replicationChannel });
     await stage.until(() => stage.errors.length > 0);
-    await stage.advance(20);
-    expect(messagesOf(stage)).toEqual([
-      expect.stringContaining(`aeron.archive.replication.channel=${replicationChannel}`),
-    ]);
+    await stage.throughout(20, () =>
+      expect(messagesOf(stage)).toEqual([
+        expect.stringContaining(`aeron.archive.replication.channel=${replicationChannel}`),
+      ]),
+    );
   });
 
   it('accepts the name of its machine, and points out a response channel that others cannot reach', async () => {
@@ -22,7 +23,8 @@ describe('an archive that starts', () => {
       replicationResponseChannel: 'aeron:udp?endpoint=localhost:0',
       notice: (text) => notices.push(text),
     });
-    await stage.advance(100);
+    await stage.until(() => notices.length > 0);
+    await stage.advance(100); // no second notice and no error may follow
     expect(notices).toEqual([expect.stringContaining('control.response.channel=aeron:udp?endpoint=localhost:0')]);
     expect(stage.errors).toEqual([]);
   });
@@ -31,10 +33,9 @@ describe('an archive that starts', () => {
     const stage = await ArchiveStage.open({ archiveId: '7' });
     stage.killArchive();
     await stage.startArchive();
-    await stage.advance(61_000, 250);
-    expect(stage.errors).toEqual([]);
+    await stage.throughout(61_000, () => expect(stage.errors).toEqual([]), 250);
     await stage.startOtherArchive({ archiveId: '7', controlChannelEnabled: false, localControlStreamId: 11 });
-    await stage.advance(61_000, 250);
+    await stage.advance(61_000, 250); // the check runs once a minute
     expect(messagesOf(stage)).toEqual([expect.stringContaining('has the same id')]);
   });
 });

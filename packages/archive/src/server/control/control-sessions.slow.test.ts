@@ -89,9 +89,10 @@ describe('authentication', () => {
     });
     const client = await RawArchiveClient.open(stage);
     await client.challengeTo(client.offerConnect());
-    await stage.advance(500);
-    client.poll();
-    expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
+    await stage.throughout(500, () => {
+      client.poll();
+      expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
+    });
   });
 
   it('takes one answer for each challenge', async () => {
@@ -101,8 +102,7 @@ describe('authentication', () => {
     for (const answer of ['guess', 'answer']) {
       client.send('ChallengeResponse', { encodedCredentials: bytes(answer) });
     }
-    await stage.advance(100);
-    client.poll();
+    await stage.until(() => client.poll() === 0 && client.received.some(({ name }) => name === 'ControlResponse'));
     expect(client.received.find(({ name }) => name === 'ControlResponse')).toMatchObject({
       fields: { errorMessage: 'authentication rejected' },
     });

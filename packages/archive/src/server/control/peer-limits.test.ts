@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { Aeron } from '@aeron/client';
 import { ControlResponseCode, SourceLocation } from '@aeron/codecs/archive';
 import { type LimitName, limitLabel } from '@aeron/codecs/internal';
+import { wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { AERON_DIRECTORY, ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
@@ -16,7 +18,16 @@ async function openScene(options: Parameters<typeof ArchiveStage.open>[0]) {
   const local = await RawArchiveClient.connect(stage);
   const routeFrom = async (host: string) => {
     const place = { aeronDirectoryName: AERON_DIRECTORY, platform: stage.world.platform(host) };
-    stage.invoke((await MediaDriver.launch({ ...place, threadingMode: 'INVOKER', environment: {} })).invoker);
+    stage.invoke(
+      (
+        await MediaDriver.launch({
+          ...place,
+          platform: wokenPlatform(stage.world.platform(host)),
+          threadingMode: 'INVOKER',
+          environment: {},
+        })
+      ).invoker,
+    );
     return {
       aeron: Aeron.connectNow(place),
       requestChannel: `aeron:udp?endpoint=${stage.host.name}:8010|term-length=64k`,
@@ -72,7 +83,6 @@ describe('a peer at its limit is refused, and another one is served', () => {
     expect(await replay(greedy)).toMatchObject(refusal('aeron.archive.peer.max.replays'));
     expect(await replay(other)).toMatchObject(OK);
     await greedy.ask('StopAllReplaysRequest', { recordingId });
-    await stage.advance(50);
     expect(await replay(greedy)).toMatchObject(OK);
     expect([refusalCount('RECORDINGS'), refusalCount('REPLAYS')]).toEqual([1, 1]);
   });
@@ -90,14 +100,16 @@ describe('a peer at its limit is refused, and another one is served', () => {
     });
     expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(refusal('too many replay tokens'));
     expect(await other.request('ReplayTokenRequest', {})).toMatchObject(OK);
-    await stage.advance(1000, 50);
+    await stage.advance(1000, 50); // the tokens expire
     expect(await greedy.request('ReplayTokenRequest', {})).toMatchObject(OK);
 
     const errorCount = stage.errors.length;
     for (const client of [...Array<RawArchiveClient>(30).fill(greedy), other]) {
       await stage.until(() => client.trySend('KeepAliveRequest', { controlSessionId: -5 }));
     }
-    await stage.advance(50);
-    expect([stage.errors.length - errorCount, refusalCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]);
+    await stage.until(() => stage.errors.length - errorCount >= 21 && refusalCount('ARCHIVE_WARNINGS') >= 10);
+    await stage.throughout(50, () =>
+      expect([stage.errors.length - errorCount, refusalCount('ARCHIVE_WARNINGS')]).toEqual([21, 10]),
+    );
   });
 });

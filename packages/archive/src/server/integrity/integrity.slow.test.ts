@@ -121,8 +121,8 @@ describe('a commit', () => {
       await stage.settle(member.client.awaitRecorded(0, publication.offer(text)));
     }
     expect(syncs.splice(0)).toEqual(texts.map(() => '0-0.rec'));
-    await stage.advance(5 * CONFIRMATION_MS);
-    expect(syncs).toEqual(['0.commit']);
+    await stage.until(() => syncs.length > 0);
+    await stage.throughout(4 * CONFIRMATION_MS, () => expect(syncs).toEqual(['0.commit']));
   });
 
   it('is not confirmed if its sync fails', async () => {
@@ -203,7 +203,7 @@ describe('a lack of file descriptors', () => {
     await stage.settle(member.client.tryStopRecordingByIdentity(0));
     await stage.advance(20);
     stage.host.disk.faults.onCall = undefined;
-    await stage.advance(11_000, 50);
+    await stage.advance(11_000, 50); // longer than the interval of the scrub
     expect(errorHandler.mock.calls.join()).not.toContain('damage');
   });
 
@@ -323,7 +323,7 @@ describe('damage', () => {
     flip('0-0.rec', 40);
     member.plant('archive.catalog', undefined);
     member.plant('0.commit', undefined);
-    await stage.advance(11_000, 50);
+    await stage.advance(11_000, 50); // longer than the interval of the scrub
     expect(await member.run(listDamage)).toMatchObject([{ intactPosition: 0 }]);
     expect([...member.copyFiles().keys()]).toEqual(expect.arrayContaining(['archive.catalog', '0.commit']));
   });

@@ -21,18 +21,22 @@ describe('the limit of recordings', () => {
   it('holds, however many publishers have come and gone', async () => {
     const stage = await ArchiveStage.open({ maxConcurrentRecordings: 3 });
     const client = await RawArchiveClient.connect(stage);
+    const signals = (count: number): Promise<void> =>
+      stage.until(
+        () => client.poll() === 0 && client.received.filter(({ fields }) => 'signal' in fields).length >= count,
+      );
     const publishers = await Promise.all(
       [1, 2, 3].map(() => stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000))),
     );
     await client.ask('StartRecordingRequest2', START);
-    await stage.advance(20);
+    await signals(3);
     const refused = await client.request('StartRecordingRequest2', { ...START, streamId: 1001 });
     expect(archiveErrorCode(Number(refused.relevantId))).toBe('MAX_RECORDINGS');
     for (const publisher of publishers) {
       publisher.close();
     }
     await client.ask('StopRecordingRequest', STREAM);
-    await stage.advance(20);
+    await signals(6);
     for (const streamId of [1001, 1002, 1003]) {
       await client.ask('StartRecordingRequest2', { ...START, streamId });
     }
@@ -51,10 +55,10 @@ it.each([0, 1, 2, 3, 4, 6, 8])('a recording can be stopped %i ms after its publi
   const isStopped = client.ask('StopRecordingRequest', STREAM);
   await isStopped;
   (await stage.settle(publishing)).close();
-  await stage.advance(20);
-  client.poll();
-  const signals = client.received.flatMap(({ fields }) => ('signal' in fields ? [fields.signal] : []));
-  expect([[], [RecordingSignal.START, RecordingSignal.STOP]]).toContainEqual(signals);
+  const signals = () => client.received.flatMap(({ fields }) => ('signal' in fields ? [fields.signal] : []));
+  await stage.advance(20); // a recording that begins late would show now
+  await stage.until(() => client.poll() === 0 && signals().length !== 1);
+  expect([[], [RecordingSignal.START, RecordingSignal.STOP]]).toContainEqual(signals());
   await client.ask('StartRecordingRequest2', START);
   expect(stage.errors).toEqual([]);
 });

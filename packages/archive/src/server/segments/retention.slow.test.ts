@@ -39,9 +39,10 @@ describe('an archive with limits', () => {
     const messages = await replayMessages(stage, client, recordingId, start);
     expect(messages.slice(1)).toEqual(messagesFrom(MESSAGES - messages.length + 1, messages.length - 1));
     expect(notices).toEqual([expect.stringMatching(/^retention deletes: recordingId=0 part=before position 524288 /)]);
-    await stage.advance(3 * INTERVAL_MS);
-    expect(segmentNames()).toHaveLength(2);
-    expect(stage.errors).toEqual([]);
+    await stage.throughout(3 * INTERVAL_MS, () => {
+      expect(segmentNames()).toHaveLength(2);
+      expect(stage.errors).toEqual([]);
+    });
   });
 
   it('deletes whole recordings by number, and only those of the given streams', async () => {
@@ -50,8 +51,7 @@ describe('an archive with limits', () => {
       await recordStream(stage, client, { messageCount: 1, streamId });
     }
     await stage.until(() => segmentNames().length < 4);
-    await stage.advance(3 * INTERVAL_MS);
-    expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']);
+    await stage.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '2-0.rec', '3-0.rec']));
   });
 
   it('keeps what is being replayed until that has ended', async () => {
@@ -85,19 +85,18 @@ describe('an archive with limits', () => {
     await recordStream(stage, client, { messageCount: 1, streamId: 7 });
     await stage.advance(3 * INTERVAL_MS);
     host.setClockBy(-stepMs);
-    await stage.advance(3 * INTERVAL_MS);
-    expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']);
-    await stage.advance(7 * INTERVAL_MS);
-    expect(segmentNames()).toEqual([]);
+    await stage.throughout(3 * INTERVAL_MS, () => expect(segmentNames()).toEqual(['0-0.rec', '1-0.rec']));
+    await stage.until(() => segmentNames().length === 0, 7 * INTERVAL_MS);
   });
 
   it('only says what it would delete in a dry run', async () => {
     const { stage, client, notices, segmentNames } = await open({ retentionMaxAgeNs: '1ms', retentionDryRun: true });
     await recordStream(stage, client, { messageCount: MESSAGES });
     await stage.until(() => notices.length > 0);
-    await stage.advance(3 * INTERVAL_MS);
-    expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
-    expect(segmentNames()).toEqual(ALL);
+    await stage.throughout(3 * INTERVAL_MS, () => {
+      expect(notices).toEqual([expect.stringMatching(/^retention would delete: recordingId=0 part=all bytes=\d+$/)]);
+      expect(segmentNames()).toEqual(ALL);
+    });
   });
 });
 

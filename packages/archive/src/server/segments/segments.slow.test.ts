@@ -108,7 +108,6 @@ describe('the beginning of a recording', () => {
     await stage.until(() => segmentNames().length === 3);
     replay.close();
     await client.ask('StopAllReplaysRequest', { recordingId });
-    await stage.advance(10);
     expect((await purge(3)).relevantId).toBe(2);
   });
 
@@ -142,9 +141,9 @@ describe('the beginning of a recording', () => {
     const replay = { recordingId, position: 0, length: -1, replayStreamId: 3000, replayToken: -1n };
     await client.ask('ReplayRequest', { ...replay, replayChannel: 'aeron:ipc' });
     const purge = { recordingId, newStartPosition: SEGMENT_LENGTH };
-    await stage.advance(5000, 10);
+    await stage.advance(5000, 10); // less than the connect timeout of the replay
     expect((await client.request('PurgeSegmentsRequest', purge)).errorMessage).toContain('replay in progress');
-    await stage.advance(6000, 10);
+    await stage.advance(6000, 10); // the rest of that timeout
     expect(await client.ask('PurgeSegmentsRequest', purge)).toBe(1);
   });
 
@@ -214,7 +213,7 @@ it('deleting many files of several recordings keeps nobody waiting', async () =>
     expect(await client.ask('PurgeRecordingRequest', { recordingId })).toBe(FILES);
   }
   const before = countFiles();
-  await stage.advance(50);
+  await stage.advance(50); // the rate is the subject
   // One in each duty cycle, or a slow disk would hold up all clients.
   expect(before - countFiles()).toBeLessThanOrEqual(50);
   expect(before - countFiles()).toBeGreaterThan(25);

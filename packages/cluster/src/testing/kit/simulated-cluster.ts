@@ -66,6 +66,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 }
 
 const CLIENT_HOST = 'clients';
+const POLL_INTERVAL_MS = 100;
 const DEFAULT_WAIT_MS = 60_000;
 
 /** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
@@ -177,6 +178,15 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
   until(condition: () => boolean, limitMs?: number): Promise<void> {
     return this.#wait(String(condition), condition, limitMs);
+  }
+
+  /** As `until`, for a condition that has to ask the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
+  async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_WAIT_MS): Promise<void> {
+    for (const endMs = this.nowMs + limitMs; !(await condition()); await this.advance(POLL_INTERVAL_MS)) {
+      if (this.nowMs >= endMs) {
+        throw new AeronError('TIMEOUT', `timed out waiting for ${condition}: limitMs=${limitMs}`);
+      }
+    }
   }
 
   /** Waits until all running members are in one term, and have applied all that any member has applied so far. */
