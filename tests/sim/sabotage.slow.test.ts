@@ -2,9 +2,12 @@
 /** Checks that the simulation detects errors: each kind of damage must make runs fail. */
 import type { LogBuffers } from '@aeron/codecs/internal';
 import { AtomicCounter } from '@aeron/core/internal';
+import { SendEndpointRegistry } from '@aeron/driver/conductor/network/send-endpoint-registry';
 import { InvariantViolation } from './model/expect.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { Simulation } from './simulation.ts';
+import { UDP_ACTIONS } from './udp/udp-actions.ts';
+import { UdpSimulation } from './udp/udp-simulation.ts';
 
 const SEEDS = 10;
 const WEIGHT = 5;
@@ -107,5 +110,54 @@ describe('the simulation detects', () => {
     }
     expect(done).toBeGreaterThan(SEEDS / 2);
     expect(noticed).toBeGreaterThan(0.7 * done); // no subscriber has read the rest
+  });
+});
+
+/** Takes out the fix of commit 27e1d526: the conductor tells the sender of a change of destinations, and does not wait for it. */
+function confirmDestinationsEarly(): void {
+  const { changeDestinations } = SendEndpointRegistry.prototype;
+  jest.spyOn(SendEndpointRegistry.prototype, 'changeDestinations').mockImplementation(function (
+    this: SendEndpointRegistry,
+    command,
+  ) {
+    const steps = changeDestinations.call(this, command);
+    steps.next();
+    steps.return(undefined);
+    return steps;
+  });
+}
+
+describe('a race between conductor and sender', () => {
+  /**
+   * These seeds have a publication with manual destinations. The first one meets the race. The others stand in for it if a change of
+   * the driver's timing moves its lags.
+   */
+  const RACE_SEEDS = [39, 1, 13, 31, 22, 29, 33, 47];
+  /** A run without faults removes more destinations while messages flow. */
+  const actions = UDP_ACTIONS.filter(({ name }) => /^(traffic|time passes|start |remove destination)/.test(name)).map(
+    (action) => ({ ...action, weight: 1 }),
+  );
+  const run = (seed: number): Promise<string> =>
+    new UdpSimulation(seed, false, actions).run().then(() => 'passed', String);
+
+  async function firstFailure(): Promise<{ seed: number; failure: string }> {
+    for (const seed of RACE_SEEDS) {
+      const failure = await run(seed);
+      if (failure !== 'passed') {
+        return { seed, failure };
+      }
+    }
+    throw new Error(`no seed has met the race: seeds=${RACE_SEEDS}`);
+  }
+
+  afterEach(() => jest.restoreAllMocks());
+
+  it('fails a fixed seed each time, and that seed passes with the fix', async () => {
+    confirmDestinationsEarly();
+    const { seed, failure } = await firstFailure();
+    expect(failure).toContain('sent to a removed destination');
+    expect(await run(seed)).toBe(failure);
+    jest.restoreAllMocks();
+    expect(await run(seed)).toBe('passed');
   });
 });

@@ -5,7 +5,7 @@
  */
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
-import { Pump, type WaitLimits } from '@aeron/client/internal';
+import { ownAeronOptions, SessionRunner, type WaitLimits } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ArchiveError } from '../errors/archive-error.ts';
 import type { RecordingFilter } from './archive-access.ts';
@@ -81,10 +81,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** The options in force. */
   readonly config: ArchiveClientConfig;
   readonly #link: ArchiveLink;
-  readonly #pump: Pump;
+  readonly #runner: SessionRunner;
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
-  #aeron: Aeron;
   #connectError: Error | undefined;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
@@ -93,15 +92,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   private constructor(config: ArchiveClientConfig, aeron: Aeron) {
     super();
     this.config = config;
-    this.#aeron = aeron;
-    this.#link = new ArchiveLink(() => this.#openAeron(), config, {
+    this.#link = new ArchiveLink(aeron, config, {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
         this.emit('connectError', error);
       },
     });
-    this.#pump = new Pump(this, config);
+    this.#runner = new SessionRunner(this, config);
   }
 
   /**
@@ -115,7 +113,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   ): Promise<ArchiveClient> {
     const { signal, ...others } = options;
     const config = resolveArchiveClientOptions(others);
-    const aeron = config.aeron ?? (await Aeron.connect({ ...aeronOptions(config), ...(signal && { signal }) }));
+    const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const client = new ArchiveClient(config, aeron);
     try {
       await client.#awaitSession(Number.POSITIVE_INFINITY, signal, () => client.#connectError);
@@ -131,7 +129,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * supplies it.
    */
   get aeron(): Aeron {
-    return this.#aeron;
+    return this.#link.aeron;
   }
 
   /** Identifies the archive among all archives; -1 if it is too old to report it. */
@@ -178,7 +176,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       try {
         const timeoutMs = Math.max((deadlineNs - clock.nanoTime()) / NS_PER_MS, 0);
         const request = requestOf(session, name, fields, { ...options, timeoutMs });
-        this.#pump.wake();
+        this.#runner.wake();
         return await request;
       } catch (error) {
         if (!isAeronError(error, 'ARCHIVE_DISCONNECTED') || !QUERIES.includes(name)) {
@@ -233,8 +231,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * ARCHIVE_DISCONNECTED if the connection is lost meanwhile.
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    this.#pump.wake();
-    const recorded = this.#aeron.poller.turns.pass(this.#recorded.wait(recordingId, position, options));
+    this.#runner.wake();
+    const recorded = this.#link.aeron.waits.turns.pass(this.#recorded.wait(recordingId, position, options));
     return this.#publications.checked(recordingId, recorded, options);
   }
 
@@ -287,7 +285,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * client have published. The error handler gets NOT_DELIVERED for each one that is left.
    */
   async close(): Promise<void> {
-    const ends = this.isConnected && this.#aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
+    const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
     if (ends.length > 0) {
       this.#closing ??= Promise.all(ends.map((end) => this.#awaitEnd(end)));
       await this.#closing;
@@ -295,10 +293,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     this.#isClosed = true;
     this.#link.close();
     this.#recorded.close();
-    this.#pump.stop();
-    if (this.config.aeron === undefined) {
-      await this.#aeron.close();
-    }
+    this.#runner.stop();
+    await this.#link.closeOwnAeron();
   }
 
   /** Like `close`, for `await using`. */
@@ -309,7 +305,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /** @internal Called by the event loop. */
   poll(): number {
     const workCount = this.#link.poll() + this.#recorded.poll();
-    this.#pump.checkConditions(); // a loop over messages also polls
+    this.#runner.checkConditions(); // a loop over messages also polls
     return workCount;
   }
 
@@ -328,7 +324,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   /** @internal */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T> {
-    return this.#pump.until(probe, limits, timeoutError);
+    return this.#runner.until(probe, limits, timeoutError);
   }
 
   /** @internal */
@@ -347,14 +343,14 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   async #awaitEnd({ recordingId, publication, position }: ReturnType<OwnPublications['ends']>[number]): Promise<void> {
-    const { deliveries } = this.#aeron;
+    const { deliveries } = this.#link.aeron;
     // A recording without a counter in this driver has stopped, so nothing more can be written.
-    const counterId = this.#aeron.isClosed
+    const counterId = this.#link.aeron.isClosed
       ? NULL_COUNTER_ID
-      : RecordingPos.findCounterIdByRecording(this.#aeron.countersReader, recordingId, this.#archiveId);
+      : RecordingPos.findCounterIdByRecording(this.#link.aeron.countersReader, recordingId, this.#archiveId);
     await deliveries.awaitOffers(publication);
     const end = Math.max(position, publication.position);
-    const aeron = this.#aeron;
+    const aeron = this.#link.aeron;
     const isWritten = (): boolean =>
       aeron.isClosed ||
       !RecordingPos.isActive(aeron.countersReader, counterId, recordingId) ||
@@ -371,13 +367,6 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
     const { platform, settings } = this.config;
     return platform.clock.nanoTime() + (timeoutMs === undefined ? settings.messageTimeoutNs : timeoutMs * NS_PER_MS);
-  }
-
-  #openAeron(): Aeron {
-    if (this.#aeron.isClosed && this.config.aeron === undefined) {
-      this.#aeron = Aeron.connectNow(aeronOptions(this.config));
-    }
-    return this.#aeron;
   }
 
   #onConnected(session: ArchiveSession): void {
@@ -419,8 +408,4 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const reason = cause === undefined ? 'the client is connecting again' : cause.message;
     return new AeronError('ARCHIVE_DISCONNECTED', `no connection to the archive: ${reason}`, { cause });
   }
-}
-
-function aeronOptions({ settings, platform, errorHandler }: ArchiveClientConfig) {
-  return { aeronDirectoryName: settings.aeronDirectoryName, clientName: settings.clientName, platform, errorHandler };
 }

@@ -2,8 +2,14 @@
 /** For tests: a media driver and an archive in one simulated world. The test lets time pass. */
 
 import { Aeron } from '@aeron/client';
-import { NS_PER_MS } from '@aeron/core/internal';
-import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld, type UnsyncedFate } from '@aeron/core/testing';
+import { NS_PER_MS, threadWatches } from '@aeron/core/internal';
+import {
+  type SimulatedHost,
+  type SimulatedPlatform,
+  SimulatedWorld,
+  type UnsyncedFate,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveOptions } from '../server/archive-options.ts';
@@ -56,7 +62,7 @@ export class ArchiveStage {
     this.#driver = await MediaDriver.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       threadingMode: 'INVOKER',
-      platform: this.platform(),
+      platform: wokenPlatform(this.platform(), this.world.seed),
       environment: {},
       ...this.#driverOptions,
     });
@@ -97,19 +103,22 @@ export class ArchiveStage {
   }
 
   async #launch(platform: SimulatedPlatform, options: ArchiveOptions): Promise<Archive> {
+    const woken = wokenPlatform(platform, this.world.seed);
     const launching = Archive.launch({
       aeronDirectoryName: AERON_DIRECTORY,
       archiveDirectoryName: ARCHIVE_DIRECTORY,
       threadingMode: 'INVOKER',
       segmentFileLength: '256k',
       replayLingerTimeoutNs: '10ms', // or each test that reads a replay to its end takes seconds
-      platform,
+      platform: woken,
       environment: {},
       errorHandler: (error) => this.errors.push(error),
       notice: () => undefined,
       ...options,
     });
     const archive = await this.settle(launching);
+    const release = (): void => threadWatches(woken)?.sleeper.close(); // as the runner of a real thread does
+    archive.closed.then(release, release);
     this.#invoked.add(archive.invoker);
     return archive;
   }
@@ -178,17 +187,38 @@ export class ArchiveStage {
     return promise;
   }
 
-  /** Lets time pass until the condition holds. */
-  async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
-    for (let elapsedMs = 0; !condition(); elapsedMs++) {
+  /** Lets time pass until the condition holds. @param stepMs long steps let much time pass quickly. */
+  async until(condition: () => boolean, limitMs = DEFAULT_LIMIT_MS, stepMs = 1): Promise<void> {
+    for (let elapsedMs = 0; !condition(); elapsedMs += stepMs) {
       if (elapsedMs > limitMs) {
         throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
       }
-      await this.tick();
+      await this.tick(stepMs);
     }
   }
 
-  /** @param stepMs long steps let much time pass quickly. */
+  /** As `until`, for a condition that has to ask the archive. */
+  async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_LIMIT_MS): Promise<void> {
+    for (const endNs = this.world.nowNs + limitMs * NS_PER_MS; !(await this.settle(condition())); await this.tick()) {
+      if (this.world.nowNs > endNs) {
+        throw new Error(`condition did not come to hold: limitMs=${limitMs} condition=${condition}`);
+      }
+    }
+  }
+
+  /** Shows that nothing happens for a while: lets time pass, and calls `check` after each step. */
+  async throughout(durationMs: number, check: () => void, stepMs = 1): Promise<void> {
+    for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
+      await this.tick(stepMs);
+      check();
+    }
+  }
+
+  /**
+   * Only for a time that is the subject of the test, such as a timeout or the length of a fault. To wait for an outcome, use `until`.
+   *
+   * @param stepMs long steps let much time pass quickly.
+   */
   async advance(durationMs: number, stepMs = 1): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += stepMs) {
       await this.tick(stepMs);

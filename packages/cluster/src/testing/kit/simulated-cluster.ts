@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { MemoryPool, SeededRandom, SimulatedHost, SimulatedWorld } from '@aeron/core/testing';
+import {
+  type MemoryPool,
+  type SeededRandom,
+  type SimulatedHost,
+  type SimulatedWorld,
+  wokenPlatform,
+} from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from '../../config/cluster-members.ts';
@@ -60,6 +66,7 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
 }
 
 const CLIENT_HOST = 'clients';
+const POLL_INTERVAL_MS = 100;
 const DEFAULT_WAIT_MS = 60_000;
 
 /** A cluster in virtual time. Time passes whenever the script waits for the cluster or for one of its clients. */
@@ -153,15 +160,33 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.leader as SimulatedNode<Service>;
   }
 
-  /** Lets at least this much virtual time pass. */
+  /** Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. */
   advance(durationMs: number): Promise<void> {
     const endMs = this.nowMs + durationMs;
     return this.#timeline.when(() => this.nowMs >= endMs);
   }
 
+  /** Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step. Rejects with what it throws. */
+  throughout(durationMs: number, check: () => void): Promise<void> {
+    const endMs = this.nowMs + durationMs;
+    return this.#timeline.when(() => {
+      check();
+      return this.nowMs >= endMs;
+    });
+  }
+
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
   until(condition: () => boolean, limitMs?: number): Promise<void> {
     return this.#wait(String(condition), condition, limitMs);
+  }
+
+  /** As `until`, for a condition that has to ask the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
+  async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_WAIT_MS): Promise<void> {
+    for (const endMs = this.nowMs + limitMs; !(await condition()); await this.advance(POLL_INTERVAL_MS)) {
+      if (this.nowMs >= endMs) {
+        throw new AeronError('TIMEOUT', `timed out waiting for ${condition}: limitMs=${limitMs}`);
+      }
+    }
   }
 
   /** Waits until all running members are in one term, and have applied all that any member has applied so far. */
@@ -189,6 +214,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     this.#clientDriver ??= MediaDriver.launch({
       ...common,
       notice: (_, text) => notice(text),
+      platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
     }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+import { getEventListeners } from 'node:events';
+import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '@aeron/core/internal';
+import { ManualLoop } from '../testing/subscription-fixture.ts';
+import { WaitSchedule } from './wait-schedule.ts';
+import { Waiter, waitUntil } from './waiter.ts';
+
+describe('Waiter', () => {
+  it('polls directly, then once per turn, then once per millisecond', async () => {
+    const loop = new ManualLoop();
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    let spins = 0;
+    while (waiter.idled(() => undefined)) {
+      spins++;
+    }
+    expect(spins).toBe(10);
+    // Each turn of the loop brings one more look, as long as turns without time do.
+    let turns = 0;
+    for (;;) {
+      await loop.turn(0);
+      if (waiter.isScheduled) {
+        break;
+      }
+      turns++;
+      waiter.idled(() => undefined);
+    }
+    expect(turns).toBe(1000);
+    await loop.turn(1);
+    expect(waiter.isScheduled).toBe(false);
+  });
+
+  it('starts again after work', () => {
+    const loop = new ManualLoop();
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    const countSpins = (): number => {
+      let spins = 0;
+      while (waiter.idled(() => undefined)) {
+        spins++;
+      }
+      return spins;
+    };
+    countSpins();
+    expect(countSpins()).toBe(0);
+    waiter.worked(1);
+    expect(countSpins()).toBe(10);
+  });
+
+  it('ends the turn after a millisecond of work', async () => {
+    const loop = new ManualLoop();
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything);
+    for (let i = 0; i < 100; i++) {
+      waiter.worked(1);
+    }
+    expect(waiter.isTurnOver).toBe(false);
+    loop.spend(1_000_000);
+    for (let i = 0; i < 16; i++) {
+      waiter.worked(1);
+    }
+    expect(waiter.isTurnOver).toBe(true);
+    waiter.yieldTurn(() => undefined);
+    await loop.turn();
+    expect(waiter.isTurnOver).toBe(false);
+  });
+
+  it('yields to the event loop even if the strategy never does', () => {
+    const loop = new ManualLoop();
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
+      idleStrategy: new FixedIdleStrategy('spin', IDLE_CONTINUE),
+    });
+    let spins = 0;
+    while (waiter.idled(() => undefined)) {
+      spins++;
+    }
+    expect(spins).toBeLessThan(100);
+    expect(loop.pendingCount).toBe(1);
+  });
+
+  it('keeps the process alive unless told not to', async () => {
+    for (const keepAlive of [true, false]) {
+      const loop = new ManualLoop();
+      const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, { keepAlive });
+      waiter.yieldTurn(() => undefined);
+      expect(loop.keepsAlive).toBe(keepAlive);
+      await loop.turn();
+      for (let i = 0; i < 2000; i++) {
+        waiter.idled(() => undefined);
+      }
+      expect([loop.pendingCount, loop.keepsAlive]).toEqual([1, keepAlive]);
+    }
+  });
+
+  it('calls nothing after cancel, and otherwise only the last callback', async () => {
+    const loop = new ManualLoop();
+    const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
+      idleStrategy: new FixedIdleStrategy('yield', IDLE_YIELD),
+    });
+    const called: string[] = [];
+    waiter.idled(() => called.push('first'));
+    waiter.idled(() => called.push('second'));
+    await loop.turn();
+    expect(called).toEqual(['second']);
+    waiter.idled(() => called.push('third'));
+    waiter.cancel();
+    waiter.cancel();
+    await loop.turn();
+    expect(called).toEqual(['second']);
+  });
+});
+
+describe('waitUntil', () => {
+  async function wait() {
+    const loop = new ManualLoop();
+    const source = new WaitSchedule({ clock: loop, scheduler: loop }).anything;
+    const abort = new AbortController();
+    const probe = jest.fn((): string | undefined => undefined);
+    const timeout = { clock: loop, deadlineNs: 5e6, error: () => new Error('too late') };
+    const result = waitUntil(new Waiter(source, { eagerTurns: 0 }), probe, { signal: abort.signal, timeout });
+    const outcome = result.catch((error: Error) => error.message);
+    await loop.turn();
+    await loop.turn();
+    return { loop, source, abort, probe, outcome };
+  }
+
+  type Wait = Awaited<ReturnType<typeof wait>>;
+  const fail = (): never => {
+    throw new Error('broken');
+  };
+
+  it.each<[string, (all: Wait) => unknown]>([
+    ['found', ({ probe }) => probe.mockReturnValue('found')],
+    ['broken', ({ probe }) => probe.mockImplementation(fail)],
+    ['aborted', ({ abort }) => abort.abort(new Error('aborted'))],
+    ['too late', ({ loop }) => loop.spend(5e6)],
+  ])('ends with "%s", and leaves nothing behind', async (expected, cause) => {
+    const all = await wait();
+    const { loop, source, abort, probe, outcome } = all;
+    expect(loop.keepsAlive).toBe(true);
+    cause(all);
+    source.notify();
+    await loop.turn();
+    expect(await outcome).toBe(expected);
+    probe.mockClear();
+    source.notify();
+    expect([loop.pendingCount, getEventListeners(abort.signal, 'abort')]).toEqual([0, []]);
+    await loop.turn(10);
+    expect(probe).not.toHaveBeenCalled();
+  });
+
+  it('prefers a result to the timeout', async () => {
+    const { loop, probe, outcome } = await wait();
+    probe.mockReturnValue('found');
+    await loop.turn(10);
+    expect(await outcome).toBe('found');
+  });
+});
