@@ -7,9 +7,14 @@
  * - Those of the reference only return the RTT request. But a heartbeat makes them send a NAK if anything is missing. So many
  *   replies without a NAK count as a receipt.
  */
+import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
+import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
 import type { ReceiverReport } from '../flow-control/flow-control.ts';
+import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
 import type { MultiDestination } from './multi-destination.ts';
 import type { ReceiverLiveness } from './receiver-liveness.ts';
+import type { Heartbeats } from './stream-frames.ts';
+import type { StreamOutput } from './stream-output.ts';
 
 const FIRST_PROBE_INTERVAL_NS = 500_000;
 const LONGEST_PROBE_INTERVAL_NS = 10_000_000;
@@ -28,7 +33,65 @@ interface AskedReceiver {
   silentSinceNs: number;
 }
 
-export class ReceiptRound {
+export interface ReceiptRequestsOptions {
+  readonly log: LogBuffers;
+  readonly state: SharedPublicationState;
+  readonly position: AtomicCounter;
+  readonly output: StreamOutput;
+  readonly liveness: ReceiverLiveness;
+  readonly heartbeats: Heartbeats;
+}
+
+/** Serves the requests for receipts that publishers write into the log. One round serves all requests that came before it. */
+export class ReceiptRequests {
+  /** The round that is running. Status messages, NAKs and RTT replies must be passed to it. */
+  round: ReceiptRound | undefined;
+  readonly #options: ReceiptRequestsOptions;
+  readonly #receipts: Receipts;
+  /** The requests that a round has served, or is serving. */
+  #servedCount = 0;
+
+  constructor(options: ReceiptRequestsOptions) {
+    this.#options = options;
+    this.#receipts = new Receipts(options.log.metadata);
+    this.#receipts.open(options.position.get());
+  }
+
+  /** Whether a publisher waits for an answer. Each visit of the stream reads this, so it must not allocate. */
+  get isPending(): boolean {
+    return this.round !== undefined || this.#receipts.requestCount !== this.#servedCount;
+  }
+
+  get isDeliveredAtClose(): boolean {
+    return this.#receipts.isDeliveredAtClose;
+  }
+
+  /** Call it while `isPending`. */
+  poll(now: CycleTime): void {
+    const { log, state, position, output, liveness, heartbeats } = this.#options;
+    if (this.round === undefined) {
+      this.#servedCount = this.#receipts.requestCount;
+      const published = producerPosition(log.metadata, log.termLength, log.initialTermId);
+      this.round = new ReceiptRound(published, liveness, output.endpoint.destinations);
+    }
+    const { round } = this;
+    if (round.poll(now.ns, position.getPlain())) {
+      heartbeats.sendProbe();
+    }
+    if (round.isOver) {
+      this.#receipts.answer(round.position, !round.isAbandoned);
+      state.answeredRequestCount = this.#servedCount;
+      this.round = undefined;
+    }
+  }
+
+  /** Tells publishers not to wait for receipts at their close, because nobody would answer. */
+  close(): void {
+    this.#receipts.isDeliveredAtClose = false;
+  }
+}
+
+class ReceiptRound {
   readonly position: number;
   /** Whether a receiver has timed out or failed before it confirmed. */
   isAbandoned = false;

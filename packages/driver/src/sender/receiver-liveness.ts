@@ -2,10 +2,14 @@
 /**
  * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. Runs in the sender. A receiver
  * id uses all 64 bits, so it is stored as two int32 words. It also knows from where receivers may still ask for data.
+ * `StreamReceivers` turns their reports into the sender limit, and tells the conductor whether the stream is connected.
  *
  * @hot
  */
-import type { CycleTime, Int64Cell } from '@aeron/core/internal';
+import { type AtomicCounter, type CachedClock, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
+import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
 
 /** Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected anyway. */
 export const MAX_LIVE_RECEIVERS = 4096;
@@ -149,5 +153,97 @@ export class ReceiverLiveness {
     const positions = this.#positions;
     this.#positions = new Float64Array(capacity);
     this.#positions.set(positions);
+  }
+}
+
+export interface StreamReceiversOptions {
+  readonly spec: SenderPublicationSpec;
+  readonly state: SharedPublicationState;
+  readonly flowControl: FlowControl;
+  readonly position: AtomicCounter;
+  readonly limit: AtomicCounter;
+  readonly clock: CachedClock;
+  readonly connectionTimeoutNs: number;
+}
+
+/** The only writer of the sender limit, and of what the conductor knows about the receivers of a stream. */
+export class StreamReceivers {
+  readonly liveness = new ReceiverLiveness();
+  /** What the conductor was last told. It follows `liveness` at each status message and each idle visit. */
+  hasReceivers = false;
+  readonly #isGroup: boolean;
+  readonly #state: SharedPublicationState;
+  readonly #flowControl: FlowControl;
+  readonly #position: AtomicCounter;
+  readonly #limit: AtomicCounter;
+  readonly #clock: CachedClock;
+  readonly #connectionTimeoutNs: number;
+  readonly #cell = new Int64Cell();
+  #hasRequiredReceivers = false;
+
+  constructor(options: StreamReceiversOptions) {
+    this.#isGroup = options.spec.isMulticastSemantics;
+    this.#state = options.state;
+    this.#flowControl = options.flowControl;
+    this.#position = options.position;
+    this.#limit = options.limit;
+    this.#clock = options.clock;
+    this.#connectionTimeoutNs = options.connectionTimeoutNs;
+    this.#showConnection();
+  }
+
+  onStatusMessage(report: ReceiverReport, now: CycleTime): void {
+    if (report.isEndOfStream) {
+      this.liveness.remove(report.receiverIdLow, report.receiverIdHigh);
+    } else {
+      this.liveness.onStatusMessage(report.receiverIdLow, report.receiverIdHigh, now, report);
+    }
+    if (!this.#isGroup) {
+      this.liveness.forgetSilent();
+      if (this.#state.hasUnicastEos !== report.isEndOfStream) {
+        this.#state.hasUnicastEos = report.isEndOfStream; // a later receiver needs the linger time again
+      }
+    }
+    this.#limit.getInto(this.#cell);
+    this.#cell.value = this.#flowControl.onStatusMessage(report, this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
+    this.#showConnection();
+  }
+
+  onSetupRequested(report: ReceiverReport): void {
+    this.#flowControl.onSetupTriggered(report);
+  }
+
+  /** Called for a SETUP that a receiver has asked for. */
+  onSetupSent(): void {
+    this.#limit.getInto(this.#cell);
+    this.#cell.value = this.#flowControl.onSetupSent(this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
+  }
+
+  onError(receiverId: bigint, groupTag: bigint | undefined): void {
+    this.#flowControl.onError(receiverId, groupTag);
+  }
+
+  /** Drops the receivers that have timed out. @param followsSpies whether the limit follows the sender position. */
+  onIdle(now: CycleTime, followsSpies: boolean): void {
+    (followsSpies ? this.#position : this.#limit).getInto(this.#cell);
+    this.#cell.value = this.#flowControl.onIdle(this.#cell.value, this.#clock.coarseNanoTime());
+    this.#limit.updateFrom(this.#cell);
+    this.liveness.onIdle(now, this.#connectionTimeoutNs);
+    this.#showConnection();
+  }
+
+  #showConnection(): void {
+    const { hasRequiredReceivers } = this.#flowControl;
+    if (hasRequiredReceivers !== this.#hasRequiredReceivers) {
+      this.#hasRequiredReceivers = hasRequiredReceivers;
+      this.#state.hasRequiredReceivers = hasRequiredReceivers;
+    }
+    const { hasReceivers } = this.liveness;
+    if (hasReceivers !== this.hasReceivers) {
+      this.hasReceivers = hasReceivers;
+      this.#state.hasReceivers = hasReceivers;
+    }
   }
 }

@@ -16,9 +16,17 @@ import {
   indexByPosition,
   TermScanner,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SenderConfig } from '../config/agent-configs.ts';
+import type { DriverEvents } from '../events/driver-events.ts';
+import type { FlowControl } from '../flow-control/flow-control.ts';
 import { MAX_OPEN_GAPS } from '../loss/open-gaps.ts';
+import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { ConnectionSetup } from './connection-setup.ts';
 import type { DataSenderOptions } from './data-sender.ts';
+import type { ReceiverLiveness } from './receiver-liveness.ts';
+import { type NakRange, type Resend, RetransmitHandler } from './retransmit-handler.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
@@ -27,7 +35,93 @@ const SHORT_DATAGRAM_LENGTH = 512;
 /** Ordinary loss rarely takes this many retransmissions of one range. */
 const FULL_RESEND_COUNT = 3;
 
-export class Resender {
+/** Interval at which the conductor is told what no receiver needs any more. */
+const RESEND_START_INTERVAL_NS = 50_000_000;
+/** A group keeps this much for receivers that it does not know yet, such as one that merges a replay with the live stream. */
+const GROUP_RESEND_LENGTH = 256 * 1024;
+
+export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerPass'> {
+  readonly spec: SenderPublicationSpec;
+  readonly state: SharedPublicationState;
+  readonly config: SenderConfig;
+  readonly events: DriverEvents;
+  readonly flowControl: FlowControl;
+  readonly liveness: ReceiverLiveness;
+  readonly setup: ConnectionSetup;
+  readonly naksReceived: AtomicCounter;
+}
+
+/** Answers the NAKs of one stream, and tells the conductor from which position on the log must be kept for them. */
+export class LossRepair {
+  readonly #options: LossRepairOptions;
+  readonly #retransmits: RetransmitHandler;
+  readonly #resender: Resender;
+  readonly #resend: Resend;
+  readonly #needed = new Int64Cell();
+  #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: LossRepairOptions) {
+    const { spec, config, counters, events } = options;
+    const resender = new Resender(options);
+    this.#options = options;
+    this.#resender = resender;
+    this.#resend = (termId, termOffset, length) => {
+      if (events.isOn.RESEND) {
+        this.#logResend(termId, termOffset, length);
+      }
+      resender.resend(termId, termOffset, length);
+    };
+    this.#retransmits = new RetransmitHandler({
+      delayNs: config.retransmitUnicastDelayNs,
+      lingerNs: config.retransmitUnicastLingerNs,
+      maxResend: spec.maxResend,
+      hasGroupSemantics: spec.isMulticastSemantics,
+      onOverflow: () => counters.onRetransmitOverflow(),
+    });
+  }
+
+  onNak(range: NakRange, now: CycleTime): void {
+    const { log, flowControl, naksReceived } = this.#options;
+    naksReceived.incrementRelease();
+    this.#retransmits.onNak(range, log.termLength, flowControl, this.#resend, now);
+  }
+
+  /** Sends the delayed retransmissions that are due. @returns whether it must be called again in the next pass. */
+  poll(now: CycleTime): boolean {
+    const { isActive } = this.#retransmits;
+    if (isActive) {
+      this.#retransmits.processTimeouts(this.#resend, now);
+    }
+    if (now.ns > this.#resendStartDeadlineNs) {
+      this.#showResendStart(now);
+    }
+    return isActive;
+  }
+
+  #showResendStart(now: CycleTime): void {
+    const { spec, state, position, liveness, setup } = this.#options;
+    const { start } = this.#resender;
+    const needed = this.#needed;
+    this.#resendStartDeadlineNs = now.ns + RESEND_START_INTERVAL_NS;
+    position.getInto(needed);
+    this.#resender.followSender(needed);
+    needed.value -= spec.isMulticastSemantics ? GROUP_RESEND_LENGTH : 0;
+    liveness.lowerToSlowest(needed, start);
+    setup.lowerToSetup(needed, now);
+    start.value = Math.max(start.value, needed.value);
+    state.putResendStart(start);
+  }
+
+  /** @cold */
+  #logResend(termId: number, termOffset: number, resendLength: number): void {
+    const { spec, output, events } = this.#options;
+    const { sessionId, streamId } = spec;
+    const channel = output.endpoint.channel.uri;
+    events.log('RESEND', { sessionId, streamId, termId, termOffset, resendLength, channel });
+  }
+}
+
+class Resender {
   /** Nothing below this position is resent, because its pages may have been given back. It only grows. */
   readonly start = new Int64Cell();
   readonly #terms: readonly AtomicBuffer[];

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The control frames of one stream: SETUP, heartbeat, and replies to round-trip measurements. Constant fields are written once, the others
- * before each use. Runs in the sender.
+ * before each use. `Heartbeats` decides when a heartbeat is sent. Runs in the sender.
  *
  * @hot
  */
 import {
+  computeTermIdFromPosition,
+  computeTermOffsetFromPosition,
   DATA_HEADER_BEGIN_FLAG,
   DATA_HEADER_BLOCK_LENGTH,
   DATA_HEADER_END_FLAG,
   DATA_HEADER_END_OF_STREAM_FLAG,
   DATA_HEADER_REVOKED_FLAG,
   DataHeaderFlyweight,
+  endOfStreamPosition,
   FRAME_PROTOCOL_VERSION,
   FrameType,
+  isPublicationRevoked,
+  type LogBuffers,
   RTT_MEASUREMENT_BLOCK_LENGTH,
   RTT_MEASUREMENT_REPLY_FLAG,
   RttMeasurementFlyweight,
@@ -22,8 +27,10 @@ import {
   SETUP_SEND_RESPONSE_FLAG,
   SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer } from '@aeron/core/internal';
+import { AtomicBuffer, type AtomicCounter, type CycleTime } from '@aeron/core/internal';
 import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
 /** Flags of heartbeats. */
@@ -39,6 +46,23 @@ const RTT_START = 128;
 const FRAMES_LENGTH = 192;
 const NO_CORRELATION = -1;
 
+/** Idle time after which a heartbeat is sent. */
+export const HEARTBEAT_INTERVAL_NS = 100_000_000;
+/** While a stream stays idle, that time doubles up to this one for each publication of the driver. See ADR 206. */
+const HEARTBEAT_INTERVAL_PER_STREAM_NS = 1_000_000;
+const MAX_HEARTBEAT_INTERVAL_NS = 1_000_000_000;
+const HEARTBEATS_PER_CONNECTION_TIMEOUT = 5;
+/** A closing driver can't repeat the end of a stream later, so it sends several copies. */
+const LAST_HEARTBEAT_COUNT = 5;
+
+export interface StreamFramesOptions {
+  readonly spec: SenderPublicationSpec;
+  readonly log: LogBuffers;
+  /** The sender position, which SETUP frames and heartbeats carry. */
+  readonly position: AtomicCounter;
+  readonly output: StreamOutput;
+}
+
 /** @source aeron-driver/NetworkPublicationThreadLocals */
 export class StreamFrames {
   readonly #buffer = AtomicBuffer.allocate(FRAMES_LENGTH);
@@ -46,20 +70,23 @@ export class StreamFrames {
   readonly #heartbeat = new DataHeaderFlyweight().wrap(this.#buffer, HEARTBEAT_START);
   readonly #rtt = new RttMeasurementFlyweight().wrap(this.#buffer, RTT_START);
   readonly #output: StreamOutput;
+  readonly #log: LogBuffers;
+  readonly #position: AtomicCounter;
 
-  /** @param ttl of multicast datagrams; 0 if not set. */
-  constructor(spec: SenderPublicationSpec, output: StreamOutput, ttl: number) {
+  constructor({ spec, log, position, output }: StreamFramesOptions) {
     const { sessionId, streamId } = spec;
     const version = FRAME_PROTOCOL_VERSION;
     const isResponseWanted = !spec.isResponse && spec.responseCorrelationId !== NO_CORRELATION;
     this.#output = output;
+    this.#log = log;
+    this.#position = position;
     Object.assign(this.#setup, {
       frameLength: SETUP_BLOCK_LENGTH,
       version,
       type: FrameType.SETUP,
       sessionId,
       streamId,
-      ttl,
+      ttl: output.endpoint.multicastTtl,
       flags: (isResponseWanted ? SETUP_SEND_RESPONSE_FLAG : 0) | (spec.isMulticastSemantics ? SETUP_GROUP_FLAG : 0),
       initialTermId: spec.initialTermId,
       termLength: spec.termLength,
@@ -76,16 +103,20 @@ export class StreamFrames {
   }
 
   /** @returns whether it was sent whole. */
-  sendSetup(activeTermId: number, termOffset: number): boolean {
-    this.#setup.activeTermId = activeTermId;
-    this.#setup.termOffset = termOffset;
+  sendSetup(): boolean {
+    const { termLength, initialTermId } = this.#log;
+    const position = this.#position.getPlain();
+    this.#setup.activeTermId = computeTermIdFromPosition(position, termLength, initialTermId);
+    this.#setup.termOffset = computeTermOffsetFromPosition(position, termLength);
     return this.#output.send(this.#buffer, SETUP_START, SETUP_BLOCK_LENGTH) === SETUP_BLOCK_LENGTH;
   }
 
   /** @returns bytes sent. */
-  sendHeartbeat(termId: number, termOffset: number, flags: number): number {
-    this.#heartbeat.termId = termId;
-    this.#heartbeat.termOffset = termOffset;
+  sendHeartbeat(flags: number): number {
+    const { termLength, initialTermId } = this.#log;
+    const position = this.#position.getPlain();
+    this.#heartbeat.termId = computeTermIdFromPosition(position, termLength, initialTermId);
+    this.#heartbeat.termOffset = computeTermOffsetFromPosition(position, termLength);
     this.#heartbeat.flags = flags;
     return this.#output.send(this.#buffer, HEARTBEAT_START, DATA_HEADER_BLOCK_LENGTH);
   }
@@ -106,5 +137,86 @@ export class StreamFrames {
     this.#rtt.echoTimestampNs = request.echoTimestampNs;
     this.#rtt.receiverId = request.receiverId;
     return this.#output.send(this.#buffer, RTT_START, RTT_MEASUREMENT_BLOCK_LENGTH) === RTT_MEASUREMENT_BLOCK_LENGTH;
+  }
+}
+
+export interface HeartbeatsOptions extends StreamFramesOptions {
+  readonly state: SharedPublicationState;
+  readonly frames: StreamFrames;
+  readonly counters: SenderCounters;
+  readonly connectionTimeoutNs: number;
+}
+
+/** Tells the receivers of an idle stream its position, and whether it has ended. */
+export class Heartbeats {
+  /** A heartbeat is due after this time. */
+  dueNs = Number.NEGATIVE_INFINITY;
+  readonly #spec: SenderPublicationSpec;
+  readonly #metadata: LogBuffers['metadata'];
+  readonly #position: AtomicCounter;
+  readonly #state: SharedPublicationState;
+  readonly #frames: StreamFrames;
+  readonly #counters: SenderCounters;
+  readonly #connectionTimeoutNs: number;
+  #intervalNs = HEARTBEAT_INTERVAL_NS;
+
+  constructor(options: HeartbeatsOptions) {
+    this.#spec = options.spec;
+    this.#metadata = options.log.metadata;
+    this.#position = options.position;
+    this.#state = options.state;
+    this.#frames = options.frames;
+    this.#counters = options.counters;
+    this.#connectionTimeoutNs = options.connectionTimeoutNs;
+  }
+
+  onDataSent(now: CycleTime): void {
+    this.#intervalNs = HEARTBEAT_INTERVAL_NS;
+    this.dueNs = now.ns + HEARTBEAT_INTERVAL_NS;
+  }
+
+  /** Sends the heartbeat that is due, and plans the next one. @returns bytes sent. */
+  send(now: CycleTime, hasReceivers: boolean): number {
+    const flags = this.#flags();
+    const bytesSent = this.#frames.sendHeartbeat(flags);
+    if (bytesSent !== DATA_HEADER_BLOCK_LENGTH) {
+      this.#counters.onShortSend();
+    }
+    // A receiver that is yet to join, or to learn of the end, needs the heartbeats at their full rate.
+    const mayStretch = hasReceivers && flags === HeartbeatFlags.ALIVE && !this.#spec.isMulticastSemantics;
+    const stretchedNs = Math.min(
+      2 * this.#intervalNs,
+      this.#counters.publicationCount * HEARTBEAT_INTERVAL_PER_STREAM_NS,
+      this.#connectionTimeoutNs / HEARTBEATS_PER_CONNECTION_TIMEOUT,
+      MAX_HEARTBEAT_INTERVAL_NS,
+    );
+    this.#intervalNs = Math.max(mayStretch ? stretchedNs : 0, HEARTBEAT_INTERVAL_NS) | 0;
+    this.dueNs = now.ns + this.#intervalNs;
+    this.#counters.heartbeatsSent.incrementRelease();
+    return bytesSent;
+  }
+
+  /** Sends a heartbeat and an RTT request, which make receivers tell what they have. The next heartbeat stays due. @cold */
+  sendProbe(): void {
+    this.#frames.sendHeartbeat(this.#flags());
+    this.#counters.heartbeatsSent.incrementRelease();
+    this.#frames.sendRttRequest();
+  }
+
+  /** Announces the end of the stream, if all its data has been sent. @cold */
+  sendLast(): void {
+    if (this.#spec.signalEos && this.#position.getPlain() >= endOfStreamPosition(this.#metadata)) {
+      const flags = isPublicationRevoked(this.#metadata) ? HeartbeatFlags.REVOKED : HeartbeatFlags.END_OF_STREAM;
+      for (let i = 0; i < LAST_HEARTBEAT_COUNT; i++) {
+        this.#frames.sendHeartbeat(flags);
+      }
+    }
+  }
+
+  #flags(): number {
+    if (this.#state.isRevoked || isPublicationRevoked(this.#metadata)) {
+      return HeartbeatFlags.REVOKED;
+    }
+    return this.#spec.signalEos && this.#state.isEndOfStream ? HeartbeatFlags.END_OF_STREAM : HeartbeatFlags.ALIVE;
   }
 }

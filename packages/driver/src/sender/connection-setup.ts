@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Sets up the connections of one stream. It sends SETUP frames until a receiver has reported, and whenever a receiver asks
+ * for one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
+ *
+ * @hot
+ * @source aeron-driver/NetworkPublication
+ */
+import { isTrusted } from '@aeron/codecs/internal';
+import type { AtomicCounter, CycleTime, Int64Cell } from '@aeron/core/internal';
+import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { StreamReceivers } from './receiver-liveness.ts';
+import type { SenderCounters } from './sender-counters.ts';
+import type { StreamFrames } from './stream-frames.ts';
+
+/** Minimum interval between two SETUP frames. */
+const SETUP_INTERVAL_NS = 100_000_000;
+/** While an address that a peer has named does not answer, the interval doubles up to this time. */
+const MAX_INVITATION_INTERVAL_NS = 1_600_000_000;
+/** How long the sender stops following the spies for a receiver that is about to join. */
+const JOIN_TIMEOUT_NS = 3 * SETUP_INTERVAL_NS;
+
+export interface ConnectionSetupOptions {
+  readonly spec: SenderPublicationSpec;
+  readonly state: SharedPublicationState;
+  readonly position: AtomicCounter;
+  readonly frames: StreamFrames;
+  readonly receivers: StreamReceivers;
+  readonly counters: SenderCounters;
+  readonly connectionTimeoutNs: number;
+}
+
+/** An invitation is a SETUP that no receiver has asked for. */
+export class ConnectionSetup {
+  /** Whether a receiver has ever sent a status message. */
+  hasConnected = false;
+  /** No SETUP is sent until this time. */
+  quietUntilNs = Number.NEGATIVE_INFINITY;
+  readonly #spec: SenderPublicationSpec;
+  readonly #state: SharedPublicationState;
+  readonly #position: AtomicCounter;
+  readonly #frames: StreamFrames;
+  readonly #receivers: StreamReceivers;
+  readonly #counters: SenderCounters;
+  readonly #connectionTimeoutNs: number;
+  readonly #isForPeer: boolean;
+  #isRequested = false;
+  /** The time between the last SETUP and the next invitation to an address that a peer has named. */
+  #invitationIntervalNs = 0;
+  /** Time and position of the last invitation that no receiver was known to wait for. */
+  #invitationNs = Number.NEGATIVE_INFINITY;
+  #invitationPosition = 0;
+  /**
+   * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies took the sender
+   * more than half a term beyond it, its status messages would be rejected, and it would get nothing.
+   */
+  #joinDeadlineNs = Number.NEGATIVE_INFINITY;
+  /** A receiver that has got a SETUP needs the stream from there, before its first status message arrives. */
+  #setupPosition = 0;
+  #setupDeadlineNs = Number.NEGATIVE_INFINITY;
+  #nextRefusalNs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: ConnectionSetupOptions) {
+    const { spec } = options;
+    this.#spec = spec;
+    this.#state = options.state;
+    this.#position = options.position;
+    this.#frames = options.frames;
+    this.#receivers = options.receivers;
+    this.#counters = options.counters;
+    this.#connectionTimeoutNs = options.connectionTimeoutNs;
+    this.#isForPeer = spec.owner !== undefined && !isTrusted(spec.owner);
+  }
+
+  /** Whether the set-up can do without a visit in each pass. */
+  get isResting(): boolean {
+    return (this.hasConnected || this.#isForPeer) && !this.#isRequested && !this.#spec.spiesSimulateConnection;
+  }
+
+  /** Sends a SETUP if one is due. */
+  poll(now: CycleTime): void {
+    if (this.#isRequested || (!this.hasConnected && this.#mayInvite(now))) {
+      this.#sendIfDue(now);
+    }
+  }
+
+  /** Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good. */
+  expectReceiver(now: CycleTime): void {
+    if (!this.#receivers.hasReceivers && now.ns > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
+      this.#joinDeadlineNs = now.ns + JOIN_TIMEOUT_NS;
+    }
+  }
+
+  onSetupRequested(now: CycleTime): void {
+    this.expectReceiver(now);
+    this.#isRequested = true;
+  }
+
+  onStatusMessage(): void {
+    if (!this.#spec.isMulticastSemantics) {
+      this.#setupDeadlineNs = Number.NEGATIVE_INFINITY;
+    }
+    this.hasConnected = true;
+    this.#joinDeadlineNs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Whether to report an error frame of a receiver that has refused the SETUP. It repeats that for each SETUP. */
+  takeRefusal(now: CycleTime): boolean {
+    const isDue = !this.hasConnected && now.ns >= this.#nextRefusalNs;
+    if (isDue) {
+      this.#nextRefusalNs = now.ns + this.#connectionTimeoutNs;
+    }
+    return isDue;
+  }
+
+  /** Lowers `position` to that of a SETUP which a receiver may still answer. */
+  lowerToSetup(position: Int64Cell, now: CycleTime): void {
+    if (now.ns <= this.#setupDeadlineNs) {
+      position.value = Math.min(position.value, this.#setupPosition);
+    }
+  }
+
+  /**
+   * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has answered. So the
+   * sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for it.
+   */
+  followsSpies(now: CycleTime): boolean {
+    return (
+      this.#spec.spiesSimulateConnection &&
+      !this.#receivers.hasReceivers &&
+      this.#state.hasSpies &&
+      now.ns > this.#joinDeadlineNs
+    );
+  }
+
+  /** Moves the sender position to the fastest spy, unless that is too far for a receiver that may still answer the last SETUP. */
+  followSpies(now: CycleTime): void {
+    const spyPosition = this.#state.maxSpyPosition;
+    const isTooFar =
+      now.ns < this.#invitationNs + JOIN_TIMEOUT_NS &&
+      spyPosition > this.#invitationPosition + (this.#spec.termLength >> 2);
+    if (!isTooFar) {
+      this.#position.proposeMaxRelease(spyPosition);
+    }
+  }
+
+  /** The first SETUP is always sent, so that a receiver that is there already gets the stream from its start. */
+  #mayInvite(now: CycleTime): boolean {
+    return this.#invitationNs === Number.NEGATIVE_INFINITY || !this.followsSpies(now);
+  }
+
+  #sendIfDue(now: CycleTime): void {
+    if (now.ns <= this.quietUntilNs || (!this.#isRequested && !this.#takeInvitation(now))) {
+      return;
+    }
+    this.quietUntilNs = now.ns + SETUP_INTERVAL_NS;
+    if (this.#isRequested) {
+      this.#receivers.onSetupSent();
+    }
+    const position = this.#position.getPlain();
+    if (!this.#isRequested && now.ns > this.#joinDeadlineNs) {
+      this.#invitationNs = now.ns;
+      this.#invitationPosition = position;
+    }
+    if (now.ns > this.#setupDeadlineNs) {
+      this.#setupPosition = position;
+    }
+    this.#setupDeadlineNs = now.ns + this.#connectionTimeoutNs;
+    if (!this.#frames.sendSetup()) {
+      this.#counters.onShortSend();
+    }
+    // Keep sending SETUP frames until a receiver is connected.
+    if (this.#receivers.hasReceivers) {
+      this.#isRequested = false;
+    }
+  }
+
+  /** A peer can name the address of somebody else, who must not get much more than the peer has sent. */
+  #takeInvitation(now: CycleTime): boolean {
+    if (!this.#isForPeer) {
+      return true;
+    }
+    const lastSetupNs = this.quietUntilNs - SETUP_INTERVAL_NS;
+    if (this.#state.isEndOfStream || now.ns - lastSetupNs <= this.#invitationIntervalNs) {
+      return false;
+    }
+    const intervalNs = Math.max(2 * this.#invitationIntervalNs, SETUP_INTERVAL_NS);
+    if (intervalNs === MAX_INVITATION_INTERVAL_NS) {
+      this.#counters.silentAddresses.increment();
+    }
+    this.#invitationIntervalNs = Math.min(intervalNs, MAX_INVITATION_INTERVAL_NS);
+    return true;
+  }
+}
