@@ -4,8 +4,7 @@
  *
  *     members, log, archive, services, operators ──▶ inputs ──▶ rules ──▶ effects ──▶ the parts of this class
  *
- * Each source of inputs is a duty. After any of them has worked, `#advance` follows in the same pass. A member that
- * is in the middle of something, such as an election, polls all of them.
+ * `MemberSchedule` decides when the parts run, `RuleRunner` steps the rules, and `Housekeeping` has the periodic work.
  */
 
 import type { Authenticator, AuthorisationService, Subscription } from '@aeron/client';
@@ -14,10 +13,8 @@ import {
   announcedCounterTopic,
   type CycleTime,
   type Duty,
-  isAeronError,
   NS_PER_MS,
   type Topic,
-  toError,
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
@@ -27,7 +24,7 @@ import type { ReplicatedState } from '../state/replicated-state.ts';
 import { BackupRequests } from './backup/backup-requests.ts';
 import { consensusSettings } from './consensus-settings.ts';
 import { ControlToggle } from './control-toggle.ts';
-import { EffectActions } from './effect-actions.ts';
+import { EffectActions, type EffectTargets, RuleRunner } from './effect-actions.ts';
 import { extensionControl } from './extension/extension-control.ts';
 import { CatchupReplays } from './log/catchup-replays.ts';
 import { updateLogDestinations } from './log/leader-log.ts';
@@ -37,10 +34,10 @@ import { LogPublisher } from './log/log-publisher.ts';
 import { LogWatch, publishCommitPosition } from './log/log-watch.ts';
 import { logEntryHandlers, ModuleLogReader } from './log/module-log-reader.ts';
 import { RuleEvents } from './member-events.ts';
+import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { MemberChanges } from './members/member-changes.ts';
-import type { MemberInbox } from './members/member-inbox.ts';
 import type { MemberLinks } from './members/member-links.ts';
-import { AwakeClock, TimeKeeper } from './members/time-keeper.ts';
+import { TimeKeeper } from './members/time-keeper.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { NodeControl } from './operating/node-control.ts';
@@ -57,14 +54,6 @@ import { SnapshotSchedule } from './snapshots/take-snapshot.ts';
 import { StatusDisplay } from './status-display.ts';
 import { StorageReserve } from './storage-reserve.ts';
 
-const TICK_INTERVAL_NS = 1_000_000;
-/** A longer time between two duty cycles is a stall. */
-const LONGEST_CYCLE_NS = 250_000_000;
-/** An event of the driver is one step of a handshake. The next steps must not wait for a long park each. */
-const ALERT_NS = 100_000_000;
-/** The stages of the schedule. Before them come the client's conductor, and the signals of images. */
-const INPUT_STAGE = 1;
-const ADVANCE_STAGE = 2;
 const TICK: Input = { type: 'tick' };
 
 export interface MemberDependencies {
@@ -83,108 +72,113 @@ export class ActiveMember {
   readonly view: ConsensusView;
   readonly maintenance: Maintenance;
   readonly changes: MemberChanges;
-  readonly #dependencies: MemberDependencies;
-  readonly #started: StartedMember;
+  readonly schedule: MemberSchedule;
+  readonly housekeeping: Housekeeping;
+  readonly #state: ReplicatedState;
   readonly #logDependencies: LogDependencies;
   readonly #actions: EffectActions;
   readonly #watch: LogWatch;
   readonly #links: MemberLinks;
-  readonly #inbox: MemberInbox;
   readonly #clients: ClientSide;
   readonly #queries: Queries;
-  readonly #backups: BackupRequests;
   readonly #divergence: DivergenceGuard;
-  readonly #snapshotSchedule: SnapshotSchedule;
-  readonly #snapshotProgress: SnapshotProgress;
   readonly #leaderWork: LeaderWork;
   readonly #toggle: ControlToggle;
-  readonly #nodeControl: NodeControl;
   readonly #reserve: StorageReserve;
-  readonly #status: StatusDisplay;
-  readonly #events: RuleEvents;
-  readonly #timeKeeper: TimeKeeper;
-  readonly #inputs: Input[] = [];
-  #isStepping = false;
-  #hasHeardClient = false;
   readonly #now: CycleTime;
-  readonly #inputDuties: readonly Duty[];
-  readonly #advanceDuty: Duty;
-  readonly #slowDuty: Duty;
-  readonly #tickDuty: Duty;
-  readonly #tickSlackNs: number;
-  #nextTickNs = 0;
-  #nextSampleNs = 0;
-  #alertUntilNs = 0;
-  #isSteady = false;
   readonly #commitTopic: Topic;
-  readonly #awakeClock: AwakeClock;
+  #nextSampleNs = 0;
 
-  /** @param slowDuty calls `slowWork`. The member adds its duties to the same schedule. */
+  /** @param slowDuty polls `housekeeping`. The member adds its duties to the same schedule. */
   constructor(dependencies: MemberDependencies, started: StartedMember, slowDuty: Duty) {
-    const { schedule } = slowDuty;
-    this.#slowDuty = slowDuty;
-    const { shared, state, serviceLink, serviceAcks, progresses } = dependencies;
-    const { config, platform, counters } = shared;
-    const { archive, recording, recovered, survey } = started;
-    this.#dependencies = dependencies;
-    this.#started = started;
-    const { poller, countersReader } = shared.aeron;
-    this.#commitTopic = announcedCounterTopic(poller.file, countersReader, counters.commitPosition.id);
-    this.#now = schedule.now;
-    this.#advanceDuty = schedule.add({ doWork: () => this.#advance() }, { stage: ADVANCE_STAGE, repeats: false });
-    this.#awakeClock = new AwakeClock(this.#now.ns, Math.max(LONGEST_CYCLE_NS, config.leaderHeartbeatIntervalNs));
+    const { shared, state, serviceLink, authenticator, authorisationService } = dependencies;
+    const { aeron, config, platform, counters, extension } = shared;
+    const { links, inbox, recovered } = started;
     const random = (): number => (platform.host.randomInt32() >>> 0) / 2 ** 32;
-    const settings = consensusSettings(shared, recording.format, random);
-    this.view = createConsensusRules(settings, recovered);
-    const submit = (input: Input): void => void this.submit(input);
+    const settings = consensusSettings(shared, started.recording.format, random);
+    const view = createConsensusRules(settings, recovered);
+    this.view = view;
+    this.#state = state;
+    this.#links = links;
+    this.#now = slowDuty.schedule.now;
+    this.#commitTopic = announcedCounterTopic(aeron.poller.file, aeron.countersReader, counters.commitPosition.id);
+    this.schedule = new MemberSchedule(slowDuty, () => this.#advance());
+    const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => {
+      events.onEffect(effect);
+      timeKeeper.onEffect(effect);
+      extension?.onEffect(effect);
+      this.#actions.carryOut(effect);
+    });
+    const log = this.#createLogDependencies(dependencies, started, rules);
+    this.#logDependencies = log;
+    const events = new RuleEvents(log, view);
+    this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceDuty);
+    const maintenance = new Maintenance(log, view, started);
+    this.maintenance = maintenance;
+    const hasReferencePeer = (): boolean => inbox.hasReferencePeer;
+    const timeKeeper = new TimeKeeper(shared, view, hasReferencePeer);
+    const toggle = new ControlToggle(counters.controlToggle);
+    this.#toggle = toggle;
+    const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
+    const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
+    this.#queries = new Queries(sessions, settings, { links, serviceLink, hasReferencePeer });
+    const changes = new MemberChanges(sessions, started, maintenance);
+    this.changes = changes;
+    this.#clients = new ClientSide(sessions, { queries: this.#queries, changes, links, serviceLink }, trySnapshot);
+    this.#divergence = this.#createDivergenceGuard(dependencies, hasReferencePeer, trySnapshot);
+    const backups = new BackupRequests(sessions);
+    this.#routeMessages(dependencies, started, { events, timeKeeper, backups });
+    this.#leaderWork = new LeaderWork(sessions);
+    this.#reserve = new StorageReserve(shared, trySnapshot);
+    const status = new StatusDisplay(shared, view);
+    const nodeControl = new NodeControl(shared, started.archive);
+    const clients = this.#clients;
+    const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
+    this.#actions = new EffectActions(log, targets);
+    const polled = { view, started, timeKeeper, changes, backups, watch: this.#watch, reserve: this.#reserve };
+    this.housekeeping = new Housekeeping(log, { ...targets, ...polled });
+    this.#addInputs(started, rules);
+    extension?.start(extensionControl(sessions, clients));
+  }
+
+  #createLogDependencies(dependencies: MemberDependencies, started: StartedMember, rules: RuleRunner): LogDependencies {
+    const { shared, state, serviceLink, serviceAcks } = dependencies;
+    const { archive, recording, syncLevel } = started;
+    const { submit } = rules;
     const nowMs = (): number => this.#now.ns / NS_PER_MS;
-    const publisher = new LogPublisher();
     const entries = logEntryHandlers({ ...shared, state, view: this.view, nowMs, submit });
     const onRest = (logPosition: number): void => state.onRestLogged(logPosition);
-    const onCatchupFailed = (memberId: number): void => submit({ type: 'catchupReplayFailed', memberId });
-    this.#logDependencies = {
+    const onCatchupFailed = (memberId: number): number => submit({ type: 'catchupReplayFailed', memberId });
+    return {
       ...shared,
       archive,
       recording,
-      syncLevel: started.syncLevel,
+      syncLevel,
       serviceLink,
       serviceAcks,
-      publisher,
+      publisher: new LogPublisher(),
       submit,
       streams: {
         channelTag: 0,
         publication: undefined,
         logEndpoints: [],
         subscription: undefined,
-        destinations: new LogDestinations(platform.clock),
+        destinations: new LogDestinations(shared.platform.clock),
       },
-      reader: new ModuleLogReader(entries, onRest, config.logFragmentLimit, shared.extension?.onLogFragment),
+      reader: new ModuleLogReader(entries, onRest, shared.config.logFragmentLimit, shared.extension?.onLogFragment),
       catchupReplays: new CatchupReplays(shared, archive, onCatchupFailed),
       rollBack: (commitPosition) => this.#rollBack(commitPosition),
     };
-    this.#events = new RuleEvents(this.#logDependencies, this.view);
-    this.#watch = new LogWatch(this.#logDependencies, recovered.commitPosition, this.#advanceDuty);
-    this.#links = started.links;
-    this.#inbox = started.inbox;
-    this.maintenance = new Maintenance(this.#logDependencies, this.view, started);
-    const hasReferencePeer = (): boolean => this.#inbox.hasReferencePeer;
-    this.#timeKeeper = new TimeKeeper(shared, this.view, hasReferencePeer);
-    this.#toggle = new ControlToggle(counters.controlToggle);
-    const { authenticator, authorisationService } = dependencies;
-    const sessionDependencies = { ...shared, view: this.view, state, publisher, authenticator, authorisationService };
-    const trySnapshot = (): boolean => this.#toggle.tryRequest('SNAPSHOT');
-    this.#queries = new Queries(sessionDependencies, settings, { links: this.#links, serviceLink, hasReferencePeer });
-    this.changes = new MemberChanges(sessionDependencies, started, this.maintenance);
-    this.#clients = new ClientSide(
-      sessionDependencies,
-      { queries: this.#queries, changes: this.changes, links: this.#links, serviceLink },
-      trySnapshot,
-    );
-    this.#snapshotProgress = new SnapshotProgress(shared);
-    this.#snapshotSchedule = new SnapshotSchedule(shared, this.view, trySnapshot);
-    this.#divergence = new DivergenceGuard(shared, {
+  }
+
+  #createDivergenceGuard(
+    { shared, state, serviceLink, digests }: MemberDependencies,
+    hasReferencePeer: () => boolean,
+    trySnapshot: () => boolean,
+  ): DivergenceGuard {
+    return new DivergenceGuard(shared, {
       view: this.view,
-      digests: dependencies.digests,
+      digests,
       links: this.#links,
       hasReferencePeer,
       trySnapshot,
@@ -195,11 +189,19 @@ export class ActiveMember {
       },
       transferLeadership: () => this.maintenance.transferLeadership(-1, { reject: shared.onError }),
     });
-    this.#backups = new BackupRequests(sessionDependencies);
-    this.#inbox.owners = {
+  }
+
+  /** Names the part that gets each kind of message from the other members, and each change of the members. */
+  #routeMessages(
+    { shared, progresses }: MemberDependencies,
+    { inbox, survey, configurations }: StartedMember,
+    { events, timeKeeper, backups }: { events: RuleEvents; timeKeeper: TimeKeeper; backups: BackupRequests },
+  ): void {
+    const { submit } = this.#logDependencies;
+    inbox.owners = {
       rules: (message, origin) => {
-        this.#timeKeeper.onMessage(message, origin);
-        this.#events.onMessage(message);
+        timeKeeper.onMessage(message, origin);
+        events.onMessage(message);
         progresses.onMessage(message, this.#now.ns);
         survey.onMessage(message);
         submit(message);
@@ -208,79 +210,29 @@ export class ActiveMember {
       readers: (message) => this.#clients.readers.onReadPosition(message),
       survey: (message) =>
         message.type === 'DiskQuery'
-          ? survey.report(message, this.#logDependencies, hasReferencePeer())
+          ? survey.report(message, this.#logDependencies, inbox.hasReferencePeer)
           : survey.onMessage(message),
       digests: (message) => this.#divergence.onMessage(message),
-      backups: (message, origin) => this.#backups.onMessage(message, origin),
-      configurations: (message, origin) => started.configurations.onMessage(message, origin),
+      backups: (message, origin) => backups.onMessage(message, origin),
+      configurations: (message, origin) => configurations.onMessage(message, origin),
       changes: (message) => this.changes.onMessage(message),
     };
-    started.configurations.owner = {
+    configurations.owner = {
       adopt: (configuration) => submit({ type: 'configurationHeard', configuration }),
       isCommitted: () => this.view.isConfigurationCommitted,
       lostIds: () => lostIds(shared, this.view),
     };
     shared.roster.onChange(() => updateLogDestinations(this.#logDependencies));
-    this.#leaderWork = new LeaderWork(sessionDependencies);
-    this.#reserve = new StorageReserve(shared, () => this.#toggle.tryRequest('SNAPSHOT'));
-    this.#status = new StatusDisplay(shared, this.view);
-    this.#nodeControl = new NodeControl(shared, archive);
-    this.#actions = new EffectActions(this.#logDependencies, {
-      state,
-      links: this.#links,
-      clients: this.#clients,
-      toggle: this.#toggle,
-      nodeControl: this.#nodeControl,
-      status: this.#status,
-      maintenance: this.maintenance,
-      divergence: this.#divergence,
-    });
-    const addInput = (poll: () => number, repeats: boolean): Duty =>
-      schedule.add({ doWork: () => this.#afterInput(poll()) }, { stage: INPUT_STAGE, repeats });
-    const inbox = addInput(() => this.#inbox.poll(), false);
-    const services = addInput(() => serviceLink.poll(), true);
-    const ingress = addInput(() => this.#pollIngress(), false);
-    this.#inbox.wakes(inbox);
-    serviceLink.wakes(services);
-    this.#clients.ingress.duty = ingress;
-    this.#inputDuties = [addInput(() => archive.poll(), true), inbox, services, ingress];
-    this.#tickDuty = addInput(() => this.#tick(), false);
-    this.#tickSlackNs = longestParkNs(config);
-    shared.extension?.start(extensionControl(sessionDependencies, this.#clients));
   }
 
-  /** Looks at all inputs in this pass or the next. @param isAlert whether the member goes on polling for a while. */
-  wake(isAlert = false): void {
-    for (const duty of this.#inputDuties) {
-      duty.wake();
-    }
-    this.#advanceDuty.wake();
-    if (isAlert) {
-      this.#alertUntilNs = this.#now.ns + ALERT_NS;
-    }
-  }
-
-  /** Whether all its work wakes a duty, apart from heartbeats and timeouts. */
-  get isSteady(): boolean {
-    return this.#isSteady;
-  }
-
-  #afterInput(workCount: number): number {
-    if (workCount > 0) {
-      this.#advanceDuty.wake();
-    }
-    return workCount;
-  }
-
-  #tick(): number {
-    const nowNs = this.#now.ns;
-    const isDue = nowNs >= this.#nextTickNs;
-    if (isDue) {
-      this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
-    }
-    this.#tickDuty.wakeAt(this.#nextTickNs, this.#isSteady ? this.#tickSlackNs : 0);
-    this.#advanceDuty.wake(); // a step without effects may have changed the state
-    return isDue ? this.submit(TICK) : 0;
+  #addInputs({ archive, inbox }: StartedMember, rules: RuleRunner): void {
+    const { config, serviceLink } = this.#logDependencies;
+    const { schedule } = this;
+    inbox.wakes(schedule.addInput(() => inbox.poll(), { repeats: false }));
+    serviceLink.wakes(schedule.addInput(() => serviceLink.poll(), { repeats: true }));
+    this.#clients.ingress.duty = schedule.addInput(() => this.#pollIngress(), { repeats: false });
+    schedule.addInput(() => archive.poll(), { repeats: true });
+    schedule.startTicks(() => rules.submit(TICK), longestParkNs(config));
   }
 
   /** Does what follows from the inputs: appends or reads entries, and reports positions. @returns the work count. */
@@ -305,7 +257,7 @@ export class ActiveMember {
     const sentCount = this.#links.sendDue(nowNs);
     // A follower's new position may let it read entries that were committed meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
-      this.#advanceDuty.wake();
+      this.schedule.advanceDuty.wake();
     }
     this.#planNextPass(nowNs);
     return workCount + progressCount + sentCount;
@@ -314,12 +266,12 @@ export class ActiveMember {
   #reportProgress(nowNs: number): number {
     const progress = this.#watch.poll();
     if (progress !== undefined) {
-      this.submit(progress);
+      this.#logDependencies.submit(progress);
     }
     const appended = nowNs >= this.#nextSampleNs ? this.#watch.pollAppended() : undefined;
     if (appended !== undefined) {
-      this.#nextSampleNs = nowNs + TICK_INTERVAL_NS;
-      this.submit(appended);
+      this.#nextSampleNs = nowNs + RULES_TICK_NS;
+      this.#logDependencies.submit(appended);
     }
     return progress === undefined ? 0 : 1;
   }
@@ -327,10 +279,9 @@ export class ActiveMember {
   #planNextPass(nowNs: number): void {
     const { reader, extension, serviceLink, clusterClock } = this.#logDependencies;
     const { electionState, moduleState, isAppending } = this.view;
-    const { timers } = this.#dependencies.state;
-    const wasSteady = this.#isSteady;
-    this.#isSteady =
-      nowNs >= this.#alertUntilNs &&
+    const { timers } = this.#state;
+    const { advanceDuty } = this.schedule;
+    const isSettled =
       electionState === 'CLOSED' &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
       extension === undefined &&
@@ -340,107 +291,12 @@ export class ActiveMember {
       this.#actions.isIdle &&
       this.#clients.isIdle &&
       this.#queries.rules.isIdle;
-    // Once more afterwards, because the change may have opened an input that was visited earlier in this pass.
-    if (!this.#isSteady || !wasSteady) {
-      for (const duty of this.#inputDuties) {
-        duty.poll();
-      }
-      this.#tickDuty.poll();
-      this.#slowDuty.poll();
-    }
-    if (this.#links.dueNs < this.#advanceDuty.deadlineNs) {
-      this.#advanceDuty.wakeAt(this.#links.dueNs);
+    this.schedule.planNextPass(isSettled);
+    if (this.#links.dueNs < advanceDuty.deadlineNs) {
+      advanceDuty.wakeAt(this.#links.dueNs);
     }
     if (isAppending && timers.size > 0) {
-      this.#advanceDuty.wakeAt(nowNs + Math.max(clusterClock.nsUntil(timers.earliestDeadline), TICK_INTERVAL_NS));
-    }
-  }
-
-  /** The work that is needed only every few milliseconds. */
-  slowWork(nowNs: number): void {
-    const { archive } = this.#logDependencies;
-    if (archive.state !== 'CONNECTED') {
-      throw new AgentTerminationError('the archive of this member is gone');
-    }
-    this.#links.poll(nowNs);
-    this.#timeKeeper.poll();
-    this.#divergence.poll(nowNs);
-    this.#snapshotSchedule.poll(nowNs);
-    this.changes.poll(nowNs);
-    this.#started.configurations.poll(nowNs);
-    this.maintenance.poll(nowNs);
-    this.#backups.poll(nowNs);
-    this.#dependencies.state.onCommit(this.view.commitPosition);
-    if (!['TERMINATING', 'CLOSED'].includes(this.view.moduleState)) {
-      this.#started.serviceWatch.check();
-      this.#started.hangWatch?.check(nowNs);
-    }
-    const { publication } = this.#logDependencies.streams;
-    // A single voter has nobody to transfer leadership to.
-    if (this.view.isAppending && publication !== undefined && this.view.voters.quorum > 1) {
-      this.#started.serviceProgress?.check(nowNs, publication, this.view.commitPosition);
-    }
-    const failure = this.#watch.failure(nowNs);
-    if (failure !== undefined) {
-      this.submit(failure);
-    }
-    if (this.view.moduleState === 'ACTIVE') {
-      this.#nodeControl.poll();
-    }
-    const action = this.#toggle.requested;
-    if (action !== undefined) {
-      this.submit({ type: 'control', action });
-    }
-    this.#reserve.poll(nowNs);
-    if (this.#reserve.isReached) {
-      this.#dependencies.state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
-    }
-    if (this.view.isAppending) {
-      this.#clients.pollSessions(nowNs);
-    }
-    const { readers } = this.#clients;
-    if (readers.isServing || readers.isBusy) {
-      readers.poll(nowNs);
-    }
-    this.#logDependencies.extension?.slowWork(nowNs);
-    const hasSnapshotAdvanced = this.view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
-    const isStorageLow = this.#reserve.isReached;
-    this.submit(this.#watch.status(nowNs, { hasHeardClient: this.#hasHeardClient, hasSnapshotAdvanced, isStorageLow }));
-    this.#hasHeardClient = false;
-    this.#status.showStates();
-    this.#status.showProblem();
-    this.#status.showSessionCount(this.#dependencies.state.sessions.size);
-  }
-
-  /**
-   * Passes an input to the rules, and carries out their effects. Meanwhile further inputs are queued.
-   *
-   * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
-   * @throws AgentTerminationError for any error, because the rules, the promises to others and the disk may then
-   * disagree.
-   */
-  submit(input: Input): number {
-    this.#inputs.push(input);
-    if (this.#isStepping) {
-      return 0;
-    }
-    this.#isStepping = true;
-    let effectCount = 0;
-    try {
-      for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-        for (const effect of this.view.step(this.#awakeClock.read(this.#now.ns) / NS_PER_MS, next)) {
-          this.#events.onEffect(effect);
-          this.#timeKeeper.onEffect(effect);
-          this.#logDependencies.extension?.onEffect(effect);
-          this.#actions.carryOut(effect);
-          effectCount++;
-        }
-      }
-      return effectCount;
-    } catch (error) {
-      throw terminationBy(error);
-    } finally {
-      this.#isStepping = false;
+      advanceDuty.wakeAt(nowNs + Math.max(clusterClock.nsUntil(timers.earliestDeadline), RULES_TICK_NS));
     }
   }
 
@@ -464,7 +320,7 @@ export class ActiveMember {
   #pollIngress(): number {
     const isOpen = this.view.isAppending ? !this.#reserve.isReached : this.view.role !== 'LEADER';
     const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
-    this.#hasHeardClient ||= fragmentCount > 0;
+    this.housekeeping.hasHeardClient ||= fragmentCount > 0;
     return fragmentCount;
   }
 
@@ -472,13 +328,13 @@ export class ActiveMember {
     const { serviceAcks } = this.#logDependencies;
     const result = this.#actions.poll();
     if (result !== undefined) {
-      this.submit(result);
+      this.#logDependencies.submit(result);
       this.#watch.repeat();
     }
     const ack = serviceAcks.isAwaited ? undefined : serviceAcks.take();
     if (ack !== undefined) {
       const { logPosition, relevantIds: snapshotRecordingIds } = ack;
-      this.submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds });
+      this.#logDependencies.submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds });
     }
     return result === undefined && ack === undefined ? 0 : 1;
   }
@@ -486,7 +342,109 @@ export class ActiveMember {
   #rollBack(commitPosition: number): void {
     this.#toggle.deactivate();
     this.#clients.leaveTerm();
-    this.#dependencies.state.rollBack(commitPosition);
+    this.#state.rollBack(commitPosition);
+  }
+}
+
+interface HousekeepingDependencies extends EffectTargets {
+  readonly view: ConsensusView;
+  readonly started: StartedMember;
+  readonly timeKeeper: TimeKeeper;
+  readonly changes: MemberChanges;
+  readonly backups: BackupRequests;
+  readonly watch: LogWatch;
+  readonly reserve: StorageReserve;
+}
+
+/** The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status. */
+class Housekeeping {
+  /** Whether a client has sent something since the last report to the rules. */
+  hasHeardClient = false;
+  readonly #dependencies: LogDependencies;
+  readonly #parts: HousekeepingDependencies;
+  readonly #snapshotSchedule: SnapshotSchedule;
+  readonly #snapshotProgress: SnapshotProgress;
+
+  constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
+    this.#dependencies = dependencies;
+    this.#parts = parts;
+    this.#snapshotProgress = new SnapshotProgress(dependencies);
+    this.#snapshotSchedule = new SnapshotSchedule(dependencies, parts.view, () => parts.toggle.tryRequest('SNAPSHOT'));
+  }
+
+  poll(nowNs: number): void {
+    const parts = this.#parts;
+    if (this.#dependencies.archive.state !== 'CONNECTED') {
+      throw new AgentTerminationError('the archive of this member is gone');
+    }
+    parts.links.poll(nowNs);
+    parts.timeKeeper.poll();
+    parts.divergence.poll(nowNs);
+    this.#snapshotSchedule.poll(nowNs);
+    parts.changes.poll(nowNs);
+    parts.started.configurations.poll(nowNs);
+    parts.maintenance.poll(nowNs);
+    parts.backups.poll(nowNs);
+    parts.state.onCommit(parts.view.commitPosition);
+    this.#checkServicesAndLog(nowNs);
+    this.#pollOperators();
+    this.#pollClients(nowNs);
+    this.#dependencies.extension?.slowWork(nowNs);
+    this.#reportStatus(nowNs);
+  }
+
+  #checkServicesAndLog(nowNs: number): void {
+    const { started, view, watch } = this.#parts;
+    if (!['TERMINATING', 'CLOSED'].includes(view.moduleState)) {
+      started.serviceWatch.check();
+      started.hangWatch?.check(nowNs);
+    }
+    const { publication } = this.#dependencies.streams;
+    // A single voter has nobody to transfer leadership to.
+    if (view.isAppending && publication !== undefined && view.voters.quorum > 1) {
+      started.serviceProgress?.check(nowNs, publication, view.commitPosition);
+    }
+    const failure = watch.failure(nowNs);
+    if (failure !== undefined) {
+      this.#dependencies.submit(failure);
+    }
+  }
+
+  #pollOperators(): void {
+    const { nodeControl, toggle, view } = this.#parts;
+    if (view.moduleState === 'ACTIVE') {
+      nodeControl.poll();
+    }
+    const action = toggle.requested;
+    if (action !== undefined) {
+      this.#dependencies.submit({ type: 'control', action });
+    }
+  }
+
+  #pollClients(nowNs: number): void {
+    const { clients, reserve, state, view } = this.#parts;
+    reserve.poll(nowNs);
+    if (reserve.isReached) {
+      state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
+    }
+    if (view.isAppending) {
+      clients.pollSessions(nowNs);
+    }
+    const { readers } = clients;
+    if (readers.isServing || readers.isBusy) {
+      readers.poll(nowNs);
+    }
+  }
+
+  #reportStatus(nowNs: number): void {
+    const { reserve, state, status, view, watch } = this.#parts;
+    const hasSnapshotAdvanced = view.moduleState === 'SNAPSHOT' && this.#snapshotProgress.hasAdvanced(nowNs);
+    const facts = { hasHeardClient: this.hasHeardClient, hasSnapshotAdvanced, isStorageLow: reserve.isReached };
+    this.#dependencies.submit(watch.status(nowNs, facts));
+    this.hasHeardClient = false;
+    status.showStates();
+    status.showProblem();
+    status.showSessionCount(state.sessions.size);
   }
 }
 
@@ -494,10 +452,4 @@ export class ActiveMember {
 function lostIds({ roster }: ModuleDependencies, { followerIdsInStep, role, leaderMemberId }: ConsensusView): number[] {
   const ids = role === 'FOLLOWER' && leaderMemberId >= 0 ? [] : roster.others.map(({ id }) => id);
   return ids.filter((id) => !followerIdsInStep.includes(id));
-}
-
-function terminationBy(error: unknown): Error {
-  return isAeronError(error, 'TERMINATED')
-    ? error
-    : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });
 }

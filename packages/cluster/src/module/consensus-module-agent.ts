@@ -88,7 +88,7 @@ export class ConsensusModuleAgent implements Agent {
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
     const workCount = hasDriverEvents ? this.#invokeClient() : 0;
-    this.#member?.wake(hasDriverEvents);
+    this.#member?.schedule.wake(hasDriverEvents);
     return workCount;
   }
 
@@ -107,7 +107,7 @@ export class ConsensusModuleAgent implements Agent {
     if (isDue) {
       this.#nextSlowWorkNs = nowNs + SLOW_WORK_INTERVAL_NS;
     }
-    this.#slowDuty.wakeAt(this.#nextSlowWorkNs, this.#member?.isSteady ? longestParkNs(config) : 0);
+    this.#slowDuty.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.isSteady ? longestParkNs(config) : 0);
     if (!isDue) {
       return 0;
     }
@@ -117,8 +117,8 @@ export class ConsensusModuleAgent implements Agent {
       this.#markFileAtNs = nowNs + MARK_FILE_INTERVAL_NS;
       this.#markFile.updateActivity(platform.clock.epochMs());
     }
-    this.#member?.wake();
-    this.#member?.slowWork(nowNs);
+    this.#member?.schedule.wake();
+    this.#member?.housekeeping.poll(nowNs);
     return workCount;
   }
 

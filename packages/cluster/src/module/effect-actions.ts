@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries out the effects of the consensus rules, each through the responsible part of the module. */
+/** Steps the consensus rules, and carries out their effects, each through the responsible part of the module. */
 
 import { AgentTerminationError } from '@aeron/core';
-import { AeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
+import { AeronError, type CycleTime, isAeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
+import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type {
   AppendClusterAction,
   Effect,
@@ -21,6 +22,7 @@ import { catchupDestination, liveDestination } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogOperations } from './log/log-operations.ts';
 import type { MemberLinks } from './members/member-links.ts';
+import { AwakeClock } from './members/time-keeper.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
 import type { DivergenceGuard } from './services/divergence-guard.ts';
@@ -30,6 +32,60 @@ import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
 import type { StatusDisplay } from './status-display.ts';
 
 const REFUSAL_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
+/** A longer time between two duty cycles is a stall. */
+const LONGEST_CYCLE_NS = 250_000_000;
+
+/** Passes inputs to the rules one at a time, with a clock that leaves out the stalls of this member. */
+export class RuleRunner {
+  readonly #view: ConsensusView;
+  readonly #now: CycleTime;
+  readonly #clock: AwakeClock;
+  readonly #onEffect: (effect: Effect) => void;
+  readonly #inputs: Input[] = [];
+  #isStepping = false;
+
+  constructor(view: ConsensusView, now: CycleTime, heartbeatIntervalNs: number, onEffect: (effect: Effect) => void) {
+    this.#view = view;
+    this.#now = now;
+    this.#clock = new AwakeClock(now.ns, Math.max(LONGEST_CYCLE_NS, heartbeatIntervalNs));
+    this.#onEffect = onEffect;
+  }
+
+  /**
+   * Passes an input to the rules, and carries out their effects. Meanwhile further inputs are queued.
+   *
+   * @returns the number of effects. They count as work, because a driver in this thread may have messages to send.
+   * @throws AgentTerminationError for any error, because the rules, the promises to others and the disk may then
+   * disagree.
+   */
+  readonly submit = (input: Input): number => {
+    this.#inputs.push(input);
+    if (this.#isStepping) {
+      return 0;
+    }
+    this.#isStepping = true;
+    let effectCount = 0;
+    try {
+      for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
+        for (const effect of this.#view.step(this.#clock.read(this.#now.ns) / NS_PER_MS, next)) {
+          this.#onEffect(effect);
+          effectCount++;
+        }
+      }
+      return effectCount;
+    } catch (error) {
+      throw terminationBy(error);
+    } finally {
+      this.#isStepping = false;
+    }
+  };
+}
+
+function terminationBy(error: unknown): Error {
+  return isAeronError(error, 'TERMINATED')
+    ? error
+    : new AgentTerminationError(`the member can't continue: ${toError(error).message}`, { cause: error });
+}
 
 export interface EffectTargets {
   readonly state: ReplicatedState;
