@@ -140,6 +140,15 @@ describe('tidy', () => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual(expected);
   });
 
+  it('refuses a hand-written class with more than 30 fields', () => {
+    const fields = (count: number): string => Array.from({ length: count }, (_, index) => `#f${index} = 0;`).join(' ');
+    expect(findingsFor('packages/core/src/a.ts', `class A { ${fields(30)} m() {} get g() {} }`)).toEqual([]);
+    expect(findingsFor('packages/core/src/a.ts', `class A { ${fields(31)} }`)).toEqual(['fields']);
+    expect(findingsFor('tests/sim/a.ts', `const A = class { ${fields(30)} open = 0; };`)).toEqual(['fields']);
+    expect(findingsFor('tests/sim/a.ts', `class A { ${fields(30)} constructor(readonly b) {} }`)).toEqual(['fields']);
+    expect(findingsFor('packages/core/src/generated/a.ts', `class A { ${fields(31)} }`)).toEqual([]);
+  });
+
   it('finds unfinished work and a missing licence line', () => {
     expect(findingsFor('packages/core/src/a.ts', `// ${'TO'}${'DO'} later`)).toEqual(['unfinished']);
     expect(tidy([parseSource('packages/core/src/a.ts', 'export {};')]).map((finding) => finding.rule)).toEqual([

@@ -37,6 +37,118 @@ interface OtherMember {
 
 const ELECTING: readonly ElectionState[] = ['CANVASS', 'NOMINATE', 'CANDIDATE_BALLOT', 'FOLLOWER_BALLOT'];
 
+/** The member's own log: its end, and the leadership terms in it. */
+class OwnLog {
+  appendPosition: number;
+  readonly #terms: LogTerm[];
+
+  constructor({ appendPosition, terms }: RecoveredState) {
+    this.appendPosition = appendPosition;
+    this.#terms = [...terms];
+  }
+
+  get termId(): number {
+    return this.#terms.at(-1)?.leadershipTermId ?? NONE;
+  }
+
+  /** What members compare in an election. */
+  get end(): { logLeadershipTermId: number; logPosition: number } {
+    return { logLeadershipTermId: this.termId, logPosition: this.appendPosition };
+  }
+
+  /** @returns whether the term is new, and must be stored. */
+  addTerm(term: LogTerm): boolean {
+    const isNew = term.leadershipTermId > this.termId;
+    if (isNew) {
+      this.#terms.push(term);
+    }
+    return isNew;
+  }
+
+  termAfter(termId: number): LogTerm | undefined {
+    return this.#terms.find(({ leadershipTermId }) => leadershipTermId > termId);
+  }
+
+  /** A term that is not in the log yet begins at its end. */
+  baseOf(termId: number): number {
+    return (
+      this.#terms.find(({ leadershipTermId }) => leadershipTermId === termId)?.termBaseLogPosition ??
+      this.appendPosition
+    );
+  }
+}
+
+/** How a follower gets the log of its leader: it copies earlier terms, catches up, and then takes the live log. */
+class LogJoin {
+  /** Where the leader's term begins. */
+  termBase = 0;
+  /** The term that is being copied; undefined if the copy only completes the last term of the own log. */
+  copyTerm: LogTerm | undefined;
+  copyStop = 0;
+  hasLiveLog = false;
+  /** The end of the leader's log when it was announced; NONE if the follower is not behind it. */
+  #joinPosition = NONE;
+
+  get needsCatchup(): boolean {
+    return this.#joinPosition !== NONE;
+  }
+
+  begin({ termBaseLogPosition, logPosition }: NewLeadershipTerm, appendPosition: number): void {
+    this.termBase = termBaseLogPosition;
+    this.#joinPosition = appendPosition < logPosition ? logPosition : NONE;
+  }
+
+  /** @returns false if the leader has not said where the next term ends. */
+  planCopy(message: NewLeadershipTerm, appendPosition: number): boolean {
+    const { nextLeadershipTermId, nextLogPosition, nextTermBaseLogPosition } = message;
+    const isInTerm = appendPosition < nextTermBaseLogPosition;
+    if (!isInTerm && nextLogPosition === NONE) {
+      return false;
+    }
+    this.copyTerm = isInTerm
+      ? undefined
+      : { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
+    this.copyStop = isInTerm ? nextTermBaseLogPosition : nextLogPosition;
+    return true;
+  }
+
+  /** @returns true once in a catch-up: when the follower has come within `window` of the leader. */
+  takeLiveLog(appendPosition: number, notifiedCommit: number, window: number): boolean {
+    const isDue = !this.hasLiveLog && appendPosition >= Math.max(this.#joinPosition, notifiedCommit) - window;
+    this.hasLiveLog ||= isDue;
+    return isDue;
+  }
+
+  endCatchup(): void {
+    this.#joinPosition = NONE;
+  }
+}
+
+/** The time of the present step, and the timeouts and repetitions of the present election state. */
+class StateClock {
+  nowMs = 0;
+  enteredMs = 0;
+  #sentMs = Number.NEGATIVE_INFINITY;
+
+  get elapsedMs(): number {
+    return this.nowMs - this.enteredMs;
+  }
+
+  onEnter(): void {
+    this.enteredMs = this.nowMs;
+    this.#sentMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Whether the message of this state is to be sent now. The first one is due at once. */
+  isDue(intervalMs: number): boolean {
+    const isDue = this.nowMs - this.#sentMs >= intervalMs;
+    if (isDue) {
+      this.#sentMs = this.nowMs;
+    }
+    return isDue;
+  }
+}
+
 export class ReferenceRules implements ConsensusView {
   readonly voters: Voters;
   readonly isConfigurationCommitted = true;
@@ -55,26 +167,18 @@ export class ReferenceRules implements ConsensusView {
   commitPosition: number;
   readonly #settings: ConsensusSettings;
   readonly #others: readonly OtherMember[];
-  readonly #terms: LogTerm[];
+  readonly #log: OwnLog;
+  readonly #join = new LogJoin();
+  readonly #clock = new StateClock();
   #effects: Effect[] = [];
-  #nowMs = 0;
-  #appendPosition: number;
   #candidateTermId: number;
-  #logTermId: number;
   #notifiedCommit = 0;
-  #termBase = 0;
-  #joinPosition = NONE;
   #logSessionId: number | undefined;
-  #copyTerm: LogTerm | undefined;
-  #copyStop = 0;
-  #enteredMs = 0;
-  #sentMs = Number.NEGATIVE_INFINITY;
   #lastLeaderMs = Number.NEGATIVE_INFINITY;
   #nominationMs = 0;
   #isStartup = true;
   #isFirstCanvass = true;
   #isBusy = false;
-  #hasLiveLog = false;
 
   constructor(settings: ConsensusSettings, recovered: RecoveredState) {
     this.#settings = settings;
@@ -89,12 +193,10 @@ export class ReferenceRules implements ConsensusView {
         vote: undefined,
         isReplayed: false,
       }));
-    this.#terms = [...recovered.terms];
-    this.#appendPosition = recovered.appendPosition;
+    this.#log = new OwnLog(recovered);
     this.commitPosition = recovered.commitPosition;
-    this.#logTermId = this.#terms.at(-1)?.leadershipTermId ?? NONE;
-    this.leadershipTermId = this.#logTermId;
-    this.#candidateTermId = Math.max(recovered.candidateTermId, this.#logTermId);
+    this.leadershipTermId = this.#log.termId;
+    this.#candidateTermId = Math.max(recovered.candidateTermId, this.#log.termId);
   }
 
   get isAppending(): boolean {
@@ -102,13 +204,13 @@ export class ReferenceRules implements ConsensusView {
   }
 
   get pollLimit(): number {
-    const committed = this.role === 'LEADER' ? this.#appendPosition : this.#notifiedCommit;
-    return Math.max(this.commitPosition, Math.min(this.#appendPosition, committed));
+    const committed = this.role === 'LEADER' ? this.#log.appendPosition : this.#notifiedCommit;
+    return Math.max(this.commitPosition, Math.min(this.#log.appendPosition, committed));
   }
 
   step(nowMs: number, input: Input): readonly Effect[] {
     this.#effects = [];
-    this.#nowMs = nowMs;
+    this.#clock.nowMs = nowMs;
     if (this.electionState === 'INIT') {
       this.#init(input);
     } else if (this.electionState === 'LEADER_INIT') {
@@ -122,7 +224,7 @@ export class ReferenceRules implements ConsensusView {
 
   #init(input: Input): void {
     if (input.type === 'logClosed') {
-      this.#appendPosition = input.appendPosition;
+      this.#log.appendPosition = input.appendPosition;
     }
     if (input.type === 'logClosed' || (this.#isStartup && this.#isFirstCanvass && input.type === 'tick')) {
       this.#notifiedCommit = 0;
@@ -194,45 +296,45 @@ export class ReferenceRules implements ConsensusView {
       this.commitPosition = input.position;
       if (state === 'LEADER_REPLAY') {
         this.#joinAsLeader();
-      } else if (input.position === this.#appendPosition) {
+      } else if (input.position === this.#log.appendPosition) {
         this.#joinAsFollower();
       } else {
         this.#enter('CANVASS');
       }
     } else if (input.type === 'replicationEnded') {
-      this.#appendPosition = input.position;
+      this.#log.appendPosition = input.position;
     } else if (input.type === 'catchupEndpointReady') {
       const { catchupEndpoint } = input;
       const fields = { leadershipTermId: this.leadershipTermId, followerMemberId: this.#settings.memberId };
       this.#send(this.leaderMemberId, {
         type: 'CatchupPosition',
         ...fields,
-        logPosition: this.#appendPosition,
+        logPosition: this.#log.appendPosition,
         catchupEndpoint,
       });
       this.#enter('FOLLOWER_CATCHUP_AWAIT');
     } else if (input.type === 'logJoined') {
       if (state === 'LEADER_INIT') {
-        this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#appendPosition });
+        this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#log.appendPosition });
         this.#enter('LEADER_READY');
       } else if (state === 'FOLLOWER_CATCHUP_AWAIT') {
-        this.#hasLiveLog = false;
+        this.#join.hasLiveLog = false;
         this.#enter('FOLLOWER_CATCHUP');
       } else {
-        this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#termBase });
+        this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#join.termBase });
         this.#complete();
       }
     } else if (input.type === 'termEventAppended') {
       this.#complete();
-    } else if (input.type === 'StopCatchup' && state === 'FOLLOWER_CATCHUP' && this.#hasLiveLog) {
+    } else if (input.type === 'StopCatchup' && state === 'FOLLOWER_CATCHUP' && this.#join.hasLiveLog) {
       this.#effects.push({ type: 'removeCatchup' });
-      this.#joinPosition = NONE;
+      this.#join.endCatchup();
     }
   }
 
   #tick(): void {
     const { electionStatusIntervalMs, electionTimeoutMs, leaderHeartbeatIntervalMs } = this.#settings;
-    const hasTimedOut = this.#nowMs - this.#enteredMs >= electionTimeoutMs;
+    const hasTimedOut = this.#clock.elapsedMs >= electionTimeoutMs;
     switch (this.electionState) {
       case 'CANVASS':
         this.#canvass(electionStatusIntervalMs);
@@ -240,7 +342,7 @@ export class ReferenceRules implements ConsensusView {
         break;
       case 'NOMINATE':
         this.#canvass(electionStatusIntervalMs);
-        if (this.#nowMs >= this.#nominationMs) {
+        if (this.#clock.nowMs >= this.#nominationMs) {
           this.#stand();
         }
         break;
@@ -265,11 +367,11 @@ export class ReferenceRules implements ConsensusView {
   }
 
   #canvass(intervalMs: number): void {
-    if (this.#isDue(intervalMs)) {
+    if (this.#clock.isDue(intervalMs)) {
       for (const { memberId } of this.#others) {
         this.#send(memberId, {
           type: 'CanvassPosition',
-          ...this.#log(),
+          ...this.#log.end,
           leadershipTermId: this.leadershipTermId,
           followerMemberId: this.#settings.memberId,
           protocolVersion: PROTOCOL_VERSION,
@@ -281,14 +383,14 @@ export class ReferenceRules implements ConsensusView {
   #checkCandidate(): void {
     const { electionTimeoutMs, leaderHeartbeatTimeoutMs, random, startupCanvassTimeoutMs } = this.#settings;
     const supporters = this.#others.filter(
-      (member) => member.logPosition !== NONE && compareLogs(member, this.#log()) <= 0,
+      (member) => member.logPosition !== NONE && compareLogs(member, this.#log.end) <= 0,
     );
     const deadlineMs = this.#isFirstCanvass
-      ? this.#enteredMs + startupCanvassTimeoutMs
+      ? this.#clock.enteredMs + startupCanvassTimeoutMs
       : this.#lastLeaderMs + leaderHeartbeatTimeoutMs;
     const isQuorum = supporters.length + 1 >= quorumSize(this.#others.length + 1);
-    if (supporters.length === this.#others.length || (isQuorum && this.#nowMs >= deadlineMs)) {
-      this.#nominationMs = this.#nowMs + (random() * electionTimeoutMs) / 2;
+    if (supporters.length === this.#others.length || (isQuorum && this.#clock.nowMs >= deadlineMs)) {
+      this.#nominationMs = this.#clock.nowMs + (random() * electionTimeoutMs) / 2;
       this.#enter('NOMINATE');
     }
   }
@@ -301,7 +403,7 @@ export class ReferenceRules implements ConsensusView {
       // Once: it relies on the stream to deliver it.
       this.#send(member.memberId, {
         type: 'RequestVote',
-        ...this.#log(),
+        ...this.#log.end,
         candidateTermId: this.#candidateTermId,
         candidateMemberId: this.#settings.memberId,
         protocolVersion: PROTOCOL_VERSION,
@@ -318,7 +420,7 @@ export class ReferenceRules implements ConsensusView {
       this.leaderMemberId = this.#settings.memberId;
       this.leadershipTermId = this.#candidateTermId;
       this.#logSessionId = undefined;
-      this.#effects.push({ type: 'openLogPublication', position: this.#appendPosition });
+      this.#effects.push({ type: 'openLogPublication', position: this.#log.appendPosition });
       this.#enter('LEADER_LOG_REPLICATION');
     } else if (hasTimedOut) {
       this.#enter('CANVASS');
@@ -326,19 +428,19 @@ export class ReferenceRules implements ConsensusView {
   }
 
   #prepareTerm(intervalMs: number): void {
-    if (this.#isDue(intervalMs) && this.#logSessionId !== undefined) {
+    if (this.#clock.isDue(intervalMs) && this.#logSessionId !== undefined) {
       for (const member of this.#others) {
-        this.#announce(member, this.#logTermId);
+        this.#announce(member, this.#log.termId);
         this.#sendCommit(member, this.#quorumPosition());
       }
     }
     if (this.electionState === 'LEADER_LOG_REPLICATION') {
-      if (this.#logSessionId !== undefined && this.#quorumPosition() >= this.#appendPosition) {
+      if (this.#logSessionId !== undefined && this.#quorumPosition() >= this.#log.appendPosition) {
         this.#enter('LEADER_REPLAY');
       }
     } else if (this.electionState === 'LEADER_REPLAY' && !this.#isBusy) {
-      if (this.commitPosition < this.#appendPosition) {
-        this.#replay(this.#appendPosition);
+      if (this.commitPosition < this.#log.appendPosition) {
+        this.#replay(this.#log.appendPosition);
       } else {
         this.#joinAsLeader();
       }
@@ -346,11 +448,15 @@ export class ReferenceRules implements ConsensusView {
       const isReady = (member: OtherMember): boolean =>
         this.#isActive(member) &&
         member.logLeadershipTermId === this.leadershipTermId &&
-        member.logPosition >= this.#appendPosition;
+        member.logPosition >= this.#log.appendPosition;
       if (this.#others.filter(isReady).length + 1 >= quorumSize(this.#others.length + 1)) {
         this.#isBusy = true;
         const { leadershipTermId } = this;
-        this.#effects.push({ type: 'appendTermEvent', leadershipTermId, termBaseLogPosition: this.#appendPosition });
+        this.#effects.push({
+          type: 'appendTermEvent',
+          leadershipTermId,
+          termBaseLogPosition: this.#log.appendPosition,
+        });
       }
     }
   }
@@ -358,19 +464,19 @@ export class ReferenceRules implements ConsensusView {
   #joinAsLeader(): void {
     const { leadershipTermId } = this;
     const isStartup = this.#isStartup;
-    this.#effects.push({ type: 'joinLogAsLeader', leadershipTermId, position: this.#appendPosition, isStartup });
+    this.#effects.push({ type: 'joinLogAsLeader', leadershipTermId, position: this.#log.appendPosition, isStartup });
     this.#enter('LEADER_INIT');
   }
 
   #prepareFollowing(intervalMs: number): void {
     const { leaderHeartbeatTimeoutMs } = this.#settings;
     if (this.electionState === 'FOLLOWER_LOG_REPLICATION') {
-      if (this.#appendPosition >= this.#copyStop && this.#notifiedCommit >= this.#appendPosition) {
-        if (this.#copyTerm !== undefined) {
-          this.#storeTerm(this.#copyTerm);
+      if (this.#log.appendPosition >= this.#join.copyStop && this.#notifiedCommit >= this.#log.appendPosition) {
+        if (this.#join.copyTerm !== undefined) {
+          this.#storeTerm(this.#join.copyTerm);
         }
         this.#enter('CANVASS');
-      } else if (this.#isDue(intervalMs)) {
+      } else if (this.#clock.isDue(intervalMs)) {
         this.#report(0);
       }
     } else if (this.electionState === 'FOLLOWER_REPLAY' && !this.#isBusy) {
@@ -379,45 +485,43 @@ export class ReferenceRules implements ConsensusView {
       this.#catchUp(intervalMs);
     }
     const isWaiting = this.electionState !== 'FOLLOWER_REPLAY' && this.electionState !== 'CANVASS';
-    if (isWaiting && this.#nowMs - this.#enteredMs > 4 * leaderHeartbeatTimeoutMs) {
+    if (isWaiting && this.#clock.elapsedMs > 4 * leaderHeartbeatTimeoutMs) {
       this.#restart('no progress');
     }
   }
 
   #replayAsFollower(intervalMs: number): void {
-    if (this.commitPosition >= this.#appendPosition) {
+    if (this.commitPosition >= this.#log.appendPosition) {
       this.#joinAsFollower();
     } else if (this.#notifiedCommit === 0) {
-      if (this.#isDue(intervalMs)) {
+      if (this.#clock.isDue(intervalMs)) {
         this.#report(0);
       }
     } else if (this.commitPosition >= this.#notifiedCommit) {
       this.#enter('CANVASS');
     } else {
-      this.#replay(Math.min(this.#appendPosition, this.#notifiedCommit));
+      this.#replay(Math.min(this.#log.appendPosition, this.#notifiedCommit));
     }
   }
 
   #catchUp(intervalMs: number): void {
-    const target = Math.max(this.#joinPosition, this.#notifiedCommit);
-    if (!this.#hasLiveLog && this.#appendPosition >= target - this.#settings.liveLogWindow) {
-      this.#hasLiveLog = true;
+    if (this.#join.takeLiveLog(this.#log.appendPosition, this.#notifiedCommit, this.#settings.liveLogWindow)) {
       this.#effects.push({ type: 'addLiveLog' });
     }
-    if (this.#joinPosition === NONE && this.commitPosition >= this.#notifiedCommit) {
+    if (!this.#join.needsCatchup && this.commitPosition >= this.#notifiedCommit) {
       this.#complete();
-    } else if (this.#isDue(intervalMs)) {
+    } else if (this.#clock.isDue(intervalMs)) {
       this.#report(1);
     }
   }
 
   #joinAsFollower(): void {
-    const isCatchup = this.#joinPosition !== NONE;
+    const isCatchup = this.#join.needsCatchup;
     this.#effects.push({
       type: 'joinLogAsFollower',
       leaderMemberId: this.leaderMemberId,
       logSessionId: this.#logSessionId ?? NONE,
-      position: this.#appendPosition,
+      position: this.#log.appendPosition,
       isCatchup,
       isStartup: false,
     });
@@ -427,17 +531,17 @@ export class ReferenceRules implements ConsensusView {
   #steady(intervalMs: number): void {
     const { leaderHeartbeatTimeoutMs } = this.#settings;
     if (this.role === 'FOLLOWER') {
-      if (this.#nowMs - this.#lastLeaderMs >= leaderHeartbeatTimeoutMs) {
+      if (this.#clock.nowMs - this.#lastLeaderMs >= leaderHeartbeatTimeoutMs) {
         this.#restart('the leader is silent');
-      } else if (this.#isDue(intervalMs)) {
+      } else if (this.#clock.isDue(intervalMs)) {
         this.#report(0);
       }
       return;
     }
     const activeCount = this.#others.filter((member) => this.#isActive(member)).length + 1;
-    if (activeCount < quorumSize(this.#others.length + 1) && this.#nowMs - this.#enteredMs > leaderHeartbeatTimeoutMs) {
+    if (activeCount < quorumSize(this.#others.length + 1) && this.#clock.elapsedMs > leaderHeartbeatTimeoutMs) {
       this.#restart('too few followers');
-    } else if (this.#isDue(intervalMs)) {
+    } else if (this.#clock.isDue(intervalMs)) {
       for (const member of this.#others) {
         this.#sendCommit(member, this.#quorumPosition());
       }
@@ -445,9 +549,9 @@ export class ReferenceRules implements ConsensusView {
   }
 
   #onProgress(recordedPosition: number, polledPosition: number): void {
-    const isAhead = recordedPosition > this.#appendPosition;
+    const isAhead = recordedPosition > this.#log.appendPosition;
     if (this.electionState === 'CLOSED' || this.electionState === 'FOLLOWER_CATCHUP') {
-      this.#appendPosition = Math.max(this.#appendPosition, recordedPosition);
+      this.#log.appendPosition = Math.max(this.#log.appendPosition, recordedPosition);
     }
     if (this.role === 'LEADER' && this.electionState !== 'LEADER_REPLAY') {
       this.#advanceCommit();
@@ -455,9 +559,9 @@ export class ReferenceRules implements ConsensusView {
     }
     this.commitPosition = Math.max(this.commitPosition, polledPosition);
     const isReplaying = this.electionState === 'FOLLOWER_CATCHUP' || this.electionState === 'FOLLOWER_REPLAY';
-    if (isReplaying && polledPosition > this.#termBase) {
+    if (isReplaying && polledPosition > this.#join.termBase) {
       // It has read the first entry of the term.
-      this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#termBase });
+      this.#storeTerm({ leadershipTermId: this.leadershipTermId, termBaseLogPosition: this.#join.termBase });
     }
     if (isAhead && this.electionState === 'CLOSED') {
       this.#report(0);
@@ -496,7 +600,7 @@ export class ReferenceRules implements ConsensusView {
       }
     } else if (candidateTermId <= this.#candidateTermId) {
       this.#vote(request, false);
-    } else if (compareLogs(this.#log(), request) > 0) {
+    } else if (compareLogs(this.#log.end, request) > 0) {
       this.#storeVote(candidateTermId);
       this.#vote(request, false);
       const candidate = this.#find(candidateMemberId);
@@ -535,12 +639,12 @@ export class ReferenceRules implements ConsensusView {
     if (this.electionState !== 'CANVASS' && !(isBallot && leadershipTermId === this.#candidateTermId)) {
       return;
     }
-    if (message.logLeadershipTermId !== this.#logTermId) {
+    if (message.logLeadershipTermId !== this.#log.termId) {
       this.#enter('CANVASS');
       return;
     }
     const { nextTermBaseLogPosition } = message;
-    if (nextTermBaseLogPosition !== NONE && nextTermBaseLogPosition < this.#appendPosition) {
+    if (nextTermBaseLogPosition !== NONE && nextTermBaseLogPosition < this.#log.appendPosition) {
       this.#restart('entries that the leader does not have', nextTermBaseLogPosition);
       return;
     }
@@ -548,30 +652,28 @@ export class ReferenceRules implements ConsensusView {
   }
 
   #follow(message: NewLeadershipTerm): void {
-    const { nextLeadershipTermId, nextLogPosition, nextTermBaseLogPosition, termBaseLogPosition } = message;
     this.role = 'FOLLOWER';
     this.leaderMemberId = message.leaderMemberId;
     this.leadershipTermId = message.leadershipTermId;
     this.#candidateTermId = Math.max(this.#candidateTermId, message.leadershipTermId);
     this.#logSessionId = message.logSessionId;
-    this.#termBase = termBaseLogPosition;
-    this.#joinPosition = this.#appendPosition < message.logPosition ? message.logPosition : NONE;
+    this.#join.begin(message, this.#log.appendPosition);
     this.#notifiedCommit = Math.max(this.#notifiedCommit, message.commitPosition);
-    if (this.#appendPosition >= termBaseLogPosition) {
+    if (this.#log.appendPosition >= message.termBaseLogPosition) {
       this.#enter('FOLLOWER_REPLAY');
       return;
     }
-    const isInTerm = this.#appendPosition < nextTermBaseLogPosition;
-    if (!isInTerm && nextLogPosition === NONE) {
+    if (!this.#join.planCopy(message, this.#log.appendPosition)) {
       return;
     }
-    this.#copyTerm = isInTerm
-      ? undefined
-      : { leadershipTermId: nextLeadershipTermId, termBaseLogPosition: nextTermBaseLogPosition };
-    this.#copyStop = isInTerm ? nextTermBaseLogPosition : nextLogPosition;
     const { leaderMemberId } = this;
-    if (this.#copyStop > this.#appendPosition) {
-      this.#effects.push({ type: 'replicateLog', leaderMemberId, leaderRecordingId: 0, stopPosition: this.#copyStop });
+    if (this.#join.copyStop > this.#log.appendPosition) {
+      this.#effects.push({
+        type: 'replicateLog',
+        leaderMemberId,
+        leaderRecordingId: 0,
+        stopPosition: this.#join.copyStop,
+      });
     }
     this.#enter('FOLLOWER_LOG_REPLICATION');
   }
@@ -581,7 +683,7 @@ export class ReferenceRules implements ConsensusView {
       return;
     }
     const member = this.#update(followerMemberId, leadershipTermId, logPosition);
-    if (member !== undefined && (member.isReplayed || flags & 1) && logPosition >= this.#appendPosition) {
+    if (member !== undefined && (member.isReplayed || flags & 1) && logPosition >= this.#log.appendPosition) {
       if (member.isReplayed) {
         member.isReplayed = false;
         this.#effects.push({ type: 'stopCatchupReplay', memberId: followerMemberId });
@@ -594,20 +696,19 @@ export class ReferenceRules implements ConsensusView {
   /** "After term `logLeadershipTermId` my log goes on with the term that has the next number." */
   #announce({ memberId }: OtherMember, logLeadershipTermId: number): void {
     const isCurrent = logLeadershipTermId === this.leadershipTermId;
-    const next = this.#terms.find(({ leadershipTermId }) => leadershipTermId > logLeadershipTermId);
-    const afterNext = next && this.#terms.find(({ leadershipTermId }) => leadershipTermId > next.leadershipTermId);
-    const base = this.#terms.find(({ leadershipTermId }) => leadershipTermId === this.leadershipTermId);
+    const next = this.#log.termAfter(logLeadershipTermId);
+    const afterNext = next && this.#log.termAfter(next.leadershipTermId);
     if (this.#logSessionId !== undefined) {
       this.#send(memberId, {
         type: 'NewLeadershipTerm',
         isFromReference: true,
         logLeadershipTermId,
         nextLeadershipTermId: isCurrent ? NONE : (next?.leadershipTermId ?? this.leadershipTermId),
-        nextTermBaseLogPosition: isCurrent ? NONE : (next?.termBaseLogPosition ?? this.#appendPosition),
-        nextLogPosition: afterNext?.termBaseLogPosition ?? (next && !isCurrent ? this.#appendPosition : NONE),
+        nextTermBaseLogPosition: isCurrent ? NONE : (next?.termBaseLogPosition ?? this.#log.appendPosition),
+        nextLogPosition: afterNext?.termBaseLogPosition ?? (next && !isCurrent ? this.#log.appendPosition : NONE),
         leadershipTermId: this.leadershipTermId,
-        termBaseLogPosition: base?.termBaseLogPosition ?? this.#appendPosition,
-        logPosition: this.#appendPosition,
+        termBaseLogPosition: this.#log.baseOf(this.leadershipTermId),
+        logPosition: this.#log.appendPosition,
         commitPosition: this.electionState === 'CLOSED' ? this.commitPosition : this.#quorumPosition(),
         leaderRecordingId: 0,
         timestamp: 0,
@@ -622,7 +723,7 @@ export class ReferenceRules implements ConsensusView {
   /** Whoever reported a position counts, whatever the term. */
   #quorumPosition(): number {
     const positions = this.#others.map((member) => (this.#isActive(member) ? Math.max(0, member.logPosition) : 0));
-    return Math.min(this.#appendPosition, quorumPosition([this.#appendPosition, ...positions]));
+    return Math.min(this.#log.appendPosition, quorumPosition([this.#log.appendPosition, ...positions]));
   }
 
   #complete(): void {
@@ -648,7 +749,7 @@ export class ReferenceRules implements ConsensusView {
     this.leaderMemberId = NONE;
     this.#logSessionId = undefined;
     this.#isFirstCanvass = false;
-    const truncateTermId = truncatePosition === NONE ? NONE : this.#logTermId;
+    const truncateTermId = truncatePosition === NONE ? NONE : this.#log.termId;
     this.#effects.push({ type: 'closeLog', commitPosition: this.commitPosition, truncatePosition, truncateTermId });
     this.#enter('INIT', reason);
   }
@@ -657,8 +758,7 @@ export class ReferenceRules implements ConsensusView {
     this.#effects.push({ type: 'electionStateChanged', from: this.electionState, to, reason: `(reference) ${reason}` });
     this.#isFirstCanvass &&= this.electionState !== 'CANVASS';
     this.electionState = to;
-    this.#enteredMs = this.#nowMs;
-    this.#sentMs = Number.NEGATIVE_INFINITY;
+    this.#clock.onEnter();
     this.#isBusy = false;
     if (to === 'CANVASS') {
       this.role = 'FOLLOWER';
@@ -682,7 +782,7 @@ export class ReferenceRules implements ConsensusView {
   #report(flags: number): void {
     const { leadershipTermId } = this;
     const followerMemberId = this.#settings.memberId;
-    const logPosition = this.#appendPosition;
+    const logPosition = this.#log.appendPosition;
     this.#send(this.leaderMemberId, { type: 'AppendPosition', leadershipTermId, logPosition, followerMemberId, flags });
   }
 
@@ -700,18 +800,16 @@ export class ReferenceRules implements ConsensusView {
   #vote({ candidateMemberId, candidateTermId }: RequestVote, vote: boolean): void {
     const followerMemberId = this.#settings.memberId;
     const fields = { candidateTermId, candidateMemberId, followerMemberId, vote };
-    this.#send(candidateMemberId, { type: 'Vote', ...this.#log(), ...fields });
+    this.#send(candidateMemberId, { type: 'Vote', ...this.#log.end, ...fields });
   }
 
   #storeVote(candidateTermId: number): void {
     this.#candidateTermId = candidateTermId;
-    this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition: this.#appendPosition });
+    this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition: this.#log.appendPosition });
   }
 
   #storeTerm(term: LogTerm): void {
-    if (term.leadershipTermId > this.#logTermId) {
-      this.#logTermId = term.leadershipTermId;
-      this.#terms.push(term);
+    if (this.#log.addTerm(term)) {
       this.#effects.push({ type: 'storeTerm', ...term });
     }
   }
@@ -722,34 +820,22 @@ export class ReferenceRules implements ConsensusView {
     }
   }
 
-  #log(): { logLeadershipTermId: number; logPosition: number } {
-    return { logLeadershipTermId: this.#logTermId, logPosition: this.#appendPosition };
-  }
-
   #find(memberId: number): OtherMember | undefined {
     return this.#others.find((member) => member.memberId === memberId);
   }
 
   #update(memberId: number, logLeadershipTermId: number, logPosition: number): OtherMember | undefined {
     const member = this.#find(memberId);
-    return member && Object.assign(member, { logLeadershipTermId, logPosition, heardMs: this.#nowMs });
+    return member && Object.assign(member, { logLeadershipTermId, logPosition, heardMs: this.#clock.nowMs });
   }
 
   #hearLeader(leadershipTermId: number): void {
     if (leadershipTermId >= this.leadershipTermId) {
-      this.#lastLeaderMs = this.#nowMs;
+      this.#lastLeaderMs = this.#clock.nowMs;
     }
   }
 
   #isActive({ heardMs }: OtherMember): boolean {
-    return this.#nowMs - heardMs < this.#settings.leaderHeartbeatTimeoutMs;
-  }
-
-  #isDue(intervalMs: number): boolean {
-    const isDue = this.#nowMs - this.#sentMs >= intervalMs;
-    if (isDue) {
-      this.#sentMs = this.#nowMs;
-    }
-    return isDue;
+    return this.#clock.nowMs - heardMs < this.#settings.leaderHeartbeatTimeoutMs;
   }
 }

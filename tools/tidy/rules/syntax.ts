@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rules on single expressions: needless spreads, lists of packages, and field initializers that break in the build. */
+/**
+ * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the build,
+ * and classes with too many fields.
+ */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { readPackages } from '../../bootstrap/packages.cjs';
@@ -8,6 +11,8 @@ import { type Finding, lineOf, type Rule, type SourceFile } from '../source-file
 const PACKAGES = new Set(readPackages(fileURLToPath(new URL('../../..', import.meta.url))).map(({ name }) => name));
 /** Fewer are a choice, not the list of all packages. */
 const LISTED_PACKAGES_MIN = 4;
+/** A reader must know all fields of a class to change one of its methods. */
+const FIELDS_MAX = 30;
 
 interface Check {
   readonly rule: string;
@@ -35,6 +40,12 @@ const CHECKS: readonly Check[] = [
     alsoInTests: false,
     isViolated: readsPublicField,
   },
+  {
+    rule: 'fields',
+    message: `the class has more than ${FIELDS_MAX} fields; give one of its responsibilities to a class that owns that state and its rules`,
+    alsoInTests: true,
+    isViolated: (node) => ts.isClassLike(node) && fieldCount(node) > FIELDS_MAX,
+  },
 ];
 
 export const syntax: Rule = (files) => files.filter(({ isGenerated }) => !isGenerated).flatMap(check);
@@ -51,6 +62,12 @@ function check(file: SourceFile): Finding[] {
   };
   visit(file.syntax);
   return findings;
+}
+
+function fieldCount({ members }: ts.ClassLikeDeclaration): number {
+  const parameters = members.filter(ts.isConstructorDeclaration).flatMap((member) => [...member.parameters]);
+  const parameterFields = parameters.filter((each) => ts.isParameterPropertyDeclaration(each, each.parent));
+  return members.filter(ts.isPropertyDeclaration).length + parameterFields.length;
 }
 
 function listsPackages(node: ts.Node): boolean {
