@@ -66,7 +66,7 @@ function differenceOf(
   service: ReplayedService,
 ): string | undefined {
   const index = before.findIndex(
-    ({ resultHash, outcome }, at) => resultHash !== after[at]?.resultHash || outcome[0] !== after[at].outcome[0],
+    ({ resultHash, outcome }, at) => resultHash !== after[at]?.resultHash || outcome.code !== after[at].outcome.code,
   );
   if (index < 0 && deployed.state.scalars.resultHash === service.state.scalars.resultHash) {
     return undefined;
@@ -121,11 +121,11 @@ function rehearseMigrations(
     while (step.done !== true) {
       step = steps.next();
     }
-    const [code, message] = step.value.outcome;
-    if (code !== null) {
+    const { outcome } = step.value;
+    if (outcome.code !== null) {
       throw new AeronError(
         'CLUSTER',
-        `the migration fails on these rows: version=${rules.version} code=${code}: ${message}`,
+        `the migration fails on these rows: version=${rules.version} code=${outcome.code}: ${outcome.message}`,
       );
     }
     print(

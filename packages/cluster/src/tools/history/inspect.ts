@@ -88,13 +88,15 @@ function printTables({ print, settings }: ClusterToolCall, service: ReplayedServ
 
 function callRecord(past: PastCall) {
   const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated, traceparent } = past;
-  const [code, value, data] = past.outcome;
+  const { outcome } = past;
   return {
     logPosition,
     time: new Date(timeMs).toISOString(),
     ...(kind === 'timers' ? { timer: name } : { command: name, caller }),
     input,
-    ...(code === null ? { result: value } : { error: { code, message: value, data } }),
+    ...(outcome.code === null
+      ? { result: outcome.result }
+      : { error: { code: outcome.code, message: outcome.message, data: outcome.data } }),
     idempotencyKey: idempotencyKey ?? undefined,
     isRepeated,
     traceparent,
@@ -103,12 +105,14 @@ function callRecord(past: PastCall) {
 
 export function callText(past: PastCall): string {
   const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
-  const [code, value, data] = past.outcome;
+  const { outcome } = past;
   const facts = [
     caller !== '' && `caller=${jsonOf(caller)}`,
     idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
     input !== undefined && `input=${jsonOf(input)}`,
-    code === null ? `result=${jsonOf(value)}` : `error=${code} ${jsonOf(data ?? value)}`,
+    outcome.code === null
+      ? `result=${jsonOf(outcome.result)}`
+      : `error=${outcome.code} ${jsonOf(outcome.data ?? outcome.message)}`,
     isRepeated === true && '(the result of the first call with this key)',
   ];
   const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;

@@ -8,25 +8,25 @@ import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/c
 import { decode, encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
-  type Answer,
   COMMAND,
   DROP_CONSUMER,
-  endingWith,
+  decodeAnswer,
   FIELDS_LENGTH,
   HELLO,
-  isAnswer,
   isList,
   isName,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   NAME_RULE,
+  type Outcome,
   PROTOCOL_VERSION,
   QUERY,
   type Request,
+  requestFields,
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
-import { tracedName } from '../wire/tracing.ts';
+import { activeTraceparent } from '../wire/tracing.ts';
 
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
@@ -40,9 +40,13 @@ const ENVELOPE: Envelope = {
   pack: (commands) => Buffer.from(encode(commands)),
   unpack(data, onAnswer) {
     const message = decode(data);
-    for (const answer of isList(message) ? message : [message]) {
-      // A service that is not typed is detected by its answer to the first request.
-      void (isAnswer(answer) ? onAnswer(answer[0], answer) : onAnswer(0, data));
+    for (const fields of isList(message) ? message : [message]) {
+      const answer = decodeAnswer(fields);
+      if (answer === undefined) {
+        onAnswer(0, data); // a service that is not typed is detected by its answer to the first request
+      } else {
+        onAnswer(answer.id, answer.outcome);
+      }
     }
   },
 };
@@ -86,14 +90,15 @@ export class Calls {
   async register(wait: () => CallOptions): Promise<Caller> {
     // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
     while (this.#isRegistering) {
-      await this.ask((id) => [STATUS, id], 'registration', wait());
+      await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
     }
     this.#isRegistering = true;
     try {
       if (this.#caller === undefined) {
         const { host } = this.#client.config.platform;
         const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
-        const id = await this.ask((each) => [HELLO, each, PROTOCOL_VERSION, secret], 'registration', wait());
+        const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
+        const id = await this.ask(hello, 'registration', wait());
         this.#caller = { id: id as number, secret };
       }
       return this.#caller;
@@ -108,8 +113,8 @@ export class Calls {
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
-    const sentName = tracedName(name);
-    const fieldsLength = sentName === name ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
+    const traceparent = activeTraceparent();
+    const fieldsLength = traceparent === undefined ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
     const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
     const deadlineMs = this.nowMs() + timeoutMs;
     const remainingMs = (): number => Math.max(0, deadlineMs - this.nowMs());
@@ -120,14 +125,21 @@ export class Calls {
       while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
       }
-      const command = endingWith(
-        [COMMAND, id, caller.id, caller.secret, this.#oldestPendingId, idempotencyKey, sentName],
-        frozen,
-      );
+      const command = requestFields({
+        type: COMMAND,
+        id,
+        callerId: caller.id,
+        secret: caller.secret,
+        oldestPendingId: this.#oldestPendingId,
+        idempotencyKey,
+        name,
+        traceparent,
+        input: frozen,
+      });
       let sendCount = 0;
-      let answer: Answer;
+      let answer: Outcome;
       try {
-        answer = await this.#client.addRequest<Answer>(command, id, {
+        answer = await this.#client.addRequest<Outcome>(command, id, {
           signal,
           timeoutMs: isFirst ? timeoutMs : remainingMs(),
           isRepeatable: true,
@@ -138,7 +150,7 @@ export class Calls {
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
       }
-      if (answer[1] !== 'CALLER_FORGOTTEN') {
+      if (answer.code !== 'CALLER_FORGOTTEN') {
         return resultOf(name, answer, 'not-applied');
       }
       this.#caller = this.#caller === caller ? undefined : this.#caller;
@@ -151,7 +163,11 @@ export class Calls {
 
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
     const frozen = checkedInput(name, schema, input);
-    return this.ask((id) => endingWith([QUERY, id, tracedName(name)], frozen), name, options);
+    return this.ask(
+      (id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: frozen }),
+      name,
+      options,
+    );
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
@@ -159,11 +175,11 @@ export class Calls {
     const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     const id = this.#nextId++;
     const request = build(id);
-    const bytes = Buffer.from(encode(request));
-    const isQuery = request[0] === QUERY || request[0] === STATUS || this.#client.config.settings.readsStandby;
-    const mayApply = request[0] === ACTIVATE || request[0] === DROP_CONSUMER;
+    const bytes = Buffer.from(encode(requestFields(request)));
+    const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
+    const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER;
     const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
-    const answered = this.#client.addRequest<Answer | Buffer>(bytes, id, limits);
+    const answered = this.#client.addRequest<Outcome | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.poller.turns
       .pass(answered)
       .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
@@ -190,12 +206,13 @@ function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   }
 }
 
-export function resultOf(what: string, { 1: code, 2: value, 3: data }: Answer, outcome: CallError['outcome']): unknown {
-  if (code !== null) {
+export function resultOf(what: string, answer: Outcome, outcome: CallError['outcome']): unknown {
+  if (answer.code !== null) {
+    const { code, message, data } = answer;
     // The service stores a refusal without its text, so the answer to a copy has none.
-    throw new CallError(code, `${what}: ${value || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
+    throw new CallError(code, `${what}: ${message || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
   }
-  return value;
+  return answer.result;
 }
 
 function unanswered(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {

@@ -6,9 +6,10 @@ import { CallError } from '../wire/call-error.ts';
 import {
   CURSOR,
   checkpointText,
+  decodeBatch,
+  decodePlace,
   type EventBatch,
   type EventPlace,
-  endingWith,
   isCount,
   isName,
   MAX_FILTER_COUNT,
@@ -49,11 +50,16 @@ interface AnyEvent {
   readonly data: unknown;
 }
 
+/** Where a loop stands. */
+type Place = EventPlace<number | null>;
+/** Only the service can tell which event is the oldest. */
+const OLDEST: Place = { position: null };
+
 type Filter = readonly string[] | null;
 
 /** The service keeps one waiting request for each filter of a session, so loops at the same position share it. */
 interface SharedRead {
-  readonly batch: Promise<unknown>;
+  readonly batch: Promise<EventBatch>;
   readonly abort: AbortController;
   loopCount: number;
 }
@@ -77,28 +83,28 @@ export class EventReader {
     }
     const filter = this.#filterOf(only);
     const wait = { signal, timeoutMs: WITHOUT_END };
-    let place: EventPlace | [null] = [null];
+    let place: Place = OLDEST;
     /** Undefined while there is nothing to store. */
     let storedPosition: number | undefined;
     let storing: Promise<unknown> | undefined;
     try {
       place = await this.#start(name, from, wait);
       // In a full log, each new event drops the oldest one. So only the service can tell which one that is.
-      let ready = place[0] === null ? await this.#read(place, filter, signal) : undefined;
-      place = ready?.[1] ?? place;
+      let ready = place.position === null ? await this.#read(place, filter, signal) : undefined;
+      place = ready?.start ?? place;
       if (name !== undefined) {
         await this.#store(name, place, wait);
-        storedPosition = place[0] as number;
+        storedPosition = place.position as number;
       }
       for (; ; ready = undefined) {
-        const [[batch, , next]]: [EventBatch, unknown] = await Promise.all([
+        const [{ events, next }]: [EventBatch, unknown] = await Promise.all([
           ready ?? this.#read(place, filter, signal),
           storing,
         ]);
-        for (const [position, fingerprint, eventName, timeMs, data] of batch) {
+        for (const { position, fingerprint, name: eventName, timeMs, data } of events) {
           signal?.throwIfAborted();
           yield { position, checkpoint: checkpointText(position + 1, fingerprint), name: eventName, timeMs, data };
-          place = [position + 1, fingerprint];
+          place = { position: position + 1, fingerprint };
         }
         place = next;
         storing = name === undefined ? undefined : this.#store(name, place, wait);
@@ -109,7 +115,7 @@ export class EventReader {
         throw error;
       }
     } finally {
-      if (name !== undefined && storedPosition !== undefined && place[0] !== storedPosition) {
+      if (name !== undefined && storedPosition !== undefined && place.position !== storedPosition) {
         await this.#store(name, place, {}).catch((error) => (isClosed(error) ? undefined : Promise.reject(error)));
       }
     }
@@ -126,13 +132,13 @@ export class EventReader {
     return [...only].sort();
   }
 
-  /** @returns `[null]` for the oldest event. */
-  async #start(name: string | undefined, from: EventOptions['from'], wait: CallOptions): Promise<EventPlace | [null]> {
+  async #start(name: string | undefined, from: EventOptions['from'], wait: CallOptions): Promise<Place> {
     if (name !== undefined && from === undefined) {
-      return ((await this.#store(name, [null], wait)) as EventPlace | null) ?? [null];
+      const stored = await this.#store(name, OLDEST, wait);
+      return stored === null || stored === undefined ? OLDEST : decodePlace(stored);
     }
     if (from === 'oldest') {
-      return [null];
+      return OLDEST;
     }
     const given = parseCheckpoint(from);
     if (given !== undefined) {
@@ -143,18 +149,18 @@ export class EventReader {
       const reason = 'A number alone is refused, because a restored cluster uses positions again';
       throw invalid(`expected the checkpoint of an event, "oldest", "now" or { position }: from=${from}. ${reason}`);
     }
-    const status = (await this.#calls.ask((id) => [STATUS, id], 'events', wait)) as ServiceStatus;
+    const status = (await this.#calls.ask((id) => ({ type: STATUS, id }), 'events', wait)) as ServiceStatus;
     const end = parseCheckpoint(status.checkpoint) as EventPlace;
     // A read that waits needs a fingerprint, because the cluster may be restored meanwhile.
-    return position === undefined || position === end[0] ? end : [position];
+    return position === undefined || position === end.position ? end : { position };
   }
 
-  #store(name: string, [position, fingerprint]: EventPlace | [null], wait: CallOptions): Promise<unknown> {
-    return this.#calls.ask((id) => endingWith([CURSOR, id, name, position], fingerprint), 'events', wait);
+  #store(name: string, { position, fingerprint }: Place, wait: CallOptions): Promise<unknown> {
+    return this.#calls.ask((id) => ({ type: CURSOR, id, name, position, fingerprint }), 'events', wait);
   }
 
-  #read(place: EventPlace | [null], filter: Filter, signal: AbortSignal | undefined): Promise<EventBatch> {
-    const key = JSON.stringify([place, filter]);
+  #read(place: Place, filter: Filter, signal: AbortSignal | undefined): Promise<EventBatch> {
+    const key = JSON.stringify([place.position, place.fingerprint, filter]);
     const shared = this.#reads.get(key) ?? this.#beginRead(key, place, filter);
     shared.loopCount++;
     return new Promise((resolve, reject) => {
@@ -173,18 +179,20 @@ export class EventReader {
         signal?.removeEventListener('abort', onAbort);
         this.#endRead(key, shared);
       });
-      ended.then((batch) => resolve(batch as EventBatch), reject);
+      ended.then(resolve, reject);
     });
   }
 
-  #beginRead(key: string, [position, fingerprint]: EventPlace | [null], filter: Filter): SharedRead {
+  #beginRead(key: string, { position, fingerprint }: Place, filter: Filter): SharedRead {
     const abort = new AbortController();
     const wait = { signal: abort.signal, timeoutMs: WITHOUT_END };
-    const batch = this.#calls.ask(
-      (id) => endingWith([READ_EVENTS, id, position, this.#batchLength, filter], fingerprint),
-      'events',
-      wait,
-    );
+    const batch = this.#calls
+      .ask(
+        (id) => ({ type: READ_EVENTS, id, position, fingerprint, maxLength: this.#batchLength, names: filter }),
+        'events',
+        wait,
+      )
+      .then(decodeBatch);
     const shared = { batch, abort, loopCount: 0 };
     this.#reads.set(key, shared);
     return shared;

@@ -4,7 +4,7 @@ import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, OutputOf } from '../definition/schema.ts';
 import type { Shape } from '../definition/shape.ts';
-import { ACTIVATE, DROP_CONSUMER, endingWith, type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { ACTIVATE, DROP_CONSUMER, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
 import { type Aged, type StandbyOptions, standbyMembers } from './standby-client.ts';
@@ -121,11 +121,11 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
       ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
       cluster,
       events: (options?: EventOptions) => reader.events(options),
-      status: (options?: CallOptions) => calls.ask((id) => [STATUS, id], 'status', options),
+      status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
       dropConsumer: (name: string, options?: CallOptions & { readonly caller?: string }) =>
-        calls.ask((id) => endingWith([DROP_CONSUMER, id, name], options?.caller), 'dropConsumer', options),
+        calls.ask((id) => ({ type: DROP_CONSUMER, id, name, identity: options?.caller }), 'dropConsumer', options),
       activate: (version: number, options?: CallOptions) =>
-        calls.ask((id) => [ACTIVATE, id, version], 'activate', options),
+        calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
       ...(readsStandby && standbyMembers(rules, calls, cluster, plan.eventBatchLength)),
       close,
       [Symbol.asyncDispose]: close,

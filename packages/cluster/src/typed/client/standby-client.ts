@@ -3,7 +3,7 @@
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { Rules } from '../definition/rules.ts';
 import { CallError } from '../wire/call-error.ts';
-import { type Answer, STATUS } from '../wire/envelope.ts';
+import { decodeAgedOutcome, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, type Calls, invalid, resultOf } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
 
@@ -27,14 +27,14 @@ export function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterCli
       throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
     }
     const startMs = calls.nowMs();
-    const answer = (await ask()) as Answer;
+    const answer = decodeAgedOutcome(await ask());
     // The standby tells the age at the arrival of the query, which was at some time during this call.
-    const ageMs = Math.ceil(answer[0] + calls.nowMs() - startMs);
+    const ageMs = Math.ceil(answer.ageMs + calls.nowMs() - startMs);
     if (ageMs > maxAgeMs) {
       const text = `${what}: the state of the standby may be too old: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
       throw new CallError('TOO_OLD', text, { outcome: 'not-applied', data: { ageMs } });
     }
-    return { value: resultOf(what, answer, 'not-applied'), ageMs };
+    return { value: resultOf(what, answer.outcome, 'not-applied'), ageMs };
   };
   const ask: Calls['ask'] = async (build, what, options) =>
     (await aged(what, () => calls.ask(build, what, options))).value;
@@ -44,11 +44,11 @@ export function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterCli
     (input: unknown, options?: StandbyOptions) =>
       aeron.poller.turns.pass(aged(name, () => calls.query(name, schema, input, options), options)),
   ]);
-  const refuse = (name: string) => async () => resultOf(name, [0, 'READ_ONLY'], 'not-applied');
+  const refuse = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
   return {
     ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, refuse(name)])]),
     events: (options?: EventOptions) => reader.events(options),
     status: (options?: StandbyOptions) =>
-      aged('status', () => calls.ask((id) => [STATUS, id], 'status', options), options),
+      aged('status', () => calls.ask((id) => ({ type: STATUS, id }), 'status', options), options),
   };
 }

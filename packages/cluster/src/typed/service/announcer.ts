@@ -13,7 +13,7 @@ import { type Membership, membershipOf } from '../../service/membership.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { encode } from '../wire/encoding.ts';
-import { ANNOUNCE, type Announce, type AnnounceRequest } from '../wire/envelope.ts';
+import { ANNOUNCE, requestFields } from '../wire/envelope.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;
@@ -123,10 +123,9 @@ export class Announcer {
     if (session.isClosed) {
       this.close();
     } else if (this.#sent !== next) {
-      const { fromVersion, version, outline, needsActivation } = next;
-      const fields: Announce = [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
-      const announcement: AnnounceRequest = [...fields, this.#state.scalars.memberSecret];
-      this.#sent = session.offer(encode(announcement)) > 0 ? next : undefined;
+      const announcement = { ...next, memberId, voterIds };
+      const fields = requestFields({ type: ANNOUNCE, announcement, secret: this.#state.scalars.memberSecret });
+      this.#sent = session.offer(encode(fields)) > 0 ? next : undefined;
     } else if (nowNs >= this.#dueNs && session.sendKeepAlive()) {
       this.#dueNs = nowNs + config.settings.keepAliveIntervalNs;
     }

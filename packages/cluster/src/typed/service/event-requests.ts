@@ -7,12 +7,14 @@ import { MAX_SKIPPED_EVENTS, type StoredEvent } from '../state/event-log.ts';
 import type { WaitingRead } from '../state/service-state.ts';
 import { failure } from '../wire/call-error.ts';
 import {
+  batchFields,
   type Cursor,
   type DropConsumer,
   type EventBatch,
-  endingWith,
+  type EventPlace,
   MAX_FILTER_COUNT,
   type Outcome,
+  placeFields,
   type ReadEvents,
 } from '../wire/envelope.ts';
 import type { Executor, ExecutorDependencies } from './executor.ts';
@@ -37,40 +39,43 @@ export class EventRequests {
   }
 
   /** Where a consumer can make the commands of others fail, it needs a permission. */
-  onCursor(session: ClientSession, [, id, name, position, fingerprint]: Cursor): void {
+  onCursor(session: ClientSession, { id, name, position, fingerprint }: Cursor): void {
     const { executor, state } = this.#dependencies;
     const { events } = state;
     this.#changeConsumer(session, id, () => {
       const { version, limits } = executor.rules;
       const isHarmless = limits.whenEventsFull === 'drop';
       executor.requirePermission('consumers', name, version > 0 && (isHarmless || isMember(session)));
-      return events.checkHistory(position, fingerprint) ?? events.advance(identityOf(session), name, position);
+      const outcome = events.checkHistory(position, fingerprint) ?? events.advance(identityOf(session), name, position);
+      return outcome.code === null ? { code: null, result: outcome.result && placeFields(outcome.result) } : outcome;
     });
   }
 
-  onDropConsumer(session: ClientSession, [, id, name, identity = identityOf(session)]: DropConsumer): void {
+  onDropConsumer(session: ClientSession, { id, name, identity = identityOf(session) }: DropConsumer): void {
     const { executor, state } = this.#dependencies;
     this.#changeConsumer(session, id, () => {
-      void (identity !== identityOf(session) && executor.requirePermission('admin', undefined, isMember(session)));
-      return [null, state.events.dropConsumer(identity, name)];
+      if (identity !== identityOf(session)) {
+        executor.requirePermission('admin', undefined, isMember(session));
+      }
+      return { code: null, result: state.events.dropConsumer(identity, name) };
     });
   }
 
-  onRead(session: ClientSession, [, id, position, maxLength, names, fingerprint]: ReadEvents): void {
+  onRead(session: ClientSession, { id, position, maxLength, names, fingerprint }: ReadEvents): void {
     const { replies, state } = this.#dependencies;
     const { events, waitingReads } = state;
     const refused = events.checkHistory(position, fingerprint);
     if (refused !== undefined || position !== events.nextPosition) {
-      replies.answer(session, id, refused ?? this.#read(session, position, maxLength, names));
+      replies.answer(session, id, refused ?? sendable(this.#read(session, position, maxLength, names)));
       return;
     }
-    const end = [position, events.fingerprintAt(position) as number] as const;
+    const end = events.placeAt(position);
     const filter = JSON.stringify(names);
     const earlier = waitingReads.get(session.id) ?? [];
     const replaced = earlier.find((read) => JSON.stringify(read.names) === filter);
     const reads = [...earlier.filter((read) => read !== replaced), { id, start: end, position, maxLength, names }];
     if (replaced !== undefined && replaced.id !== id) {
-      replies.answer(session, replaced.id, [null, [[], replaced.start, end] satisfies EventBatch]);
+      replies.answer(session, replaced.id, noEvents(replaced.start, end));
     }
     if (reads.length > MAX_FILTER_COUNT) {
       const problem = `too many loops of one client wait with different filters: limit=${MAX_FILTER_COUNT}`;
@@ -81,17 +86,17 @@ export class EventRequests {
 
   /** A read at a standby changes nothing, and the container keeps it. @returns undefined while it waits. */
   onStandbyRead(session: ClientSession, read: ReadEvents, { ageMs, mayWait }: StandbyQuery): Outcome | undefined {
-    const [, , position, maxLength, names, fingerprint] = read;
+    const { position, maxLength, names, fingerprint } = read;
     const { events, scalars } = this.#dependencies.state;
     // A checkpoint can come from the leader. Only a state that is newer than the request proves it wrong.
     const isAhead = position !== null && position > events.nextPosition && ageMs > 0;
     const refused = isAhead ? undefined : events.checkHistory(position, fingerprint);
     if (isAhead || (refused === undefined && position === events.nextPosition)) {
-      const place = endingWith([position], fingerprint);
-      return mayWait ? undefined : [null, [[], place, place] satisfies EventBatch];
+      const place = { position, fingerprint };
+      return mayWait ? undefined : noEvents(place, place);
     }
     const { resultHash } = scalars;
-    const outcome = refused ?? this.#read(session, position, maxLength, names);
+    const outcome = refused ?? sendable(this.#read(session, position, maxLength, names));
     scalars.resultHash = resultHash; // the other members do not see this read
     return outcome;
   }
@@ -112,7 +117,7 @@ export class EventRequests {
           return read;
         }
         if (spent.isFull(identityOf(session), WAITING_WORK)) {
-          replies.answer(session, read.id, [null, [[], read.start, read.start] satisfies EventBatch]);
+          replies.answer(session, read.id, noEvents(read.start, read.start));
           return [];
         }
         const { total } = work;
@@ -120,7 +125,11 @@ export class EventRequests {
         spent.add(identityOf(session), READ_WORK + work.total - total);
         return waiting ?? [];
       });
-      void (left.length === 0 ? waitingReads.delete(sessionId) : waitingReads.set(sessionId, left));
+      if (left.length === 0) {
+        waitingReads.delete(sessionId);
+      } else {
+        waitingReads.set(sessionId, left);
+      }
     }
   }
 
@@ -135,26 +144,31 @@ export class EventRequests {
     const { id, start, position, maxLength, names } = read;
     const { firstPosition, nextPosition } = state.events;
     const outcome = this.#read(session, position, maxLength, names);
-    if (outcome[0] !== null) {
+    if (outcome.code !== null) {
       replies.answer(session, id, outcome);
       return undefined;
     }
-    const [batch, , next] = outcome[1] as EventBatch;
+    const { events, next } = outcome.result;
     // After a failover the client repeats its request, so the start must still be retained.
     const maxSkippedCount = Math.min(MAX_SKIPPED_EVENTS, (nextPosition - firstPosition) / 2);
-    if (batch.length === 0 && next[0] === nextPosition && nextPosition - start[0] < maxSkippedCount) {
+    if (events.length === 0 && next.position === nextPosition && nextPosition - start.position < maxSkippedCount) {
       return { ...read, position: nextPosition };
     }
-    replies.answer(session, id, [null, [batch, start, next] satisfies EventBatch]);
+    replies.answer(session, id, { code: null, result: batchFields({ events, start, next }) });
     return undefined;
   }
 
-  #read(session: ClientSession, position: number | null, maxLength: number, names: WaitingRead['names']): Outcome {
+  #read(
+    session: ClientSession,
+    position: number | null,
+    maxLength: number,
+    names: WaitingRead['names'],
+  ): Outcome<EventBatch> {
     const { executor, state } = this.#dependencies;
     let length = 0;
     const isWanted = (event: StoredEvent): boolean => {
-      length += event[0];
-      return (names === null || names.includes(event[2])) && executor.maySee(event);
+      length += event.length;
+      return (names === null || names.includes(event.name)) && executor.maySee(event);
     };
     const outcome = executor.read(identityOf(session), () => state.events.read(position, maxLength, isWanted));
     state.work.total += workOfBytes(length);
@@ -166,4 +180,12 @@ export class EventRequests {
     replies.answer(session, id, executor.read(identityOf(session), change));
     state.events.trim(executor.rules.limits);
   }
+}
+
+function sendable(outcome: Outcome<EventBatch>): Outcome {
+  return outcome.code === null ? { code: null, result: batchFields(outcome.result) } : outcome;
+}
+
+function noEvents(start: EventPlace, next: EventPlace): Outcome {
+  return { code: null, result: batchFields({ events: [], start, next }) };
 }

@@ -9,7 +9,7 @@ import type { StoredEvent } from '../state/event-log.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { messageOf } from '../wire/call-error.ts';
-import { checkpointText, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
+import { checkpointText, endingWith, type Failure, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
 import { type ClusterValues, runDeterministically } from './determinism.ts';
 import type { Replies } from './replies.ts';
@@ -22,6 +22,7 @@ const EVENT_HEADER_LENGTH = 36;
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
+const NO_ACTIONS: Effects['actions'] = [];
 const copier = new FrozenCopier();
 
 /** The effects that a handler has requested. */
@@ -92,14 +93,18 @@ export class Executor {
     try {
       const run = () => this.#call(handler, this.#context, input, isCommand ? name : undefined);
       execution = success(this.#run(caller, run));
-      void (isCommand && this.#requireRoomForEvents());
+      if (isCommand) {
+        this.#requireRoomForEvents();
+      }
     } catch (thrown) {
       tables.rollBack();
       return this.#failed(thrown);
     }
     this.#addToResultHash(copier.hash);
     tables.commit();
-    (this.#effects as Effects | undefined)?.actions.forEach((act) => void act());
+    for (const act of (this.#effects as Effects | undefined)?.actions ?? NO_ACTIONS) {
+      act();
+    }
     return execution;
   }
 
@@ -147,16 +152,16 @@ export class Executor {
   }
 
   /** Runs permissions on all members. */
-  read(caller: string, run: () => Outcome): Outcome {
+  read<Result>(caller: string, run: () => Outcome<Result>): Outcome<Result> {
     try {
       return this.#run(caller, run);
     } catch (thrown) {
-      return this.#replies.track(this.#failed(thrown), 'of a permission').outcome;
+      return this.#replies.track(this.#failed(thrown), 'of a permission').outcome as Failure;
     }
   }
 
   /** Call it within `read`. The permission gets a copy, so it can't tell whether the event was on disk. */
-  maySee([, fingerprint, name, , data]: StoredEvent): boolean {
+  maySee({ hash: fingerprint, name, data }: StoredEvent): boolean {
     const { scalars } = this.#state;
     const isAllowed = this.#isAllowed(name, () => copier.copy(data, 'event', MAX_VALUE_LENGTH));
     scalars.resultHash = mix(scalars.resultHash, isAllowed ? fingerprint : 0);
@@ -258,7 +263,7 @@ export class Executor {
     const frozen = checked(this.rules.events, 'event', name, data);
     const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
     this.#state.work.spend(workOfBytes(length));
-    const event: StoredEvent = endingWith([length, mixText(copier.hash, name), name, this.nowMs], frozen);
+    const event: StoredEvent = { length, hash: mixText(copier.hash, name), name, timeMs: this.nowMs, data: frozen };
     effects.actions.push(() => this.#state.events.append(event, this.rules.limits));
     effects.hasEvents = true;
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
@@ -266,7 +271,7 @@ export class Executor {
 
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
-    const outcome: Outcome = endingWith([code, `the service refuses the call with ${code}`], frozen);
+    const outcome = { code, message: `the service refuses the call with ${code}`, data: frozen };
     throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
 
@@ -340,7 +345,7 @@ function success(result: unknown): Execution {
     result.then(undefined, () => undefined); // copying it fails, and says why
   }
   const frozen = copier.copy(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: frozen === undefined ? [null] : [null, frozen], length: copier.length };
+  return { outcome: { code: null, result: frozen }, length: copier.length };
 }
 
 function executionOf(thrown: unknown): Execution {

@@ -70,8 +70,10 @@ export class Observer {
     }
     tally.sumNs += durationNs;
     (tally.buckets[BUCKET_ENDS_S.findIndex((endS) => durationNs <= endS * 1e9)] as number)++;
-    const code = execution.outcome[0];
-    void (code !== null && tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1));
+    const { code } = execution.outcome;
+    if (code !== null) {
+      tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
+    }
     this.onChange();
     return execution;
   }
@@ -98,7 +100,9 @@ export class Observer {
     const options = { kind: SPAN.server, attributes: { 'aeron.caller': caller, 'aeron.log_position': logPosition } };
     return tracer.startActiveSpan(name, options, parentOf(traceparent, isLeader), (span) => {
       const execution = execute();
-      void (execution.outcome[0] !== null && span.setStatus({ code: SPAN.error, message: execution.outcome[0] }));
+      if (execution.outcome.code !== null) {
+        span.setStatus({ code: SPAN.error, message: execution.outcome.code });
+      }
       span.end();
       return execution;
     });
@@ -106,7 +110,11 @@ export class Observer {
 
   #publish(): void {
     const { aeron, context } = this.#cluster;
-    const onFailure = (error: Error): undefined => void (aeron.isClosed || context.onError(error));
+    const onFailure = (error: Error): undefined => {
+      if (!aeron.isClosed) {
+        context.onError(error);
+      }
+    };
     const earlier = this.#counters;
     this.#timer = undefined;
     this.#counters = new Map();

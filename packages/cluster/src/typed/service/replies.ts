@@ -8,11 +8,19 @@ import type { Cluster } from '../../service/cluster.ts';
 import type { ClientSession } from '../../service/sessions/client-session.ts';
 import type { Execution } from '../state/budgets.ts';
 import { encode } from '../wire/encoding.ts';
-import { type Answer, isList, isName, type Outcome } from '../wire/envelope.ts';
+import { answerFields, isName, type Outcome } from '../wire/envelope.ts';
+
+/** One message to a client. */
+export interface Reply {
+  readonly session: ClientSession;
+  /** The fields of one answer, or a list of answers. */
+  readonly fields: unknown[];
+  hasError: boolean;
+}
 
 export class Replies {
   readonly #cluster: Cluster;
-  readonly #messages: (readonly [ClientSession, unknown])[] = [];
+  readonly #messages: Reply[] = [];
   readonly #requests: (() => void)[] = [];
   /** The first error of the entry that is not a declared one. */
   #defect: AeronError | undefined;
@@ -22,11 +30,21 @@ export class Replies {
   }
 
   answer(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
-    void (outcome !== undefined && this.add(session, [id, ...outcome]));
+    if (outcome !== undefined) {
+      this.#messages.push({ session, fields: answerFields(id, outcome), hasError: outcome.code !== null });
+    }
   }
 
-  add(session: ClientSession, message: unknown): void {
-    this.#messages.push([session, message]);
+  /** Begins a message with several answers. Fill it with `addToList`. */
+  beginList(session: ClientSession): Reply {
+    const list = { session, fields: [], hasError: false };
+    this.#messages.push(list);
+    return list;
+  }
+
+  addToList(list: Reply, id: number | null, outcome: Outcome): void {
+    list.fields.push(answerFields(id, outcome));
+    list.hasError ||= outcome.code !== null;
   }
 
   /** A request to the consensus module. */
@@ -36,17 +54,19 @@ export class Replies {
 
   /** Reports a call whose handler has thrown. */
   track(execution: Execution, name: string): Execution {
-    void (execution.defect !== undefined && this.requireSuccess(execution, `the call ${name} has failed`));
+    if (execution.defect !== undefined) {
+      this.requireSuccess(execution, `the call ${name} has failed`);
+    }
     return execution;
   }
 
   /** Checks the outcome of a handler that may have no caller to receive its errors. */
-  requireSuccess({ outcome: [code, message], defect }: Execution, consequence: string): boolean {
-    if (code !== null) {
-      const text = `${consequence}, and its changes are undone: ${message}: code=${code}`;
+  requireSuccess({ outcome, defect }: Execution, consequence: string): boolean {
+    if (outcome.code !== null) {
+      const text = `${consequence}, and its changes are undone: ${outcome.message}: code=${outcome.code}`;
       this.#defect ??= new AeronError('CLUSTER', text, { cause: defect?.thrown });
     }
-    return code === null;
+    return outcome.code === null;
   }
 
   flush(): void {
@@ -54,12 +74,16 @@ export class Replies {
       this.#cluster.reportFailure(this.#defect);
       this.#defect = undefined;
     }
-    this.#requests.splice(0).forEach((send) => void send());
-    for (const [session, message] of this.#messages.splice(0)) {
-      const send = (): void => session.send(encode(message));
-      // The members do not compare the texts of errors. The hash of the results has their codes.
-      const hasError = ((isList(message) ? message : [message]) as Answer[]).some((answer) => answer[1] !== null);
-      void (hasError ? this.#cluster.asQuery(send) : send());
+    for (const send of this.#requests.splice(0)) {
+      send();
+    }
+    for (const { session, fields, hasError } of this.#messages.splice(0)) {
+      if (hasError) {
+        // The members do not compare the texts of errors. The hash of the results has their codes.
+        this.#cluster.asQuery(() => session.send(encode(fields)));
+      } else {
+        session.send(encode(fields));
+      }
     }
   }
 }

@@ -23,7 +23,9 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   const sessionOf = (principal: string, id = 1) => {
     const send = (bytes: Uint8Array) => {
       answers.push(decode(bytes.slice()) as unknown[]);
-      void (isCompared && compared.push(answers.at(-1)));
+      if (isCompared) {
+        compared.push(answers.at(-1));
+      }
     };
     sessions.set(id, { id, encodedPrincipal: Buffer.from(principal), send } as unknown as ClientSession);
     return sessions.get(id) as ClientSession;
@@ -310,7 +312,7 @@ describe('the members', () => {
   it('drop only some expired keys in one entry', () => {
     const { send, callerId, state, cluster } = start(base.command('run', v.void(), () => 1));
     for (let key = 0; key < 12_000; key++) {
-      state.keys.add('', `${key}`, { outcome: [null], length: 0, callHash: 0, timeMs: 0 });
+      state.keys.add('', `${key}`, { outcome: { code: null, result: undefined }, length: 0, callHash: 0, timeMs: 0 });
     }
     const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, callerId, SECRET, 0, null, 'run']);
     send(list(0));

@@ -13,20 +13,22 @@ import {
   type Activate,
   ANNOUNCE,
   type Announce,
-  type AnnounceRequest,
-  type CallName,
+  type Announcement,
+  agedOutcomeFields,
+  answerFields,
   COMMAND,
   type Command,
   CURSOR,
   DROP_CONSUMER,
+  decodeFirstVersion,
+  decodeRequest,
   FIELDS_LENGTH,
   type FirstVersion,
+  type HandlerCall,
   HELLO,
   type Hello,
-  isCount,
-  isFirstVersion,
+  idOf,
   isList,
-  isRequest,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
@@ -41,7 +43,7 @@ import {
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { EventRequests, type RequestDependencies } from './event-requests.ts';
 import { checkpointOf, Executor } from './executor.ts';
-import { identityOf, isMember, Replies } from './replies.ts';
+import { identityOf, isMember, Replies, type Reply } from './replies.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
@@ -111,13 +113,11 @@ export class Requests {
   /** A message of the log. One without a session is from a service. */
   onMessage(session: ClientSession | undefined, message: unknown): void {
     if (session === undefined) {
-      void (isFirstVersion(message) && this.#onFirstVersion(message));
+      this.#onFirstVersion(decodeFirstVersion(message));
     } else if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
-    } else if (isRequest(message)) {
-      this.#onRequest(session, message);
     } else {
-      this.#replies.answer(session, idOf(message), INVALID.outcome);
+      this.#onRequest(session, message);
     }
     this.#endEntry();
   }
@@ -125,7 +125,8 @@ export class Requests {
   /** Runs no code of the user. The refusal of a command is stored, so the copies that follow get it too. */
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
-      const stored = isRequest(each) && each[0] === COMMAND ? this.#onCommand(session, each, SKIPPED) : SKIPPED;
+      const request = decodeRequest(each);
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, SKIPPED) : SKIPPED;
       this.#replies.answer(session, idOf(each), stored?.outcome);
     }
     this.#endEntry();
@@ -133,32 +134,44 @@ export class Requests {
 
   /** Only the leader runs it, also if it has come through the log. It must change nothing. */
   onQuery(session: ClientSession, message: unknown): void {
-    this.#replies.answer(session, idOf(message), this.#query(session, message));
+    this.#replies.answer(session, idOf(message), this.#query(session, decodeRequest(message)));
     this.#replies.flush();
   }
 
   /** It must change nothing. The outcome of a read is sent as a result that begins with the age. */
   onStandbyQuery(session: ClientSession, message: unknown, query: StandbyQuery): 'wait' | undefined {
-    let outcome: Outcome | undefined = isRequest(message) ? READ_ONLY : INVALID.outcome;
-    if (query.ageMs === Number.POSITIVE_INFINITY) {
-      outcome = STARTING;
-    } else if (isRequest(message) && [QUERY, STATUS, READ_EVENTS].includes(message[0])) {
-      const read =
-        message[0] === READ_EVENTS
-          ? this.#events.onStandbyRead(session, message, query)
-          : this.#query(session, message);
-      outcome = read && [null, [query.ageMs, ...read]];
+    const outcome = this.#standbyOutcome(session, decodeRequest(message), query);
+    if (outcome !== undefined) {
+      session.send(encode(answerFields(idOf(message), outcome)));
     }
-    void (outcome && session.send(encode([idOf(message), ...outcome])));
     this.#replies.flush();
     return outcome === undefined ? 'wait' : undefined;
   }
 
-  #query(session: ClientSession, message: unknown): Outcome {
-    if (!isRequest(message) || message[0] !== QUERY) {
-      return isRequest(message) && message[0] === STATUS ? [null, this.#status()] : INVALID.outcome;
+  /** @returns undefined while a read waits for events. */
+  #standbyOutcome(session: ClientSession, request: Request | undefined, query: StandbyQuery): Outcome | undefined {
+    const { ageMs } = query;
+    if (ageMs === Number.POSITIVE_INFINITY) {
+      return STARTING;
     }
-    const call = callOf('queries', message[2], identityOf(session), message[3]);
+    if (request === undefined) {
+      return INVALID.outcome;
+    }
+    if (![QUERY, STATUS, READ_EVENTS].includes(request.type)) {
+      return READ_ONLY;
+    }
+    const outcome =
+      request.type === READ_EVENTS
+        ? this.#events.onStandbyRead(session, request, query)
+        : this.#query(session, request);
+    return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
+  }
+
+  #query(session: ClientSession, request: Request | undefined): Outcome {
+    if (request?.type !== QUERY) {
+      return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
+    }
+    const call = callOf('queries', request, identityOf(session));
     const { executor } = this.#dependencies;
     const execution = this.#listener.run(call, () => executor.query(call.name, call.input, call.caller));
     return this.#replies.track(execution, call.name).outcome;
@@ -168,7 +181,7 @@ export class Requests {
     const [name, input] = this.#state.timers.delete(timerId) ?? [];
     if (name !== undefined) {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
-      const execution = this.#listener.run(callOf('timers', name, '', input), execute);
+      const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
       this.#replies.requireSuccess(execution, `the timer ${name} is dropped`);
       this.#listener.onChange();
     }
@@ -176,9 +189,10 @@ export class Requests {
   }
 
   /** Each leader of a new cluster offers one. The first in the log counts. */
-  #onFirstVersion([version, outline, secret]: FirstVersion): void {
+  #onFirstVersion(first: FirstVersion | undefined): void {
     const { scalars, tables } = this.#state;
-    if (scalars.version === 0) {
+    if (first !== undefined && scalars.version === 0) {
+      const { version, outline, secret } = first;
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
       scalars.memberSecret = secret;
       tables.declare(rules.tables);
@@ -195,68 +209,72 @@ export class Requests {
     }
   }
 
-  #onRequest(session: ClientSession, message: Request): void {
-    switch (message[0]) {
+  #onRequest(session: ClientSession, message: unknown): void {
+    const request = decodeRequest(message);
+    switch (request?.type) {
+      case undefined:
+        this.#replies.answer(session, idOf(message), INVALID.outcome);
+        break;
       case COMMAND:
-        this.#replies.answer(session, message[1], this.#onCommand(session, message)?.outcome);
+        this.#replies.answer(session, request.id, this.#onCommand(session, request)?.outcome);
         break;
       case HELLO:
-        this.#onHello(session, message);
+        this.#onHello(session, request);
         break;
       case READ_EVENTS:
-        this.#events.onRead(session, message);
+        this.#events.onRead(session, request);
         break;
       case CURSOR:
-        this.#events.onCursor(session, message);
+        this.#events.onCursor(session, request);
         break;
       case DROP_CONSUMER:
-        this.#events.onDropConsumer(session, message);
+        this.#events.onDropConsumer(session, request);
         break;
       case ANNOUNCE:
-        this.#onAnnounce(session, message);
+        this.#onAnnounce(session, request);
         break;
       case ACTIVATE:
-        this.#onActivate(session, message);
+        this.#onActivate(session, request);
         break;
       default:
         this.#cluster.asQuery(() => this.onQuery(session, message));
     }
   }
 
-  #onHello(session: ClientSession, [type, id, protocolVersion, secret]: Hello): void {
+  #onHello(session: ClientSession, hello: Hello): void {
+    const { id, protocolVersion, secret } = hello;
     const { scalars, callers, earlyHellos } = this.#state;
     if (protocolVersion !== PROTOCOL_VERSION) {
       const facts = `protocolVersion=${protocolVersion} supported=${PROTOCOL_VERSION}`;
       this.#replies.answer(session, id, failure('INVALID_MESSAGE', `unknown version of the envelope: ${facts}`));
     } else if (scalars.version === 0) {
-      earlyHellos.set(session.id, [type, id, protocolVersion, secret]);
+      earlyHellos.set(session.id, hello);
     } else {
       const { nowMs } = this.#dependencies.executor;
       callers.add(++scalars.lastCallerId, identityOf(session), secret, nowMs);
       callers.trim(identityOf(session), nowMs, this.rules.limits);
-      this.#replies.answer(session, id, [null, scalars.lastCallerId]);
+      this.#replies.answer(session, id, { code: null, result: scalars.lastCallerId });
     }
   }
 
   #onCommands(session: ClientSession, messages: readonly unknown[]): void {
     const { work } = this.#state;
     const workEnd = work.total + COMMANDS_OF_WORK * this.rules.limits.maxWork;
-    let answers: unknown[] = [];
+    let list: Reply | undefined;
     let room = 0;
     for (const message of messages) {
       const refused = work.total < workEnd ? undefined : EXHAUSTED;
-      const stored =
-        isRequest(message) && message[0] === COMMAND ? this.#onCommand(session, message, refused) : INVALID;
+      const request = decodeRequest(message);
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : INVALID;
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
         room -= FIELDS_LENGTH + stored.length;
-        if (room < 0) {
-          answers = [];
+        if (list === undefined || room < 0) {
+          list = this.#replies.beginList(session);
           room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
-          this.#replies.add(session, answers);
         }
-        answers.push([idOf(message), ...stored.outcome]);
+        this.#replies.addToList(list, idOf(message), stored.outcome);
       }
     }
   }
@@ -266,7 +284,7 @@ export class Requests {
    * @returns undefined for a late copy of a command that nobody waits for.
    */
   #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): StoredOutcome | undefined {
-    const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: key, 6: sentName, 7: input } = command;
+    const { id, callerId, secret, oldestPendingId, idempotencyKey: key, name, input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
     const { nowMs, rules } = executor;
@@ -283,8 +301,7 @@ export class Requests {
       return stored;
     }
     keys.expire(nowMs, rules.limits);
-    const call = callOf('commands', sentName, identity, input, key);
-    const { name } = call;
+    const call = callOf('commands', command, identity, key);
     const apply = (): Execution =>
       key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
@@ -316,14 +333,14 @@ export class Requests {
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    if (!PASSING_REFUSALS.includes(execution.outcome[0] as string)) {
+    if (!PASSING_REFUSALS.includes(execution.outcome.code as string)) {
       keys.add(identity, key, { ...storable(execution), callHash, timeMs: nowMs });
     }
     return execution;
   }
 
-  #onAnnounce(session: ClientSession, message: AnnounceRequest): void {
-    const [, memberId, voterIds, fromVersion, version, outline, needsActivation, secret] = message;
+  #onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
+    const { memberId, fromVersion, version, needsActivation } = announcement;
     const { announcements, scalars } = this.#state;
     // A forged version would stop all members, again at each replay.
     if (secret !== scalars.memberSecret || !isMember(session)) {
@@ -336,41 +353,40 @@ export class Requests {
     } else if (version === NO_VERSION.version) {
       announcements.delete(memberId);
     } else if (fromVersion === scalars.version && version > Math.max(fromVersion, scalars.failedVersion)) {
-      const announced: Announce = [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
-      announcements.set(memberId, [session.id, announced]);
-      if (!needsActivation && isAgreed(announced, this.#announced())) {
-        this.#upgrade(announced, () => undefined);
+      announcements.set(memberId, { sessionId: session.id, announcement });
+      if (!needsActivation && isAgreed(announcement, this.#announced())) {
+        this.#upgrade(announcement, () => undefined);
       }
     }
   }
 
-  #onActivate(session: ClientSession, [, id, version]: Activate): void {
+  #onActivate(session: ClientSession, { id, version }: Activate): void {
     const { executor } = this.#dependencies;
     const { scalars } = this.#state;
     const answer = (outcome: Outcome): void => this.#replies.answer(session, id, outcome);
     const permission = executor.read(identityOf(session), () => {
       executor.requirePermission('admin', undefined, isMember(session));
-      return [null];
+      return { code: null, result: undefined };
     });
-    const ready = this.#announced().filter((each) => each[4] === version);
+    const ready = this.#announced().filter((each) => each.version === version);
     const agreed = ready.find((each) => isAgreed(each, ready));
-    if (permission[0] !== null || version === scalars.version) {
+    if (permission.code !== null || version === scalars.version) {
       answer(permission);
     } else if (version === scalars.failedVersion) {
       answer(failure('HANDLER_FAILED', `the migration of this version has failed: version=${version}`));
     } else if (agreed !== undefined) {
       this.#upgrade(agreed, answer);
     } else {
-      const facts = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each[1])}`;
+      const facts = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
       answer(failure('NOT_READY', `not all members run this as their next version: ${facts}`));
     }
   }
 
-  #announced(): Announce[] {
-    return Array.from(this.#state.announcements.values(), ([, each]) => each);
+  #announced(): Announcement[] {
+    return Array.from(this.#state.announcements.values(), ({ announcement }) => announcement);
   }
 
-  #upgrade([, , , , version, outline]: Announce, onEnd: (outcome: Outcome) => void): void {
+  #upgrade({ version, outline }: Announcement, onEnd: (outcome: Outcome) => void): void {
     const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
     const executor = new Executor(this.#dependencies, rules, this.#state.tables.copy());
     this.#isMigrating = true;
@@ -411,7 +427,7 @@ export class Requests {
     const { events, scalars } = this.#state;
     return {
       version: scalars.version,
-      readyMembers: this.#announced().map(([, memberId, , , version]) => ({ memberId, version })),
+      readyMembers: this.#announced().map(({ memberId, version }) => ({ memberId, version })),
       failedVersion: scalars.failedVersion,
       firstEventPosition: events.firstPosition,
       nextEventPosition: events.nextPosition,
@@ -420,11 +436,11 @@ export class Requests {
   }
 }
 
-function callOf(kind: HandlerKind, sent: CallName, caller: string, input: unknown, key: string | null = null): Call {
-  const name = typeof sent === 'string' ? sent : sent[0];
-  return { kind, name, caller, input, idempotencyKey: key, traceparent: name === sent ? undefined : sent[1] };
-}
-
-function idOf(message: unknown): number | null {
-  return Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
+function callOf(
+  kind: HandlerKind,
+  { name, input, traceparent }: Omit<HandlerCall, 'id'>,
+  caller: string,
+  idempotencyKey: string | null = null,
+): Call {
+  return { kind, name, caller, input, idempotencyKey, traceparent };
 }

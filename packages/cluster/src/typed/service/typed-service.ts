@@ -7,7 +7,7 @@ import { outlineOf, type Rules } from '../definition/rules.ts';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { type FirstVersion, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
+import { firstVersionFields, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
@@ -51,7 +51,9 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
           return announcer.poll(next ?? NO_VERSION, nowNs);
         }
         announcer.close();
-        void (isSnapshotDue || delete service.doBackgroundWork);
+        if (!isSnapshotDue) {
+          delete service.doBackgroundWork;
+        }
         return 0;
       };
     };
@@ -63,13 +65,17 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
         cluster.addToDigest(state.scalars.resultHash);
         record.onEntry(state.scalars.resultHash);
         observer.onChange();
-        void (service.doBackgroundWork === undefined && announcer.isListed && planWork(false));
+        if (service.doBackgroundWork === undefined && announcer.isListed) {
+          planWork(false);
+        }
       },
     });
     const record = new ResultRecord(cluster);
     const observer = new Observer(cluster, state, () => requests.rules);
     closeables = [announcer, record, observer];
-    void (state.scalars.version > 0 && planWork(false));
+    if (state.scalars.version > 0) {
+      planWork(false);
+    }
   }
 
   const service: ClusteredService = {
@@ -96,12 +102,20 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
     onSessionClose: (session) => state.onSessionClose(session.id),
-    onNewLeadershipTerm: () => void (state.scalars.version === 0 && offerFirstVersion(cluster, rules)),
+    onNewLeadershipTerm() {
+      if (state.scalars.version === 0) {
+        offerFirstVersion(cluster, rules);
+      }
+    },
     onTakeSnapshot() {
       isSnapshotDue = false;
       return { inBackground: state.snapshot() };
     },
-    onTerminate: () => closeables.forEach((each) => void each.close()),
+    onTerminate() {
+      for (const each of closeables) {
+        each.close();
+      }
+    },
   };
   return service;
 }
@@ -109,7 +123,8 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
 function offerFirstVersion(cluster: Cluster, rules: Rules): void {
   const { host } = cluster.aeron.platform;
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
-  cluster.offerOwn(encode([rules.version, outlineOf(rules), secret.join('')] satisfies FirstVersion));
+  const first = { version: rules.version, outline: outlineOf(rules), secret: secret.join('') };
+  cluster.offerOwn(encode(firstVersionFields(first)));
 }
 
 export function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {

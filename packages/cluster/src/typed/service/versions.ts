@@ -2,7 +2,7 @@
 /** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
 import { AgentTerminationError } from '@aeron/core';
 import { outlineOf, type Rules, versionsOf } from '../definition/rules.ts';
-import type { Announce } from '../wire/envelope.ts';
+import type { Announcement } from '../wire/envelope.ts';
 
 /** The version that a member announces. */
 export interface NextVersion {
@@ -24,9 +24,12 @@ export function nextVersion(newest: Rules, fromVersion: number, failedVersion: n
 }
 
 /** An upgrade needs the same announcement from all voters that it names. It does not wait for a standby. */
-export function isAgreed(latest: Announce, all: readonly Announce[]): boolean {
-  const contentOf = ([, , ...content]: Announce): string => JSON.stringify(content);
-  return latest[2].every((id) => all.some((other) => other[1] === id && contentOf(other) === contentOf(latest)));
+export function isAgreed(latest: Announcement, all: readonly Announcement[]): boolean {
+  const contentOf = ({ voterIds, fromVersion, version, outline, needsActivation }: Announcement): string =>
+    JSON.stringify([voterIds, fromVersion, version, outline, needsActivation]);
+  return latest.voterIds.every((id) =>
+    all.some((other) => other.memberId === id && contentOf(other) === contentOf(latest)),
+  );
 }
 
 /** Finds the rules that the log or a snapshot asks for. @throws AgentTerminationError that says what to do. */

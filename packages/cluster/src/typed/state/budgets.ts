@@ -4,7 +4,7 @@
  * measured, so all members refuse the same calls.
  */
 import { CALL_ERRORS, type CallErrorCode, failure, LONGEST_MESSAGE } from '../wire/call-error.ts';
-import type { Outcome } from '../wire/envelope.ts';
+import { decodeOutcome, type Outcome, outcomeFields } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
 
 /** The unit of work is one row of a loop over a table. */
@@ -36,8 +36,27 @@ export function refusal(code: CallErrorCode, message: string): StoredOutcome {
 
 /** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
 export function storable({ outcome, length }: StoredOutcome): StoredOutcome {
-  const isRefusal = outcome[0] !== null && Object.hasOwn(CALL_ERRORS, outcome[0]);
-  return isRefusal ? { outcome: [outcome[0], ''], length: 32 } : { outcome, length };
+  const { code } = outcome;
+  const isRefusal = code !== null && Object.hasOwn(CALL_ERRORS, code);
+  return isRefusal ? { outcome: { code, message: '' }, length: 32 } : { outcome, length };
+}
+
+/** A record with an outcome as a snapshot has it: the outcome is an array, as in an answer. */
+export type OutcomeRow<Stored extends StoredOutcome> = Omit<Stored, 'outcome'> & {
+  readonly outcome: readonly unknown[];
+};
+
+/** Converts the rows only as they are read, so that no step of a snapshot grows with the state. */
+export function* outcomeRows<Key, Stored extends StoredOutcome>(
+  rows: Iterable<readonly [Key, Stored]>,
+): Generator<[Key, OutcomeRow<Stored>]> {
+  for (const [key, stored] of rows) {
+    yield [key, { ...stored, outcome: outcomeFields(stored.outcome) }];
+  }
+}
+
+export function decodeOutcomeRow<Stored extends StoredOutcome>(row: OutcomeRow<Stored>): Stored {
+  return { ...row, outcome: decodeOutcome(row.outcome) } as unknown as Stored;
 }
 
 /** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */
@@ -47,7 +66,7 @@ export class Rejection {
 
   constructor(result: StoredOutcome, dataHash = 0) {
     this.result = result;
-    this.hash = mixText(dataHash, result.outcome[0] as string);
+    this.hash = mixText(dataHash, result.outcome.code as string);
   }
 }
 
@@ -96,7 +115,11 @@ export class Shares {
   add(identity: string, amount: number): void {
     const sum = (this.#amounts.get(identity) ?? 0) + amount;
     this.#total += amount;
-    void (sum === 0 ? this.#amounts.delete(identity) : this.#amounts.set(identity, sum));
+    if (sum === 0) {
+      this.#amounts.delete(identity);
+    } else {
+      this.#amounts.set(identity, sum);
+    }
   }
 
   isFull(identity: string, limit: number): boolean {
@@ -112,8 +135,11 @@ export class Shares {
   /** The identity that holds most is the first to reach its limit. */
   usage(limit: number): Usage {
     let [identity, used] = ['', 0];
-    for (const each of this.#amounts) {
-      [identity, used] = each[1] > used ? each : [identity, used];
+    for (const [holder, amount] of this.#amounts) {
+      if (amount > used) {
+        identity = holder;
+        used = amount;
+      }
     }
     return { identity, used, limit: Math.max(1, Math.ceil(limit - (this.#total - used) / 2)) };
   }

@@ -4,7 +4,15 @@
  * them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
  */
 import type { ServiceLimits } from '../definition/shape.ts';
-import { ENTRY_LENGTH, Shares, type StoredOutcome, type Work } from './budgets.ts';
+import {
+  decodeOutcomeRow,
+  ENTRY_LENGTH,
+  type OutcomeRow,
+  outcomeRows,
+  Shares,
+  type StoredOutcome,
+  type Work,
+} from './budgets.ts';
 import type { RowLoader, Section } from './sections.ts';
 
 /** More than the real cost. It bounds the number of callers, and with it the sections of a snapshot. */
@@ -39,7 +47,7 @@ export class Callers {
     const callers = [...this.#callers];
     return [
       [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
-      ...callers.map(([id, { answers }]): Section => [['answers', id], [...answers]]),
+      ...callers.map(([id, { answers }]): Section => [['answers', id], outcomeRows([...answers])]),
     ];
   }
 
@@ -47,8 +55,8 @@ export class Callers {
     this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
   };
 
-  answerLoader(callerId: number): RowLoader<number, StoredOutcome> {
-    return (id, stored) => this.store(this.#callers.get(callerId) as Caller, id, stored);
+  answerLoader(callerId: number): RowLoader<number, OutcomeRow<StoredOutcome>> {
+    return (id, row) => this.store(this.#callers.get(callerId) as Caller, id, decodeOutcomeRow(row));
   }
 
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
@@ -74,7 +82,11 @@ export class Callers {
     const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
     this.#work.total += Math.min(rangeLength, answers.size);
     if (rangeLength > answers.size) {
-      answers.forEach((_, id) => void (id < oldestPendingId && this.#drop(caller, id)));
+      for (const id of answers.keys()) {
+        if (id < oldestPendingId) {
+          this.#drop(caller, id);
+        }
+      }
     } else {
       for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
         this.#drop(caller, id);
@@ -104,7 +116,9 @@ export class Callers {
       if (!goesOn(caller)) {
         return;
       }
-      caller.answers.forEach((_, id) => void this.#drop(caller, id));
+      for (const id of caller.answers.keys()) {
+        this.#drop(caller, id);
+      }
       this.#remove(callerId, caller);
       this.shares.add(caller.identity, -CALLER_LENGTH);
     }

@@ -55,7 +55,11 @@ export class EventBlocks {
     if (this.#fileCount > 0) {
       this.#fileCount--;
       this.#fileLength -= block.length;
-      void (this.#dropped?.push(block) ?? this.#delete(block));
+      if (this.#dropped === undefined) {
+        this.#delete(block);
+      } else {
+        this.#dropped.push(block);
+      }
     }
   }
 

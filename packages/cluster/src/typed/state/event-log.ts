@@ -7,7 +7,15 @@ import { hash as digest } from 'node:crypto';
 import type { ServiceLimits } from '../definition/shape.ts';
 import { failure } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { type EncodedEvent, type EventBatch, endingWith, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
+import {
+  type EventBatch,
+  type EventPlace,
+  endingWith,
+  type Failure,
+  MAX_VALUE_LENGTH,
+  type Outcome,
+  type SentEvent,
+} from '../wire/envelope.ts';
 import { Shares } from './budgets.ts';
 import { type Block, EventBlocks, type EventFiles } from './event-blocks.ts';
 import type { RowLoader, Section } from './sections.ts';
@@ -19,11 +27,22 @@ export const MAX_SKIPPED_EVENTS = 2000;
 const MAX_BLOCK_LENGTH = 256 * 1024;
 const MIN_BLOCKS_IN_MEMORY = 8;
 
-/**
- * @param length upper bound of the encoded length.
- * @param hash of the name and the data. In the log it also covers the time and all earlier events.
- */
-export type StoredEvent = readonly [length: number, hash: number, name: string, timeMs: number, data?: unknown];
+export interface StoredEvent {
+  /** Upper bound of the encoded length. */
+  readonly length: number;
+  /** The hash of the name and the data. In the log it also covers the time and all earlier events. */
+  readonly hash: number;
+  readonly name: string;
+  readonly timeMs: number;
+  readonly data: unknown;
+}
+
+/** An event as blocks and snapshots have it. */
+type EventRow = readonly [length: number, hash: number, name: string, timeMs: number, data?: unknown];
+
+const rowOf = ({ length, hash, name, timeMs, data }: StoredEvent): EventRow =>
+  endingWith([length, hash, name, timeMs], data);
+const eventOf = ([length, hash, name, timeMs, data]: EventRow): StoredEvent => ({ length, hash, name, timeMs, data });
 
 export interface Consumer {
   readonly identity: string;
@@ -82,14 +101,14 @@ export class EventLog {
     return [
       [['consumers'], Array.from(this.consumers, ({ identity, name, position }) => [name, [identity, position]])],
       [['eventBlocks'], this.#blocks.frozen()],
-      [['events'], [...this.#tail.entries()]],
+      [['events'], this.#tail.map(rowOf).entries()],
     ];
   }
 
   readonly loadConsumer: RowLoader<string, readonly [string, number]> = (name, [identity, position]) =>
     this.#addConsumer({ identity, name, position });
 
-  readonly loadEvent: RowLoader<number, StoredEvent> = (_, event) => this.#push(event);
+  readonly loadEvent: RowLoader<number, EventRow> = (_, row) => this.#push(eventOf(row));
 
   blockLoader({ eventMemoryLength }: ServiceLimits): RowLoader<number, readonly [number, Uint8Array]> {
     return (firstPosition, [fingerprint, bytes]) => {
@@ -103,11 +122,15 @@ export class EventLog {
     if (position === this.#scalars.tailPosition) {
       return this.#scalars.tailFingerprint;
     }
-    return position === this.firstPosition ? this.#blocks.all[0]?.fingerprint : this.#eventAt(position - 1)?.[1];
+    return position === this.firstPosition ? this.#blocks.all[0]?.fingerprint : this.#eventAt(position - 1)?.hash;
+  }
+
+  placeAt(position: number): EventPlace {
+    return { position, fingerprint: this.fingerprintAt(position) };
   }
 
   /** @returns the refusal of a position whose fingerprint is from another history. */
-  checkHistory(position: number | null, fingerprint: number | undefined): Outcome | undefined {
+  checkHistory(position: number | null, fingerprint: number | undefined): Failure | undefined {
     const isChecked = position !== null && fingerprint !== undefined && position >= this.firstPosition;
     if (!isChecked || fingerprint === this.fingerprintAt(position)) {
       return undefined;
@@ -123,14 +146,14 @@ export class EventLog {
     return this.length > eventMemoryLength + eventDiskLength;
   }
 
-  append([length, hash, name, timeMs, data]: StoredEvent, limits: ServiceLimits): void {
+  append({ length, hash, name, timeMs, data }: StoredEvent, limits: ServiceLimits): void {
     const scalars = this.#scalars;
     // Anybody can read fingerprints. Without the secret, they would confirm guesses of forbidden events.
     const text = `${scalars.memberSecret} ${this.fingerprintAt(this.nextPosition)} ${hash} ${timeMs}`;
     const fingerprint = Number.parseInt(digest('sha256', text).slice(0, 8), 16);
-    this.#push(endingWith([length, fingerprint, name, timeMs], data));
+    this.#push({ length, hash: fingerprint, name, timeMs, data });
     if (this.#tailLength >= Math.min(MAX_BLOCK_LENGTH, limits.eventMemoryLength / MIN_BLOCKS_IN_MEMORY)) {
-      this.#blocks.add(scalars.tailPosition, scalars.tailFingerprint, encode(this.#tail));
+      this.#blocks.add(scalars.tailPosition, scalars.tailFingerprint, encode(this.#tail.map(rowOf)));
       this.#decoded = { block: this.#blocks.all.at(-1) as Block, events: this.#tail };
       scalars.tailPosition = this.nextPosition;
       scalars.tailFingerprint = fingerprint;
@@ -159,41 +182,41 @@ export class EventLog {
   /**
    * The wanted events from a position or the oldest one on: about `maxLength` bytes, but at least one.
    *
-   * @returns an `EventBatch`, which has no events if it has only passed over unwanted ones, or if there are none.
+   * @returns a batch, which has no events if it has only passed over unwanted ones, or if there are none.
    */
-  read(wanted: number | null, maxLength: number, isWanted: (event: StoredEvent) => boolean): Outcome {
+  read(wanted: number | null, maxLength: number, isWanted: (event: StoredEvent) => boolean): Outcome<EventBatch> {
     const { firstPosition, nextPosition } = this;
     let position = wanted ?? firstPosition;
     if (position < firstPosition || position > nextPosition) {
       return this.#gone(position);
     }
-    const batch: EncodedEvent[] = [];
-    const start = [position, this.fingerprintAt(position) as number] as const;
-    let lastFingerprint = start[1];
+    const batch: SentEvent[] = [];
+    const start = this.placeAt(position);
+    let lastFingerprint = start.fingerprint;
     let room = Math.min(maxLength, MAX_VALUE_LENGTH);
     // Long events that nobody wants must not make one read decode thousands of blocks.
     let skipRoom = 4 * MAX_BLOCK_LENGTH;
     let skipCount = 0;
     for (; position < nextPosition && skipCount < MAX_SKIPPED_EVENTS && skipRoom > 0; position++) {
       const event = this.#eventAt(position) as StoredEvent;
-      const [length, fingerprint, name, timeMs, data] = event;
+      const { length, hash: fingerprint, name, timeMs, data } = event;
       if (length > room && batch.length > 0) {
         break;
       }
       if (isWanted(event)) {
         room -= length;
-        batch.push(endingWith([position, fingerprint, name, timeMs], data));
+        batch.push({ position, fingerprint, name, timeMs, data });
       } else {
         skipRoom -= length;
         skipCount++;
       }
       lastFingerprint = fingerprint;
     }
-    return [null, [batch, start, [position, lastFingerprint]] satisfies EventBatch];
+    return { code: null, result: { events: batch, start, next: { position, fingerprint: lastFingerprint } } };
   }
 
-  /** Moves a consumer forwards, never backwards. @returns its `EventPlace`, or null for a name without one. */
-  advance(identity: string, name: string, position: number | null): Outcome {
+  /** Moves a consumer forwards, never backwards. @returns its place, or null for a name without one. */
+  advance(identity: string, name: string, position: number | null): Outcome<EventPlace | null> {
     let consumer = this.#consumers.get(keyOf(identity, name));
     if (position !== null && position > this.nextPosition) {
       return this.#gone(position);
@@ -207,10 +230,10 @@ export class EventLog {
       this.#addConsumer(consumer);
     }
     if (consumer === undefined) {
-      return [null, null];
+      return { code: null, result: null };
     }
     consumer.position = Math.max(consumer.position, position ?? 0);
-    return [null, endingWith([consumer.position], this.fingerprintAt(consumer.position))];
+    return { code: null, result: this.placeAt(consumer.position) };
   }
 
   /** @returns whether there was such a consumer. */
@@ -227,7 +250,7 @@ export class EventLog {
 
   #push(event: StoredEvent): void {
     this.#tail.push(event);
-    this.#tailLength += event[0];
+    this.#tailLength += event.length;
   }
 
   #eventAt(position: number): StoredEvent | undefined {
@@ -237,12 +260,12 @@ export class EventLog {
     }
     if (this.#decoded?.events[position - this.#decoded.block.firstPosition] === undefined) {
       const block = this.#blocks.all.findLast(({ firstPosition }) => firstPosition <= position) as Block;
-      this.#decoded = { block, events: decode(this.#blocks.read(block)) as StoredEvent[] };
+      this.#decoded = { block, events: (decode(this.#blocks.read(block)) as EventRow[]).map(eventOf) };
     }
     return this.#decoded.events[position - this.#decoded.block.firstPosition];
   }
 
-  #gone(position: number): Outcome {
+  #gone(position: number): Failure {
     const facts = `position=${position} firstPosition=${this.firstPosition} nextPosition=${this.nextPosition}`;
     return failure(
       'EVENTS_GONE',

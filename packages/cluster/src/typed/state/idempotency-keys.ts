@@ -4,7 +4,7 @@
  * always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
  */
 import type { ServiceLimits } from '../definition/shape.ts';
-import { ENTRY_LENGTH, Shares, type StoredOutcome } from './budgets.ts';
+import { ENTRY_LENGTH, outcomeRows, Shares, type StoredOutcome } from './budgets.ts';
 import { OrderedMap } from './ordered-map.ts';
 import type { Section } from './sections.ts';
 
@@ -28,7 +28,7 @@ export class IdempotencyKeys {
   }
 
   sections(): Section[] {
-    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
+    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], outcomeRows(records.frozen())]);
   }
 
   get(identity: string, key: string): KeyRecord | undefined {

@@ -3,12 +3,22 @@
 import { AeronError } from '@aeron/core';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
 import type { ServiceLimits } from '../definition/shape.ts';
-import type { Announce, Hello } from '../wire/envelope.ts';
-import { type Usage, Work } from './budgets.ts';
+import {
+  type Announcement,
+  announcementFields,
+  decodeAnnouncement,
+  decodePlace,
+  decodeRequest,
+  type EventPlace,
+  type Hello,
+  placeFields,
+  requestFields,
+} from '../wire/envelope.ts';
+import { decodeOutcomeRow, type Usage, Work } from './budgets.ts';
 import { Callers } from './callers.ts';
 import type { EventFiles } from './event-blocks.ts';
 import { EventLog, MAX_CONSUMERS } from './event-log.ts';
-import { IdempotencyKeys } from './idempotency-keys.ts';
+import { IdempotencyKeys, type KeyRecord } from './idempotency-keys.ts';
 import { OrderedMap } from './ordered-map.ts';
 import { type Pieces, type RowLoader, readSections, type SectionName, writeSections } from './sections.ts';
 import { TableStore } from './tables.ts';
@@ -18,7 +28,7 @@ export type StoredTimer = readonly [name: string, input?: unknown];
 /** A request for events that has reached their end. All members keep it, so all give the same answers. */
 export interface WaitingRead {
   readonly id: number;
-  readonly start: readonly [position: number, fingerprint: number];
+  readonly start: EventPlace;
   /** The events before it are not wanted. */
   readonly position: number;
   readonly maxLength: number;
@@ -55,7 +65,7 @@ export class ServiceState {
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
-  readonly announcements = new Map<number, readonly [sessionId: number, announcement: Announce]>();
+  readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
   /** Keyed by session id. The lists never change. */
@@ -67,12 +77,24 @@ export class ServiceState {
 
   /** Later changes do not show in the result. */
   snapshot(): Iterable<Uint8Array> {
+    const announcements = Array.from(
+      this.announcements,
+      ([memberId, { sessionId, announcement }]) => [memberId, [sessionId, announcementFields(announcement)]] as const,
+    );
+    const earlyHellos = Array.from(
+      this.earlyHellos,
+      ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
+    );
+    const waitingReads = Array.from(
+      this.waitingReads,
+      ([sessionId, reads]) => [sessionId, reads.map((read) => ({ ...read, start: placeFields(read.start) }))] as const,
+    );
     return writeSections([
       [['scalars'], Object.entries(this.scalars)],
       [['timers'], this.timers.frozen()],
-      [['announcements'], [...this.announcements]],
-      [['earlyHellos'], [...this.earlyHellos]],
-      [['waitingReads'], [...this.waitingReads]],
+      [['announcements'], announcements],
+      [['earlyHellos'], earlyHellos],
+      [['waitingReads'], waitingReads],
       ...this.callers.sections(),
       ...this.keys.sections(),
       ...this.events.sections(),
@@ -111,8 +133,8 @@ export class ServiceState {
   onSessionClose(sessionId: number): void {
     this.waitingReads.delete(sessionId);
     this.earlyHellos.delete(sessionId);
-    for (const [memberId, [announcerId]] of this.announcements) {
-      if (announcerId === sessionId) {
+    for (const [memberId, announced] of this.announcements) {
+      if (announced.sessionId === sessionId) {
         this.announcements.delete(memberId);
       }
     }
@@ -123,16 +145,24 @@ export class ServiceState {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
       case 'timers':
+        return (timerId, timer) => this.timers.set(timerId, timer);
       case 'announcements':
+        return (memberId, [sessionId, fields]: [number, unknown]) =>
+          this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
       case 'earlyHellos':
+        return (sessionId, fields) => this.earlyHellos.set(sessionId, decodeRequest(fields) as Hello);
       case 'waitingReads':
-        return (key, value) => this[kind].set(key, value);
+        return (sessionId, reads: WaitingRead[]) =>
+          this.waitingReads.set(
+            sessionId,
+            reads.map((read) => ({ ...read, start: decodePlace(read.start) })),
+          );
       case 'callers':
         return this.callers.load;
       case 'answers':
         return this.callers.answerLoader(detail as number);
       case 'keys':
-        return (key, record) => this.keys.add(detail as string, key, record);
+        return (key, row) => this.keys.add(detail as string, key, decodeOutcomeRow<KeyRecord>(row));
       case 'consumers':
         return this.events.loadConsumer;
       case 'eventBlocks':

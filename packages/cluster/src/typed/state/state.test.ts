@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { NO_RULES, nextRules } from '../definition/rules.ts';
 import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
@@ -54,12 +55,12 @@ async function load(pieces: Iterable<Uint8Array>): Promise<ServiceState> {
 
 function emit({ events }: ServiceState, count: number, given = limits): void {
   for (let i = 0; i < count; i++) {
-    events.append([40, 7, 'counted', 1, events.nextPosition], given);
+    events.append({ length: 40, hash: 7, name: 'counted', timeMs: 1, data: events.nextPosition }, given);
   }
 }
 
 const dataFrom = ({ events }: ServiceState, position: number | null): unknown[] =>
-  (events.read(position, 1e6, () => true)[1] as EventBatch)[0].map((event) => event[4]);
+  (events.read(position, 1e6, () => true) as { result: EventBatch }).result.events.map(({ data }) => data);
 
 describe('a table', () => {
   const keys = fc.constantFrom<TableKey>('a', 'b', '', '1', 1, 1n, 0, -0, Number.NaN, ...Array(60).keys());
@@ -171,8 +172,11 @@ describe('a snapshot', () => {
         rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, { outcome: [null, 'kept'], length: 20 });
-    state.keys.add('shop', 'key', { outcome: [null], length: 0, callHash: -1, timeMs: 5 });
+    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, {
+      outcome: { code: null, result: 'kept' },
+      length: 20,
+    });
+    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
     state.events.advance('shop', 'journal', 0);
     emit(state, 101);
     state.timers.set(1, ['expire', 'id']);
@@ -204,6 +208,33 @@ describe('a snapshot', () => {
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
 
+  it('keeps messages and events as arrays, in the bytes that earlier releases have written', async () => {
+    const state = newState();
+    const caller = state.callers.add(7, 'shop', 42, 0);
+    state.callers.store(caller, 4, { outcome: { code: null, result: 'kept' }, length: 20 });
+    state.callers.store(caller, 5, { outcome: { code: 'SOLD_OUT', message: 'text', data: 3 }, length: 20 });
+    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
+    const announcement = {
+      memberId: 1,
+      voterIds: [0, 1],
+      fromVersion: 1,
+      version: 2,
+      outline: 'o',
+      needsActivation: true,
+    };
+    state.announcements.set(1, { sessionId: 9, announcement });
+    state.earlyHellos.set(9, { type: 0, id: 3, protocolVersion: 1, secret: 42 });
+    const start = { position: 2, fingerprint: 77 };
+    state.waitingReads.set(9, [{ id: 4, start, position: 3, maxLength: 100, names: ['counted'] }]);
+    emit(state, 3);
+    const hashOf = (each: ServiceState): string =>
+      createHash('sha256')
+        .update(Buffer.concat([...each.snapshot()]))
+        .digest('hex')
+        .slice(0, 16);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['1da312a76588637a', '1da312a76588637a']);
+  });
+
   it('is refused if it is cut off, or of another service', async () => {
     await expect(load([...filled().snapshot()].slice(0, -1))).rejects.toThrow(
       expect.objectContaining({ code: 'SNAPSHOT_UNUSABLE', message: expect.stringContaining('ends early') }),
@@ -227,7 +258,7 @@ describe('events', () => {
     emit(state, 200);
     expect([files.size > 10, dataFrom(state, 100).length]).toEqual([true, 200]);
     emit(state, 200);
-    expect(state.events.read(100, 1, () => true)[0]).toBe('EVENTS_GONE');
+    expect(state.events.read(100, 1, () => true).code).toBe('EVENTS_GONE');
     expect(state.events.length).toBeLessThanOrEqual(4400);
     state.events.advance('', 'journal', 500);
     state.events.trim(limits);
@@ -254,7 +285,10 @@ it('a caller keeps only the answers that it may lack, and no other identity can 
   const small = { ...limits, answerMemoryLength: 20_000 };
   callers.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.onCommand(1, 'shop', 42, id - 2, id) as never, id, { outcome: [null], length: 100 });
+    callers.store(callers.onCommand(1, 'shop', 42, id - 2, id) as never, id, {
+      outcome: { code: null, result: undefined },
+      length: 100,
+    });
     callers.trim('shop', id, small);
     callers.add(2 + id, 'greedy', 1, id);
     callers.trim('greedy', id, small);
@@ -274,7 +308,7 @@ it('identities that have gone leave room for new ones', () => {
     callers.trim(identity, timeMs, scaled);
     keys.expire(timeMs, scaled);
     for (let key = 0; key < 20 && keys.makeRoom(identity, timeMs, scaled); key++) {
-      keys.add(identity, `${key}`, { outcome: [null], length: 0, callHash: 0, timeMs });
+      keys.add(identity, `${key}`, { outcome: { code: null, result: undefined }, length: 0, callHash: 0, timeMs });
     }
     return callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get(identity, '19') !== undefined;
   });
@@ -289,7 +323,7 @@ it('the default limits carry 5,000 keys a second for good, each for two minutes'
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
   for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 20) {
     if (keys.makeRoom('', timeMs, scaled)) {
-      keys.add('', keyAt(timeMs), { outcome: [null], length: 100, callHash: 0, timeMs });
+      keys.add('', keyAt(timeMs), { outcome: { code: null, result: undefined }, length: 100, callHash: 0, timeMs });
     }
   }
   const held = Array.from({ length: keyTtlMs / 20 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 20 * age)));

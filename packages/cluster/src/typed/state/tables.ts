@@ -19,7 +19,12 @@ const withBytes = new WeakSet<object>();
 
 type Rows = OrderedMap<TableKey, unknown>;
 
-type Change = readonly [rows: Rows, before: Entry | undefined, after: Entry | undefined, previous: Change | undefined];
+interface Change {
+  readonly rows: Rows;
+  readonly before: Entry | undefined;
+  readonly after: Entry | undefined;
+  readonly previous: Change | undefined;
+}
 
 export class TableStore {
   readonly work: Work;
@@ -99,8 +104,10 @@ export class TableStore {
 
   /** A recursion without end must run out of stack here, because within a change that would damage the trees. */
   change(rows: Rows, hash: number, before: Entry | undefined, after?: Entry): void {
-    void (++this.#changeCount % CHANGES_PER_PROBE === 0 && Reflect.apply(Number.isNaN, undefined, STACK_PROBE));
-    this.#lastChange = [rows, before, after, this.#lastChange];
+    if (++this.#changeCount % CHANGES_PER_PROBE === 0) {
+      Reflect.apply(Number.isNaN, undefined, STACK_PROBE);
+    }
+    this.#lastChange = { rows, before, after, previous: this.#lastChange };
     this.hash = mix(this.hash, hash);
     rows.replace(before, after);
   }
@@ -111,8 +118,8 @@ export class TableStore {
   }
 
   rollBack(): void {
-    for (let change = this.#lastChange; change !== undefined; change = change[3]) {
-      change[0].replace(change[2], change[1]);
+    for (let change = this.#lastChange; change !== undefined; change = change.previous) {
+      change.rows.replace(change.after, change.before);
     }
     this.commit();
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The errors of a call to a typed service. */
-import type { Outcome } from './envelope.ts';
+import type { Failure } from './envelope.ts';
 
 export const LONGEST_MESSAGE = 500;
 
@@ -52,8 +52,8 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
 }
 
 /** The answer for an error of the layer. Its text differs between versions of Node and of libraries, so nothing may depend on it. */
-export function failure(code: CallErrorCode, message: string): Outcome {
-  return [code, message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?')];
+export function failure(code: CallErrorCode, message: string): Failure {
+  return { code, message: message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }
 
 /** @param thrown any value, even one that has no text. */

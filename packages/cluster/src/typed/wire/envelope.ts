@@ -2,6 +2,9 @@
 /**
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
  * `docs/guides/cluster-envelope.md` describes them for other languages.
+ *
+ * Only this file knows the positions of the fields. All other code has objects with named fields, and converts them here:
+ * `decodeX` takes the array, and `xFields` makes it.
  */
 import { isTraceparent } from './tracing.ts';
 
@@ -29,85 +32,138 @@ export const ANNOUNCE = 6;
 export const ACTIVATE = 7;
 export const DROP_CONSUMER = 8;
 
-/** The name of a command or a query, alone or with the `traceparent` of W3C Trace Context. */
-export type CallName = string | readonly [name: string, traceparent: string];
-export type Hello = readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number];
-export type Command = readonly [
-  type: typeof COMMAND,
-  id: number,
-  callerId: number,
-  secret: number,
-  oldestPendingId: number,
-  idempotencyKey: string | null,
-  name: CallName,
-  input?: unknown,
-];
-export type Query = readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown];
+export interface Hello {
+  readonly type: typeof HELLO;
+  readonly id: number;
+  readonly protocolVersion: number;
+  readonly secret: number;
+}
+
+/** The fields that commands and queries share. */
+export interface HandlerCall {
+  readonly id: number;
+  readonly name: string;
+  /** The span of the caller, as in W3C Trace Context. */
+  readonly traceparent: string | undefined;
+  readonly input: unknown;
+}
+
+export interface Command extends HandlerCall {
+  readonly type: typeof COMMAND;
+  readonly callerId: number;
+  readonly secret: number;
+  readonly oldestPendingId: number;
+  readonly idempotencyKey: string | null;
+}
+
+export interface Query extends HandlerCall {
+  readonly type: typeof QUERY;
+}
+
 /**
  * A position among the events, and the hash of all events before it. A restored cluster uses positions again, but for
  * other events, so their fingerprints differ. Without a fingerprint, the position is taken on trust.
  */
-export type EventPlace = readonly [position: number, fingerprint?: number];
+export interface EventPlace<Position = number> {
+  readonly position: Position;
+  readonly fingerprint?: number | undefined;
+}
+
 /** Without a position, it reads from the oldest event on, and does not wait. */
-export type ReadEvents = readonly [
-  type: typeof READ_EVENTS,
-  id: number,
-  position: number | null,
-  maxLength: number,
-  names: readonly string[] | null,
-  fingerprint?: number,
-];
-/** The answer to a read: the wanted events between two places. */
-export type EventBatch = readonly [events: readonly EncodedEvent[], start: EventPlace, next: EventPlace];
-export type Cursor = readonly [
-  type: typeof CURSOR,
-  id: number,
-  name: string,
-  position: number | null,
-  fingerprint?: number,
-];
-export type Status = readonly [type: typeof STATUS, id: number];
-export type Activate = readonly [type: typeof ACTIVATE, id: number, version: number];
-/** Without an identity, it is a consumer of the sender. */
-export type DropConsumer = readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string];
-/** A member has the code of the version that follows `fromVersion`. It has no answer. */
-export type Announce = readonly [
-  type: typeof ANNOUNCE,
-  memberId: number,
-  voterIds: readonly number[],
-  fromVersion: number,
-  version: number,
-  outline: string,
-  needsActivation: boolean,
-];
-/** Only members know the secret, because it is in the log and in no answer. */
-export type AnnounceRequest = readonly [...announcement: Announce, secret: string];
+export interface ReadEvents extends EventPlace<number | null> {
+  readonly type: typeof READ_EVENTS;
+  readonly id: number;
+  readonly maxLength: number;
+  readonly names: readonly string[] | null;
+}
+
+export interface Cursor extends EventPlace<number | null> {
+  readonly type: typeof CURSOR;
+  readonly id: number;
+  readonly name: string;
+}
+
+export interface Status {
+  readonly type: typeof STATUS;
+  readonly id: number;
+}
+
+export interface Activate {
+  readonly type: typeof ACTIVATE;
+  readonly id: number;
+  readonly version: number;
+}
+
+export interface DropConsumer {
+  readonly type: typeof DROP_CONSUMER;
+  readonly id: number;
+  readonly name: string;
+  /** Without it, the consumer is one of the sender. */
+  readonly identity: string | undefined;
+}
+
+/** A member has the code of the version that follows `fromVersion`. */
+export interface Announcement {
+  readonly memberId: number;
+  readonly voterIds: readonly number[];
+  readonly fromVersion: number;
+  readonly version: number;
+  readonly outline: string;
+  readonly needsActivation: boolean;
+}
+
+/** It has no answer. */
+export interface Announce {
+  readonly type: typeof ANNOUNCE;
+  readonly announcement: Announcement;
+  /** Only members know it, because it is in the log and in no answer. */
+  readonly secret: string;
+}
+
+export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | Announce | Activate | DropConsumer;
+
 /** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
-export type FirstVersion = readonly [version: number, outline: string, secret: string];
-export type Request =
-  | Hello
-  | Command
-  | Query
-  | ReadEvents
-  | Cursor
-  | Status
-  | AnnounceRequest
-  | Activate
-  | DropConsumer;
+export interface FirstVersion {
+  readonly version: number;
+  readonly outline: string;
+  readonly secret: string;
+}
+
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
+  readonly data?: unknown;
+}
 
 /** An answer without its id. */
-export type Outcome =
-  | readonly [code: null, result?: unknown]
-  | readonly [code: string, message: string, data?: unknown];
-export type Answer = readonly [id: number, code: string | null, value?: unknown, data?: unknown];
-/** The fingerprint is that of the next position. */
-export type EncodedEvent = readonly [
-  position: number,
-  fingerprint: number,
-  name: string,
-  timeMs: number,
-  data?: unknown,
-];
+export type Outcome<Result = unknown> = { readonly code: null; readonly result: Result } | Failure;
+
+export interface Answer {
+  readonly id: number;
+  readonly outcome: Outcome;
+}
+
+/** The result in each answer of a standby. */
+export interface AgedOutcome {
+  readonly ageMs: number;
+  readonly outcome: Outcome;
+}
+
+export interface SentEvent {
+  readonly position: number;
+  /** That of the next position. */
+  readonly fingerprint: number;
+  readonly name: string;
+  readonly timeMs: number;
+  readonly data: unknown;
+}
+
+/** The result of a read: the wanted events between two places. */
+export interface EventBatch {
+  readonly events: readonly SentEvent[];
+  readonly start: EventPlace;
+  readonly next: EventPlace;
+}
 
 /** The status that a typed service reports. */
 export interface ServiceStatus {
@@ -133,7 +189,9 @@ export function checkpointText(position: number, fingerprint: number): string {
 /** @returns undefined for anything but the result of `checkpointText`. */
 export function parseCheckpoint(text: unknown): EventPlace | undefined {
   const [, position, fingerprint] = (typeof text === 'string' && /^(\d{1,15})-([\da-f]{1,8})$/.exec(text)) || [];
-  return fingerprint === undefined ? undefined : [Number(position), Number.parseInt(fingerprint, 16)];
+  return fingerprint === undefined
+    ? undefined
+    : { position: Number(position), fingerprint: Number.parseInt(fingerprint, 16) };
 }
 
 type Check = (field: unknown) => boolean;
@@ -165,7 +223,7 @@ const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isName, (identity) => identity === undefined || typeof identity === 'string'],
 ];
 
-export function isRequest(message: unknown): message is Request {
+function isRequest(message: unknown): message is RequestFields {
   const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
   let index = 0;
   while (checks?.[index]?.((message as unknown[])[index + 1]) === true) {
@@ -174,17 +232,213 @@ export function isRequest(message: unknown): message is Request {
   return index === checks?.length;
 }
 
-export function isAnswer(message: unknown): message is Answer {
-  return Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
+/** The name of a command or a query, alone or with its `traceparent`. */
+type CallName = string | readonly [name: string, traceparent: string];
+type AnnouncementFields = readonly [
+  type: typeof ANNOUNCE,
+  memberId: number,
+  voterIds: readonly number[],
+  fromVersion: number,
+  version: number,
+  outline: string,
+  needsActivation: boolean,
+];
+type RequestFields =
+  | readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number]
+  | readonly [
+      type: typeof COMMAND,
+      id: number,
+      callerId: number,
+      secret: number,
+      oldestPendingId: number,
+      idempotencyKey: string | null,
+      name: CallName,
+      input?: unknown,
+    ]
+  | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown]
+  | readonly [
+      type: typeof READ_EVENTS,
+      id: number,
+      position: number | null,
+      maxLength: number,
+      names: readonly string[] | null,
+      fingerprint?: number,
+    ]
+  | readonly [type: typeof CURSOR, id: number, name: string, position: number | null, fingerprint?: number]
+  | readonly [type: typeof STATUS, id: number]
+  | readonly [...announcement: AnnouncementFields, secret: string]
+  | readonly [type: typeof ACTIVATE, id: number, version: number]
+  | readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string];
+type PlaceFields = readonly [position: number, fingerprint?: number];
+type EventFields = readonly [position: number, fingerprint: number, name: string, timeMs: number, data?: unknown];
+type BatchFields = readonly [events: readonly EventFields[], start: PlaceFields, next: PlaceFields];
+
+/** @returns undefined if the message does not follow the envelope. */
+export function decodeRequest(message: unknown): Request | undefined {
+  if (!isRequest(message)) {
+    return undefined;
+  }
+  switch (message[0]) {
+    case COMMAND: {
+      // Unlike an array pattern, this needs no iterator. Each command passes here on each member.
+      const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: idempotencyKey, 6: called, 7: input } = message;
+      const name = typeof called === 'string' ? called : called[0];
+      const traceparent = typeof called === 'string' ? undefined : called[1];
+      return { type: COMMAND, id, callerId, secret, oldestPendingId, idempotencyKey, name, traceparent, input };
+    }
+    case QUERY: {
+      const [type, id, called, input] = message;
+      const [name, traceparent] = typeof called === 'string' ? [called] : called;
+      return { type, id, name, traceparent, input };
+    }
+    case HELLO: {
+      const [type, id, protocolVersion, secret] = message;
+      return { type, id, protocolVersion, secret };
+    }
+    case READ_EVENTS: {
+      const [type, id, position, maxLength, names, fingerprint] = message;
+      return { type, id, position, maxLength, names, fingerprint };
+    }
+    case CURSOR: {
+      const [type, id, name, position, fingerprint] = message;
+      return { type, id, name, position, fingerprint };
+    }
+    case STATUS:
+      return { type: STATUS, id: message[1] };
+    case ANNOUNCE:
+      return { type: ANNOUNCE, announcement: decodeAnnouncement(message), secret: message[7] };
+    case ACTIVATE: {
+      const [type, id, version] = message;
+      return { type, id, version };
+    }
+    case DROP_CONSUMER: {
+      const [type, id, name, identity] = message;
+      return { type, id, name, identity };
+    }
+  }
+}
+
+export function requestFields(request: Request): RequestFields {
+  switch (request.type) {
+    case COMMAND: {
+      const { type, id, callerId, secret, oldestPendingId, idempotencyKey, input } = request;
+      return endingWith([type, id, callerId, secret, oldestPendingId, idempotencyKey, callNameOf(request)], input);
+    }
+    case QUERY:
+      return endingWith([QUERY, request.id, callNameOf(request)], request.input);
+    case HELLO:
+      return [HELLO, request.id, request.protocolVersion, request.secret];
+    case READ_EVENTS: {
+      const { type, id, position, maxLength, names, fingerprint } = request;
+      return endingWith([type, id, position, maxLength, names], fingerprint);
+    }
+    case CURSOR:
+      return endingWith([CURSOR, request.id, request.name, request.position], request.fingerprint);
+    case STATUS:
+      return [STATUS, request.id];
+    case ANNOUNCE:
+      return [...announcementFields(request.announcement), request.secret];
+    case ACTIVATE:
+      return [ACTIVATE, request.id, request.version];
+    case DROP_CONSUMER:
+      return endingWith([DROP_CONSUMER, request.id, request.name], request.identity);
+  }
+}
+
+function callNameOf({ name, traceparent }: HandlerCall): CallName {
+  return traceparent === undefined ? name : [name, traceparent];
+}
+
+/** The id for the answer to any message, even to one that does not follow the envelope. */
+export function idOf(message: unknown): number | null {
+  return Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
+}
+
+/** @param fields of a checked request, or from a snapshot. */
+export function decodeAnnouncement(fields: unknown): Announcement {
+  const [, memberId, voterIds, fromVersion, version, outline, needsActivation] = fields as AnnouncementFields;
+  return { memberId, voterIds, fromVersion, version, outline, needsActivation };
+}
+
+export function announcementFields(announcement: Announcement): AnnouncementFields {
+  const { memberId, voterIds, fromVersion, version, outline, needsActivation } = announcement;
+  return [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
+}
+
+/** @returns undefined for any other message. */
+export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
+  const [version, outline, secret] = Array.isArray(message) ? message : [];
+  return isCount(version) && isName(outline) && isName(secret) ? { version, outline, secret } : undefined;
+}
+
+export function firstVersionFields({ version, outline, secret }: FirstVersion): unknown[] {
+  return [version, outline, secret];
+}
+
+/** @returns undefined for any other message. */
+export function decodeAnswer(message: unknown): Answer | undefined {
+  const isAnswer = Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
+  return isAnswer ? { id: message[0], outcome: decodeOutcome(message, 1) } : undefined;
+}
+
+export function answerFields(id: number | null, outcome: Outcome): unknown[] {
+  return outcome.code === null
+    ? endingWith([id, null], outcome.result)
+    : endingWith([id, outcome.code, outcome.message], outcome.data);
+}
+
+/** @param start the index of the code. */
+export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
+  const code = fields[start] as string | null;
+  const value = fields[start + 1];
+  return code === null ? { code, result: value } : { code, message: value as string, data: fields[start + 2] };
+}
+
+/** The form in which snapshots keep an outcome. */
+export function outcomeFields(outcome: Outcome): unknown[] {
+  return answerFields(null, outcome).slice(1);
+}
+
+export function decodeAgedOutcome(result: unknown): AgedOutcome {
+  const fields = result as readonly [ageMs: number, ...outcome: unknown[]];
+  return { ageMs: fields[0], outcome: decodeOutcome(fields, 1) };
+}
+
+export function agedOutcomeFields({ ageMs, outcome }: AgedOutcome): unknown[] {
+  return [ageMs, ...outcomeFields(outcome)];
+}
+
+export function decodePlace(fields: unknown): EventPlace {
+  const [position, fingerprint] = fields as PlaceFields;
+  return { position, fingerprint };
+}
+
+export function placeFields({ position, fingerprint }: EventPlace): PlaceFields {
+  return endingWith([position], fingerprint);
+}
+
+export function decodeBatch(result: unknown): EventBatch {
+  const [sent, start, next] = result as BatchFields;
+  const events = sent.map(([position, fingerprint, name, timeMs, data]) => ({
+    position,
+    fingerprint,
+    name,
+    timeMs,
+    data,
+  }));
+  return { events, start: decodePlace(start), next: decodePlace(next) };
+}
+
+export function batchFields({ events, start, next }: EventBatch): BatchFields {
+  const sent = events.map(({ position, fingerprint, name, timeMs, data }) =>
+    endingWith([position, fingerprint, name, timeMs], data),
+  );
+  return [sent, placeFields(start), placeFields(next)];
 }
 
 /** Commands can come as a list. Then their answers do, too. */
 export function isList(message: unknown): message is readonly unknown[] {
   return Array.isArray(message) && Array.isArray(message[0]);
-}
-
-export function isFirstVersion(message: unknown): message is FirstVersion {
-  return Array.isArray(message) && [isCount, isName, isName].every((check, index) => check(message[index]));
 }
 
 /** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */

@@ -33,15 +33,15 @@ const providers = (): Providers | undefined => (globalThis as { [API]?: Provider
 
 export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
 
-/** The name of a call as it is sent: together with the active span, if there is one. */
-export function tracedName(name: string): string | readonly [string, string] {
+/** The active span, if there is one, as it is sent with a call. */
+export function activeTraceparent(): string | undefined {
   const api = providers();
   if (api?.context === undefined) {
-    return name;
+    return undefined;
   }
   const carrier: Carrier = {};
   api.propagation?.inject(api.context.active(), carrier, ACCESS);
-  return isTraceparent(carrier.traceparent) ? [name, carrier.traceparent as string] : name;
+  return isTraceparent(carrier.traceparent) ? carrier.traceparent : undefined;
 }
 
 export const currentTracer = (): Tracer | undefined => providers()?.trace?.getTracer('@aeron/cluster');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
 import { decode, encode } from './encoding.ts';
-import { isRequest } from './envelope.ts';
+import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
 const frozenCopy = (value: unknown, copier = new FrozenCopier()) => copier.copy(value, 'value', 1_000_000);
@@ -80,7 +80,9 @@ describe('the envelope', () => {
   });
 
   it('takes any bytes without throwing', () => {
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => typeof isRequest(decode(bytes)) === 'boolean'));
+    fc.assert(
+      fc.property(fc.uint8Array(), (bytes) => ['object', 'undefined'].includes(typeof decodeRequest(decode(bytes)))),
+    );
   });
 
   it.each([
@@ -93,5 +95,41 @@ describe('the envelope', () => {
     [[3, 1, 0.5, 1]],
     [['length']],
     [{ 0: 5, 1: 1 }],
-  ])('is not followed by %j', (message) => expect(isRequest(message)).toBe(false));
+  ])('is not followed by %j', (message) => expect(decodeRequest(message)).toBeUndefined());
+
+  const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
+  const announcement = {
+    memberId: 1,
+    voterIds: [0, 1],
+    fromVersion: 2,
+    version: 3,
+    outline: 'o',
+    needsActivation: true,
+  };
+  const command = { type: 1, id: 9, callerId: 2, secret: 3, oldestPendingId: 4, name: 'a' };
+  it.each([
+    [[0, 9, 1, 5], { type: 0, id: 9, protocolVersion: 1, secret: 5 }],
+    [[1, 9, 2, 3, 4, null, 'a'], { ...command, idempotencyKey: null }],
+    [[1, 9, 2, 3, 4, 'k', ['a', traceparent], 7], { ...command, idempotencyKey: 'k', traceparent, input: 7 }],
+    [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', traceparent, input: null }],
+    [[3, 9, 2, 100, ['e'], 5], { type: 3, id: 9, position: 2, maxLength: 100, names: ['e'], fingerprint: 5 }],
+    [[4, 9, 'c', 2, 5], { type: 4, id: 9, name: 'c', position: 2, fingerprint: 5 }],
+    [[5, 9], { type: 5, id: 9 }],
+    [[6, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 6, announcement, secret: 's' }],
+    [[7, 9, 2], { type: 7, id: 9, version: 2 }],
+    [[8, 9, 'c', 'shop'], { type: 8, id: 9, name: 'c', identity: 'shop' }],
+  ])('names the fields of the request %j, and writes them back', (fields, named) => {
+    expect(decodeRequest(fields)).toEqual(named);
+    expect(requestFields(named as never)).toStrictEqual(fields);
+  });
+
+  it.each([
+    [[9, null], { code: null, result: undefined }],
+    [[9, null, null], { code: null, result: null }],
+    [[9, 'E', 'text'], { code: 'E', message: 'text' }],
+    [[9, 'E', 'text', 0], { code: 'E', message: 'text', data: 0 }],
+  ])('names the fields of the answer %j, and writes them back', (fields, outcome) => {
+    expect(decodeAnswer(fields)).toEqual({ id: 9, outcome });
+    expect(answerFields(9, outcome)).toStrictEqual(fields);
+  });
 });
