@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds where a recording ends after a restart. It only reads; recovery.ts acts on the result. */
+/** Gathers the facts about the end of a recording after a restart. It only reads: plan-repair.ts decides, and recovery.ts acts. */
 
 import { alignFrame } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { NO_EPOCH } from '../checksum/epoch-spans.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
-import { joinDamage } from './catalog-rules.ts';
-import type { CommitRecord, Damage } from './commit-file.ts';
+import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
+import type { RecoveryMark } from './recovery-mark.ts';
 import { segmentBasePosition } from './segment-files.ts';
 import type { SegmentStore } from './segment-store.ts';
 import { termStartOf, type VerifiedRange, verifyFrames } from './verify-frames.ts';
@@ -20,14 +20,28 @@ const PAGE_LENGTH = 4096;
 /** This many epochs after the last known one are recognised. */
 export const LATER_EPOCHS = 4096;
 
-/** The generation of a new recording whose commit file was restored from the catalog. */
-const RESTORED_FIRST_GENERATION = 2;
-
 let frameBuffer: AtomicBuffer | undefined;
 
-export interface RestartFacts {
-  /** Whether unsynced writes may be lost. */
+export interface CommonFacts {
+  readonly descriptor: RecordingDescriptor;
+  /** Whether unsynced writes may be lost, because the machine may have gone down. */
   readonly mayLackBlocks: boolean;
+  /** The end of the whole frames. For a recording that needed no search, it is the stop position. */
+  readonly intactPosition: number;
+}
+
+export interface PlainFacts extends CommonFacts {
+  readonly isProtected: false;
+  readonly mark: RecoveryMark | undefined;
+  /** The present boot of the machine; see `bootTag`. */
+  readonly boot: number;
+  readonly lastSegmentPosition: number;
+  /** The reason why the frame at `intactPosition` can't be used, if there is a frame. */
+  readonly flaw: string | undefined;
+}
+
+/** What the catalog and the commit file say about a protected recording. */
+export interface RestartFacts extends Pick<CommonFacts, 'mayLackBlocks'> {
   /** Whether nothing beyond the durable position was ever confirmed. */
   readonly isDurablePositionExact: boolean;
   /** The state of the confirmation in the commit file. */
@@ -38,54 +52,65 @@ export interface RestartFacts {
   readonly overruled: RecordingDescriptor | undefined;
 }
 
-export interface ProtectedEnd {
-  readonly stopPosition: number;
-  readonly damage: Damage | undefined;
+export interface ProtectedFacts extends CommonFacts, RestartFacts, Omit<CommitRecord, 'spans' | 'damage'> {
+  readonly isProtected: true;
+  /** The last term before the durable position. It is read only if the recording was active. */
+  readonly lastConfirmed: VerifiedRange | undefined;
+  /** The frames from the durable position on. */
+  readonly tail: VerifiedRange;
+  /** Whether an unfinished write explains the flaw at which the tail ends. */
+  readonly isTailTorn: boolean;
+  /** Set if the end is followed by a frame that the catalog and the commit file should know. */
+  readonly laterFramePosition: number | undefined;
+  /** The first confirmed segment file that is missing or cut. */
+  readonly shortSegment: { readonly range: VerifiedRange; readonly isLast: boolean } | undefined;
 }
 
-/**
- * Tells a torn tail from damage. Everything before the durable position was synced, so each flaw there is damage. After
- * it, only what an unfinished write leaves is a torn tail, because the confirmation may be older than the last commit.
- */
-export function findProtectedEnd(store: SegmentStore, record: CommitRecord, facts: RestartFacts): ProtectedEnd {
-  const find = record.descriptor.stopPosition === NULL_POSITION ? endOfActive : endOfStopped;
-  const { stopPosition, damage } = find(store, record, facts);
+export type RecordingFacts = PlainFacts | ProtectedFacts;
+
+export function inspectPlain(
+  store: SegmentStore,
+  known: Pick<PlainFacts, 'descriptor' | 'mark' | 'boot' | 'lastSegmentPosition'>,
+  checksum: Checksum | undefined,
+): PlainFacts {
+  const { descriptor, mark, boot, lastSegmentPosition } = known;
+  const mayLackBlocks = mark !== undefined && mark.boot !== boot;
+  let end: IntactEnd = { position: descriptor.stopPosition, damage: undefined };
+  if (descriptor.stopPosition === NULL_POSITION || (mayLackBlocks && mark.durablePosition < descriptor.stopPosition)) {
+    const from = mayLackBlocks ? mark.durablePosition : lastSegmentPosition;
+    end = findIntactEnd(store, descriptor, from, mayLackBlocks, checksum);
+  }
+  return { ...known, isProtected: false, mayLackBlocks, intactPosition: end.position, flaw: end.damage };
+}
+
+export function inspectProtected(store: SegmentStore, record: CommitRecord, restart: RestartFacts): ProtectedFacts {
+  const { descriptor, spans, durablePosition, generation } = record;
+  const verify = (from: number, to: number): VerifiedRange => verifyFrames(store, descriptor, spans, from, to);
+  const wasActive = descriptor.stopPosition === NULL_POSITION;
+  const lastConfirmed = wasActive ? verify(termStartOf(descriptor, durablePosition - 1), durablePosition) : undefined;
+  const tail = verify(durablePosition, wasActive ? Number.POSITIVE_INFINITY : descriptor.stopPosition);
+  // All writes of a stopped recording have ended, so only a machine that went down can have torn them.
+  const mayBeTorn = wasActive ? lastConfirmed?.problem === undefined : restart.mayLackBlocks;
+  const isTailTorn = mayBeTorn && tail.problem !== undefined && isTorn(store, record, tail);
+  const endPosition = wasActive || isTailTorn ? tail.position : descriptor.stopPosition;
   // A frame after the end with a known epoch is normally left from a truncation. But if the overruled copy of the entry
   // goes on past this end, that copy may be the newer one. Then a frame of any epoch may have been confirmed.
-  const otherStop = facts.overruled?.stopPosition ?? stopPosition;
-  const minEpoch = otherStop === NULL_POSITION || otherStop > stopPosition ? 1 : record.generation + 1;
-  const hasLaterFrame = hasEpoch(store, record, stopPosition, minEpoch, record.generation + LATER_EPOCHS);
-  const reason = 'the catalog or the commit file is older than the segment files';
-  const outdated: Damage | undefined = hasLaterFrame ? { position: stopPosition, end: 'unknown', reason } : undefined;
-  return { stopPosition, damage: joinAll([outdated, damage, findShortSegment(store, record)]) };
-}
-
-function endOfActive(store: SegmentStore, record: CommitRecord, facts: RestartFacts): ProtectedEnd {
-  const { descriptor, spans, durablePosition } = record;
-  const last = verifyFrames(store, descriptor, spans, termStartOf(descriptor, durablePosition - 1), durablePosition);
-  const tail = verifyFrames(store, descriptor, spans, durablePosition, Number.POSITIVE_INFINITY);
-  // A crash can keep the commit file of a new recording from the disk. But then no frame was written.
-  const hadCommitFile = record.generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
-  const isCommitFileLost =
-    facts.confirmation === 'damaged' ||
-    (hadCommitFile && (facts.confirmation === 'blank' || facts.commitFileGeneration === 0)) ||
-    Math.max(last.lastEpoch, tail.lastEpoch) > facts.commitFileGeneration;
-  const damage = joinAll([
-    damageOf(last, facts.isDurablePositionExact ? 'damaged' : 'unknown'),
-    last.problem !== undefined || isTorn(store, record, tail) ? undefined : damageOf(tail, 'unknown'),
-    isCommitFileLost
-      ? { position: tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
-      : undefined,
-  ]);
-  return { stopPosition: tail.position, damage };
-}
-
-function endOfStopped(store: SegmentStore, record: CommitRecord, { mayLackBlocks }: RestartFacts): ProtectedEnd {
-  const { descriptor, spans, durablePosition } = record;
-  const tail = verifyFrames(store, descriptor, spans, durablePosition, descriptor.stopPosition);
-  return tail.problem !== undefined && mayLackBlocks && isTorn(store, record, tail)
-    ? { stopPosition: tail.position, damage: undefined }
-    : { stopPosition: descriptor.stopPosition, damage: damageOf(tail, 'damaged') };
+  const otherStop = restart.overruled?.stopPosition ?? endPosition;
+  const minEpoch = otherStop === NULL_POSITION || otherStop > endPosition ? 1 : generation + 1;
+  const hasLaterFrame = hasEpoch(store, record, endPosition, minEpoch, generation + LATER_EPOCHS);
+  return {
+    ...restart,
+    isProtected: true,
+    descriptor,
+    durablePosition,
+    generation,
+    intactPosition: tail.position,
+    lastConfirmed,
+    tail,
+    isTailTorn,
+    laterFramePosition: hasLaterFrame ? endPosition : undefined,
+    shortSegment: findShortSegment(store, record),
+  };
 }
 
 function isTorn(store: SegmentStore, record: CommitRecord, { position, isUnwritten }: VerifiedRange): boolean {
@@ -120,26 +145,18 @@ function hasEpoch(
 function findShortSegment(
   store: SegmentStore,
   { descriptor, spans, durablePosition }: CommitRecord,
-): Damage | undefined {
+): ProtectedFacts['shortSegment'] {
   const { recordingId, startPosition, segmentFileLength } = descriptor;
   for (let base = segmentBasePosition(descriptor, startPosition); base < durablePosition; base += segmentFileLength) {
     const end = Math.min(base + segmentFileLength, durablePosition);
     if ((store.lengthOf(recordingId, base) ?? 0) < end - base) {
       const range = verifyFrames(store, descriptor, spans, Math.max(base, startPosition), end);
       if (range.problem !== undefined) {
-        return damageOf(range, end === durablePosition ? 'damaged' : 'intact');
+        return { range, isLast: end === durablePosition };
       }
     }
   }
   return undefined;
-}
-
-function damageOf({ position, problem }: VerifiedRange, end: Damage['end']): Damage | undefined {
-  return problem === undefined ? undefined : { position, end, reason: problem };
-}
-
-function joinAll(findings: readonly (Damage | undefined)[]): Damage | undefined {
-  return findings.reduce((known, found) => (found === undefined ? known : joinDamage(known, found)), undefined);
 }
 
 export interface IntactEnd {

@@ -4,8 +4,12 @@ import { SeededRandom, SimulatedWorld } from '@aeron/core/testing';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { type SentFrame, TEST_TERM_LENGTH } from '../testing/test-stream.ts';
 import { Catalog } from './catalog.ts';
-import type { NewRecording } from './recording-descriptor.ts';
+import { planPlainRepair, planProtectedRepair } from './plan-repair.ts';
+import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
+import { inspectPlain, inspectProtected, type PlainFacts, type ProtectedFacts } from './recording-end.ts';
 import { type RecordingRepair, recoverRecordings } from './recovery.ts';
+import { FAILED_SYNC_BOOT } from './recovery-mark.ts';
+import { SegmentStore } from './segment-store.ts';
 
 const DIRECTORY = '/var/archive';
 const SECTOR_LENGTH = 512;
@@ -166,4 +170,130 @@ it('repairs a recording at the second attempt, after the first one has removed a
   world.host('archive').disk.faults.failNext({ operation: 'rename', pathIncludes: `0-${2 * SEGMENT_LENGTH}` }, 'EIO');
   expect(recover()).toMatchObject([{ loss: 'data after the stop position' }]);
   expect(catalog.find(0)).toBeDefined();
+});
+
+describe('the tables of a repair', () => {
+  const BOOT = 77;
+  const stoppedAt = (stopPosition: number) => ({ ...RECORDING, recordingId: 0, stopPosition }) as RecordingDescriptor;
+  const range = (position: number, problem?: string) => ({ position, problem, isUnwritten: false, lastEpoch: 3 });
+  const markOf = (boot: number) => ({ durablePosition: 1024, boot, generation: 0 });
+  /** Killed at 2048, of which 1024 were synced. */
+  const PLAIN: PlainFacts = {
+    isProtected: false,
+    descriptor: stoppedAt(-1),
+    mark: markOf(BOOT),
+    boot: BOOT,
+    mayLackBlocks: false,
+    lastSegmentPosition: 0,
+    intactPosition: 2048,
+    flaw: undefined,
+  };
+  const PROTECTED: ProtectedFacts = {
+    isProtected: true,
+    descriptor: stoppedAt(-1),
+    generation: 3,
+    durablePosition: 1024,
+    isDurablePositionExact: true,
+    confirmation: 'intact',
+    commitFileGeneration: 3,
+    overruled: undefined,
+    mayLackBlocks: false,
+    intactPosition: 2048,
+    lastConfirmed: range(1024),
+    tail: range(2048, 'the data is missing'),
+    isTailTorn: true,
+    laterFramePosition: undefined,
+    shortSegment: undefined,
+  };
+  const afterPowerLoss = { mark: markOf(5), mayLackBlocks: true };
+  const stopped = { descriptor: stoppedAt(4096), lastConfirmed: undefined };
+
+  it.each<[string, Partial<PlainFacts>, object]>([
+    ['ACTIVE', {}, { stopPosition: 2048, rewritePosition: 1024, isDurable: true, mayHaveRemains: true }],
+    ['ACTIVE', { intactPosition: 2 ** 28 }, { rewritePosition: undefined, isDurable: false }],
+    [
+      'ACTIVE',
+      { intactPosition: 2 ** 28, mark: markOf(FAILED_SYNC_BOOT), mayLackBlocks: true },
+      { rewritePosition: 1024 },
+    ],
+    ['ACTIVE', { mark: undefined }, { rewritePosition: undefined, isDurable: false }],
+    [
+      'TAIL_LOST',
+      { ...stopped, ...afterPowerLoss },
+      { stopPosition: 2048, rewritePosition: undefined, isDurable: true },
+    ],
+    ['STOPPED', { ...stopped, ...afterPowerLoss, intactPosition: 8192 }, { stopPosition: 4096, mayHaveRemains: true }],
+    ['STOPPED', { ...stopped, intactPosition: 4096 }, { stopPosition: 4096, mayHaveRemains: false }],
+  ])('end a recording without protection by the row %s: case %#', (row, facts, plan) => {
+    expect(planPlainRepair({ ...PLAIN, ...facts })).toMatchObject({ row, ...plan });
+  });
+
+  it.each<[string, Partial<ProtectedFacts>, number]>([
+    ['ACTIVE', {}, 2048],
+    ['TAIL_LOST', { ...stopped, mayLackBlocks: true }, 2048],
+    ['STOPPED', { ...stopped, intactPosition: 4096, tail: range(4096), isTailTorn: false }, 4096],
+  ])('end a protected recording by the row %s, without damage', (row, facts, stopPosition) => {
+    expect(planProtectedRepair({ ...PROTECTED, ...facts })).toEqual({ row, stopPosition, damageRows: [] });
+  });
+
+  const flawed = { lastConfirmed: range(512, 'flaw'), isTailTorn: false };
+  it.each<[string, Partial<ProtectedFacts>, position: number, end: string, stopPosition: number]>([
+    ['FILES_OUTDATED', { laterFramePosition: 2048 }, 2048, 'unknown', 2048],
+    ['CONFIRMED_DAMAGED', flawed, 512, 'damaged', 2048],
+    ['CONFIRMED_DAMAGED', { ...flawed, isDurablePositionExact: false }, 512, 'unknown', 2048],
+    ['TAIL_DAMAGED', { isTailTorn: false }, 2048, 'unknown', 2048],
+    ['TAIL_DAMAGED', { ...stopped, mayLackBlocks: true, isTailTorn: false }, 2048, 'damaged', 4096],
+    ['COMMIT_FILE_LOST', { confirmation: 'damaged' }, 2048, 'unknown', 2048],
+    ['COMMIT_FILE_LOST', { confirmation: 'blank' }, 2048, 'unknown', 2048],
+    ['COMMIT_FILE_LOST', { commitFileGeneration: 2 }, 2048, 'unknown', 2048],
+    ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: false } }, 0, 'intact', 2048],
+    ['SEGMENT_SHORT', { shortSegment: { range: range(0, 'cut'), isLast: true } }, 0, 'damaged', 2048],
+  ])('note damage by the row %s: case %#', (row, facts, position, end, stopPosition) => {
+    const plan = planProtectedRepair({ ...PROTECTED, ...facts });
+    expect(plan).toMatchObject({ damageRows: [row], damage: { position, end }, stopPosition });
+  });
+
+  it('join the damage of several rows to the first position and the worst end', () => {
+    expect(planProtectedRepair({ ...PROTECTED, ...flawed, confirmation: 'damaged' })).toMatchObject({
+      damageRows: ['CONFIRMED_DAMAGED', 'COMMIT_FILE_LOST'],
+      damage: { position: 512, end: 'unknown', reason: 'flaw' },
+    });
+  });
+
+  it('refuse to cut off what was confirmed', () => {
+    const problem = 'must not cut off confirmed data';
+    expect(() => planProtectedRepair({ ...PROTECTED, intactPosition: 512 })).toThrow(problem);
+    expect(() => planPlainRepair({ ...PLAIN, ...afterPowerLoss, intactPosition: 512 })).toThrow(problem);
+  });
+
+  it('trip no assertion, whatever the segment file, the catalog and the commit file hold', () => {
+    const frames = recordAndDie(20_000);
+    const content = platform.files.read(`${DIRECTORY}/0-0.rec`).slice();
+    const store = new SegmentStore(platform.files, DIRECTORY);
+    const random = new SeededRandom(3);
+    const anyPosition = (): number => (random.chance(0.7) ? random.pick(frames).position : 32 * random.nextInt(4000));
+    const rows = new Set<string>();
+    for (let round = 0; round < 400; round++) {
+      const bytes = content.slice(0, random.chance(0.8) ? undefined : anyPosition());
+      const flawAt = anyPosition() + random.pick([0, 4, 8, 40]);
+      bytes.fill(random.pick([0, 0, 0x7f, 0xff]), flawAt, flawAt + random.pick([0, 1, 4, PAGE_LENGTH]));
+      platform.files.write(`${DIRECTORY}/0-0.rec`, bytes);
+      const descriptor = stoppedAt(random.chance(0.5) ? -1 : anyPosition());
+      const durablePosition = anyPosition();
+      const mark = { durablePosition, boot: random.pick([0, BOOT, 5]), generation: 0 };
+      rows.add(
+        planPlainRepair(inspectPlain(store, { descriptor, mark, boot: BOOT, lastSegmentPosition: 0 }, undefined)).row,
+      );
+      const record = { descriptor, durablePosition, generation: 3, spans: [] };
+      const plan = planProtectedRepair(
+        inspectProtected(store, record, { ...PROTECTED, mayLackBlocks: random.chance(0.5) }),
+      );
+      for (const row of [plan.row, ...plan.damageRows]) {
+        rows.add(row);
+      }
+    }
+    expect([...rows]).toEqual(
+      expect.arrayContaining(['ACTIVE', 'TAIL_LOST', 'STOPPED', 'CONFIRMED_DAMAGED', 'TAIL_DAMAGED', 'SEGMENT_SHORT']),
+    );
+  });
 });

@@ -7,7 +7,9 @@
  *   incomplete.
  * - The machine went down: any part since the last sync may be missing, so each frame from there on is looked at.
  *
- * A protected recording is never cut before what it has confirmed. Its damage is noted instead: see recording-end.ts.
+ * A protected recording is never cut before what it has confirmed. Its damage is noted instead.
+ *
+ * For each recording, recording-end.ts gathers the facts, the tables in plan-repair.ts decide, and this file applies the plan.
  *
  * @source aeron-archive/Catalog
  */
@@ -18,9 +20,10 @@ import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';
+import { type ProtectedPlan, planPlainRepair, planProtectedRepair } from './plan-repair.ts';
 import { NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';
-import { findIntactEnd, findProtectedEnd, type IntactEnd, LATER_EPOCHS, type ProtectedEnd } from './recording-end.ts';
-import { bootTag, FAILED_SYNC_BOOT, type RecoveryMark, UNKNOWN_BOOT } from './recovery-mark.ts';
+import { type IntactEnd, inspectPlain, inspectProtected, LATER_EPOCHS } from './recording-end.ts';
+import { bootTag } from './recovery-mark.ts';
 import type { FoundCommitFile } from './restore-catalog.ts';
 import {
   DELETED_SEGMENT_SUFFIX,
@@ -34,8 +37,6 @@ import { isShortage, verifyFrames } from './verify-frames.ts';
 
 /** The number of attempts to repair a recording. */
 const ATTEMPTS = 2;
-/** A longer unsynced tail is synced later in the background, unless a sync is known to have failed. Bytes. */
-const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
 
 /** The repair of one recording. */
 export interface RecordingRepair {
@@ -108,7 +109,7 @@ class Recovery {
   ): RecordingRepair | undefined {
     try {
       const record = this.#catalog.commitRecords.get(descriptor.recordingId);
-      return record === undefined ? this.#repair(descriptor, segments) : this.#repairProtected(record, segments);
+      return record === undefined ? this.#repairPlain(descriptor, segments) : this.#repairProtected(record, segments);
     } catch (error) {
       if (this.#dependencies.isStrict) {
         throw error;
@@ -126,21 +127,16 @@ class Recovery {
     }
   }
 
-  #repair(descriptor: RecordingDescriptor, segments: readonly number[]): RecordingRepair | undefined {
+  #repairPlain(descriptor: RecordingDescriptor, segments: readonly number[]): RecordingRepair | undefined {
     const { recordingId, stopPosition: oldStopPosition } = descriptor;
     const mark = this.#catalog.recoveryMark(recordingId);
-    const wasActive = oldStopPosition === NULL_POSITION;
-    const mayLackBlocks = mark !== undefined && mark.boot !== this.#boot;
-    const lastSegment = segments.at(-1) ?? 0;
-    let end: IntactEnd = { position: oldStopPosition, damage: undefined };
-    if (wasActive || (mayLackBlocks && mark.durablePosition < oldStopPosition)) {
-      const from = mayLackBlocks ? mark.durablePosition : lastSegment;
-      end = findIntactEnd(this.#store, descriptor, from, mayLackBlocks, this.#checksum);
+    const known = { descriptor, mark, boot: this.#boot, lastSegmentPosition: segments.at(-1) ?? 0 };
+    const facts = inspectPlain(this.#store, known, this.#checksum);
+    const { stopPosition, rewritePosition, isDurable, mayHaveRemains } = planPlainRepair(facts);
+    this.#checkCut(descriptor, { position: facts.intactPosition, damage: facts.flaw });
+    if (rewritePosition !== undefined) {
+      this.#store.rewrite(descriptor, rewritePosition, stopPosition);
     }
-    const stopPosition = wasActive ? end.position : Math.min(end.position, oldStopPosition);
-    this.#checkCut(descriptor, end);
-    const mayHaveRemains = wasActive || mayLackBlocks || lastSegment > segmentBasePosition(descriptor, stopPosition);
-    const isDurable = this.#syncTail(descriptor, mark, stopPosition);
     const hadRemains = mayHaveRemains && this.#removeRemains(descriptor, stopPosition, segments);
     if (stopPosition !== oldStopPosition) {
       const stopTimestamp = this.#dependencies.clock.epochMs();
@@ -149,22 +145,9 @@ class Recovery {
     if (isDurable) {
       this.#catalog.setDurablePosition(recordingId, stopPosition);
     }
-    const loss = end.damage ?? (hadRemains ? 'data after the stop position' : undefined);
+    const loss = facts.flaw ?? (hadRemains ? 'data after the stop position' : undefined);
     const isRepair = stopPosition !== oldStopPosition || loss !== undefined;
     return isRepair ? { recordingId, oldStopPosition, stopPosition, loss } : undefined;
-  }
-
-  /** Forces what a killed archive has not synced to disk. @returns whether the durable position is to be noted. */
-  #syncTail(descriptor: RecordingDescriptor, mark: RecoveryMark | undefined, stopPosition: number): boolean {
-    if (mark === undefined || ![this.#boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
-      return mark !== undefined; // it was read back from the disk
-    }
-    const from = Math.max(descriptor.startPosition, mark.durablePosition);
-    if (mark.boot === this.#boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH)) {
-      return false;
-    }
-    this.#store.rewrite(descriptor, from, stopPosition);
-    return true;
   }
 
   #repairProtected(record: CommitRecord, segments: readonly number[]): RecordingRepair | undefined {
@@ -173,7 +156,7 @@ class Recovery {
     const durablePosition = Math.max(record.durablePosition, this.#catalog.durablePosition(recordingId));
     const found = this.#dependencies.commitFiles?.get(recordingId);
     const current = { ...record, durablePosition };
-    const { stopPosition, damage } = findProtectedEnd(this.#store, current, {
+    const facts = inspectProtected(this.#store, current, {
       mayLackBlocks: this.#catalog.recoveryMark(recordingId)?.boot !== this.#boot,
       isDurablePositionExact:
         this.#boot !== 0 && found?.confirmation?.boot === this.#boot && found.confirmation.position === durablePosition,
@@ -181,6 +164,8 @@ class Recovery {
       commitFileGeneration: found?.record?.generation ?? 0,
       overruled: found?.overruled,
     });
+    const plan = planProtectedRepair(facts);
+    const { stopPosition, damage } = plan;
     this.#checkCut(descriptor, { position: damage?.position ?? stopPosition, damage: damage?.reason });
     // `damage` names only the first flaw. The unsynced tail may have another one, such as a missing file.
     const intactEnd =
@@ -189,7 +174,7 @@ class Recovery {
         : verifyFrames(this.#store, descriptor, current.spans, durablePosition, stopPosition).position;
     this.#store.rewrite(descriptor, durablePosition, intactEnd);
     if (stopPosition !== oldStopPosition || durablePosition < stopPosition || damage !== undefined) {
-      this.#stopProtected(current, { stopPosition, damage });
+      this.#stopProtected(current, plan);
     }
     const keepsRemains = this.#catalog.commitRecords.get(recordingId)?.damage?.end === 'unknown';
     const hadRemains = !keepsRemains && this.#removeRemains(descriptor, stopPosition, segments);
@@ -197,7 +182,7 @@ class Recovery {
     return stopPosition === oldStopPosition ? undefined : { recordingId, oldStopPosition, stopPosition, loss };
   }
 
-  #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedEnd): void {
+  #stopProtected(record: CommitRecord, { stopPosition, damage }: ProtectedPlan): void {
     const stop = stopPosition !== record.descriptor.stopPosition && {
       stopPosition,
       stopTimestamp: this.#dependencies.clock.epochMs(),

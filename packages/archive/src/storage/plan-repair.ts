@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no file.
+ * The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
+ * `DAMAGE_ROWS` that applies adds to the damage that is noted. See ADR 212.
+ *
+ * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished write
+ * leaves is a torn tail, because the confirmation may be older than the last commit.
+ */
+import { assert } from '@aeron/core/internal';
+import { joinDamage } from './catalog-rules.ts';
+import type { Damage } from './commit-file.ts';
+import { NULL_POSITION } from './recording-descriptor.ts';
+import type { CommonFacts, PlainFacts, ProtectedFacts, RecordingFacts } from './recording-end.ts';
+import { FAILED_SYNC_BOOT, UNKNOWN_BOOT } from './recovery-mark.ts';
+import { segmentBasePosition } from './segment-files.ts';
+import type { VerifiedRange } from './verify-frames.ts';
+
+/** A longer unsynced tail is synced later in the background, unless a sync is known to have failed. Bytes. */
+const MAX_REWRITTEN_LENGTH = 128 * 1024 * 1024;
+/** The generation of a new recording whose commit file was restored from the catalog. */
+const RESTORED_FIRST_GENERATION = 2;
+
+const wasActive = ({ descriptor }: CommonFacts): boolean => descriptor.stopPosition === NULL_POSITION;
+
+/** Each row gives the stop position, or undefined if it does not apply. */
+const END_ROWS = {
+  ACTIVE: (facts) => (wasActive(facts) ? facts.intactPosition : undefined),
+  // The catalog reached the disk before the last frames did.
+  TAIL_LOST: (facts) => {
+    const isShort = facts.intactPosition < facts.descriptor.stopPosition;
+    return isShort && facts.mayLackBlocks && (!facts.isProtected || facts.isTailTorn)
+      ? facts.intactPosition
+      : undefined;
+  },
+  STOPPED: ({ descriptor }) => descriptor.stopPosition,
+} satisfies Record<string, (facts: RecordingFacts) => number | undefined>;
+
+/** Of two rows that name the same position, the earlier one gives the reason. */
+const DAMAGE_ROWS = {
+  FILES_OUTDATED: ({ laterFramePosition: position }) =>
+    position === undefined
+      ? undefined
+      : { position, end: 'unknown', reason: 'the catalog or the commit file is older than the segment files' },
+  CONFIRMED_DAMAGED: ({ lastConfirmed, isDurablePositionExact }) =>
+    lastConfirmed && damageOf(lastConfirmed, isDurablePositionExact ? 'damaged' : 'unknown'),
+  TAIL_DAMAGED: (facts) =>
+    facts.isTailTorn || facts.lastConfirmed?.problem !== undefined
+      ? undefined
+      : damageOf(facts.tail, wasActive(facts) ? 'unknown' : 'damaged'),
+  COMMIT_FILE_LOST: (facts) =>
+    wasActive(facts) && isCommitFileLost(facts)
+      ? { position: facts.tail.position, end: 'unknown', reason: 'the commit file is damaged or old' }
+      : undefined,
+  SEGMENT_SHORT: ({ shortSegment }) =>
+    shortSegment && damageOf(shortSegment.range, shortSegment.isLast ? 'damaged' : 'intact'),
+} satisfies Record<string, (facts: ProtectedFacts) => Damage | undefined>;
+
+interface End {
+  readonly row: keyof typeof END_ROWS;
+  readonly stopPosition: number;
+}
+
+export interface PlainPlan extends End {
+  /** The data from here to the stop position is written again and synced, because a killed archive has not synced it. */
+  readonly rewritePosition: number | undefined;
+  /** Whether the catalog may then note that the whole recording is on the disk. */
+  readonly isDurable: boolean;
+  /** Whether the segment files may have data after the stop position. */
+  readonly mayHaveRemains: boolean;
+}
+
+export interface ProtectedPlan extends End {
+  readonly damageRows: readonly (keyof typeof DAMAGE_ROWS)[];
+  readonly damage: Damage | undefined;
+}
+
+/** For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found. */
+export function planPlainRepair(facts: PlainFacts): PlainPlan {
+  const { descriptor, mark, mayLackBlocks, lastSegmentPosition } = facts;
+  const end = decideEnd(facts);
+  const { stopPosition } = end;
+  // After a kill, the search begins in the last segment file, so it also cuts at damage in data that was synced.
+  if (mark !== undefined && mayLackBlocks) {
+    assertKeeps(facts, end, mark.durablePosition);
+  }
+  const mayHaveRemains =
+    wasActive(facts) || mayLackBlocks || lastSegmentPosition > segmentBasePosition(descriptor, stopPosition);
+  return { ...end, ...planSync(facts, stopPosition), mayHaveRemains };
+}
+
+export function planProtectedRepair(facts: ProtectedFacts): ProtectedPlan {
+  const end = decideEnd(facts);
+  const damageRows: (keyof typeof DAMAGE_ROWS)[] = [];
+  let damage: Damage | undefined;
+  for (const [row, find] of Object.entries(DAMAGE_ROWS)) {
+    const found = find(facts);
+    if (found !== undefined) {
+      damageRows.push(row as keyof typeof DAMAGE_ROWS);
+      damage = joinDamage(damage, found);
+    }
+  }
+  assertKeeps(facts, end, facts.durablePosition);
+  assert(
+    (facts.laterFramePosition ?? end.stopPosition) === end.stopPosition,
+    'a repair must look for later frames where the recording ends',
+  );
+  const hasFlaw = facts.lastConfirmed?.problem !== undefined || (facts.tail.problem !== undefined && !facts.isTailTorn);
+  assert(!hasFlaw || damage !== undefined, 'a repair must note each flaw that is no torn tail as damage');
+  return { ...end, damageRows, damage };
+}
+
+function decideEnd(facts: RecordingFacts): End {
+  for (const [row, find] of Object.entries(END_ROWS)) {
+    const stopPosition = find(facts);
+    if (stopPosition !== undefined) {
+      return { row, stopPosition } as End;
+    }
+  }
+  assert(false, 'the last row always applies');
+}
+
+/** Old or damaged files can confirm more than a stopped recording has. Then all that it has must remain. */
+function assertKeeps(facts: CommonFacts, { row, stopPosition }: End, durablePosition: number): void {
+  const oldStopPosition = wasActive(facts) ? Number.POSITIVE_INFINITY : facts.descriptor.stopPosition;
+  const text = `row=${row} stopPosition=${stopPosition} oldStopPosition=${oldStopPosition} durablePosition=${durablePosition}`;
+  assert(
+    stopPosition >= Math.min(durablePosition, oldStopPosition),
+    `a repair must not cut off confirmed data: ${text}`,
+  );
+  assert(stopPosition <= oldStopPosition, `a repair must not make a stopped recording longer: ${text}`);
+}
+
+function planSync({ descriptor, mark, boot }: PlainFacts, stopPosition: number) {
+  if (mark === undefined || ![boot, UNKNOWN_BOOT, FAILED_SYNC_BOOT].includes(mark.boot)) {
+    return { rewritePosition: undefined, isDurable: mark !== undefined }; // it was read back from the disk
+  }
+  const from = Math.max(descriptor.startPosition, mark.durablePosition);
+  const isLeftAlone = mark.boot === boot && (from >= stopPosition || stopPosition - from > MAX_REWRITTEN_LENGTH);
+  return { rewritePosition: isLeftAlone ? undefined : from, isDurable: !isLeftAlone };
+}
+
+function isCommitFileLost(facts: ProtectedFacts): boolean {
+  const { descriptor, generation, confirmation, commitFileGeneration, lastConfirmed, tail } = facts;
+  // A crash can keep the commit file of a new recording from the disk. But then no frame was written.
+  const hadCommitFile = generation > RESTORED_FIRST_GENERATION || tail.position > descriptor.startPosition;
+  return (
+    confirmation === 'damaged' ||
+    (hadCommitFile && (confirmation === 'blank' || commitFileGeneration === 0)) ||
+    Math.max((lastConfirmed ?? tail).lastEpoch, tail.lastEpoch) > commitFileGeneration
+  );
+}
+
+function damageOf({ position, problem }: VerifiedRange, end: Damage['end']): Damage | undefined {
+  return problem === undefined ? undefined : { position, end, reason: problem };
+}
