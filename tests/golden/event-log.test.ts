@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Records of log events from the rings of the reference's drivers, with the lines that its readers print of them
- * (event-log.golden.json, which names the versions): of each event at least one, in both forms. Here they are read to the same lines,
- * and what they say is written to the same bytes.
+ * (event-log.golden.json, which names the versions): of each event at least one, in both forms. Here each event is logged again by our
+ * hooks, and must give the same line and the same bytes. Our ring buffer has only the newer form, so the older one is converted.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ import {
   formatIpAddress,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { readClassicRecord, writeClassicRecord } from '../support/classic-records.ts';
 
 interface GoldenRecord {
   readonly typeId: number;
@@ -35,15 +36,15 @@ const golden = JSON.parse(readFileSync(join(__dirname, 'event-log.golden.json'),
 const catalogue = new EventCatalogue();
 const nameOf = ({ typeId }: GoldenRecord): string => catalogue.find(typeId)?.name ?? String(typeId);
 
-function decoded({ typeId, record }: GoldenRecord): LogEvent {
+function decoded(typeId: number, record: string): LogEvent {
   const bytes = Buffer.from(record, 'hex');
   return decodeRecord(catalogue, typeId, new AtomicBuffer(bytes), 0, bytes.length);
 }
 
 /** The event as our hooks write it. */
-function encoded(event: LogEvent, flags: number): string {
+function encoded(event: LogEvent): string {
   const memory = EventMemory.create(64 * 1024);
-  memory.flags = flags | EventFlag.RENDER_DATA | EventFlag.THROW_EXCEPTIONS;
+  memory.flags = EventFlag.RENDER_DATA | EventFlag.THROW_EXCEPTIONS;
   const source = new EventSource(driverEvents, memory, { nanoTime: () => event.timeNs });
   const name = event.name as keyof typeof driverEvents.rows;
   const message = event.fields.find(({ value }) => value.kind === 'frame' || value.kind === 'command');
@@ -80,18 +81,30 @@ function plain({ kind, value }: LogField['value']): unknown {
   return kind === 'address' && value !== null ? formatIpAddress(value) : value;
 }
 
-describe.each([
-  ['modern', golden.versions.modern, golden.modern, new ModernText(false), 0],
-  ['classic', golden.versions.classic, golden.classic, new ClassicText(catalogue, false), EventFlag.CLASSIC_RECORDS],
-] as const)('%s records of log events, of the reference %s', (_form, _version, records, text, flags) => {
-  it('are of all events that its drivers log', () => {
-    expect(new Set(records.map(nameOf)).size).toBeGreaterThan(40);
-  });
+const named = (records: readonly GoldenRecord[]) => records.map((record) => [nameOf(record), record] as const);
 
-  it.each(records.map((record) => [nameOf(record), record] as const))('are read and written alike: %s', (_, record) => {
-    const event = decoded(record);
-    const line = flags === 0 ? text.line(event) : inOlderWords(text.line(event));
-    expect(line).toBe(record.line);
-    expect(encoded(event, flags) + (flags === 0 ? excessOf(event) : '')).toBe(record.record);
+it.each([golden.modern, golden.classic].map((records) => [records]))(
+  'the reference has logged all events of its drivers: form %#',
+  (records) => {
+    expect(new Set(records.map(nameOf)).size).toBeGreaterThan(40);
+  },
+);
+
+describe(`records of log events, of the reference ${golden.versions.modern}`, () => {
+  it.each(named(golden.modern))('are read and written alike: %s', (_, { typeId, record, line }) => {
+    const event = decoded(typeId, record);
+    expect(new ModernText(false).line(event)).toBe(line);
+    expect(encoded(event) + excessOf(event)).toBe(record);
   });
+});
+
+describe(`events of the reference ${golden.versions.classic}`, () => {
+  it.each(named(golden.classic))(
+    'give its line after the way through our ring buffer: %s',
+    (_, { typeId, record, line }) => {
+      const event = decoded(typeId, encoded(readClassicRecord(typeId, Buffer.from(record, 'hex'))));
+      expect(inOlderWords(new ClassicText(catalogue, false).line(event))).toBe(line);
+      expect(writeClassicRecord(event).toString('hex')).toBe(record);
+    },
+  );
 });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our event log and that of the reference up to 1.52: records and text lines in both directions, and what drivers of both
- * implementations log for the same actions.
+ * Our event log and that of the reference up to 1.52: the text lines for the events of both sides, and what drivers of both
+ * implementations log for the same actions. Our records are converted to its form, so that its reader can print them.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -20,6 +20,7 @@ import {
 } from '@aeron/agent';
 import { EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
+import { readClassicRecord, writeClassicRecord } from '../support/classic-records.ts';
 import { freePort } from '../support/ports.ts';
 import { freshDirectory } from './support/driver-directories.ts';
 import { startDriver } from './support/drivers.ts';
@@ -59,9 +60,17 @@ const YOUNGER = [
 const OF_PROGRAMS = ['TEXT_DATA', 'NAME_RESOLUTION_HOST_NAME'];
 const EXPECTED = Object.keys(driverEvents.rows).filter((name) => ![...YOUNGER, ...OF_PROGRAMS].includes(name));
 
-/** Our text line for a record. */
+/** Our text line for a record in the form of the reference. */
 function ourLine({ typeId, bytes }: EventRecord): string {
-  return text.line(decodeRecord(catalogue, typeId, new AtomicBuffer(bytes), 0, bytes.length));
+  return text.line(readClassicRecord(typeId, Buffer.from(bytes)));
+}
+
+/** Converts one of our records, and checks that this does not change our line for it. */
+function inItsForm({ typeId, bytes }: EventRecord): EventRecord {
+  const event = decodeRecord(catalogue, typeId, new AtomicBuffer(bytes), 0, bytes.length);
+  const converted = { typeId, bytes: writeClassicRecord(event) };
+  expect(ourLine(converted)).toBe(text.line(event));
+  return converted;
 }
 
 /** As that release has it: one event has another name, and a flag of one command is not known. */
@@ -205,7 +214,7 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
     compileEventRecords();
     const ports = await choosePorts();
     ofReference = await recordsOf(startReference, ports);
-    ofOurs = readByReference(await recordsOf(startOurs, ports), join(folder, 'ours'));
+    ofOurs = readByReference((await recordsOf(startOurs, ports)).map(inItsForm), join(folder, 'ours'));
   }, 300 * SECONDS);
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -238,7 +247,7 @@ describe(`the event log, against io.aeron:aeron-agent:${AGENT_VERSION}`, () => {
   it.each([driverEvents, archiveEvents, clusterEvents])(
     'writes any value of any event so that the reference can read it: $context',
     (table) => {
-      const records = readByReference(sampleRecords(table), join(folder, table.context));
+      const records = readByReference(sampleRecords(table).map(inItsForm), join(folder, table.context));
       const others = records.filter((record) => record.line !== inItsWords(ourLine(record)));
       expect([...new Set(others.map(nameOf))].sort()).toEqual(CHANGED[table.context]);
     },
@@ -273,7 +282,7 @@ const SAMPLES: Readonly<Record<string, readonly unknown[]>> = {
 /** Records of all events that carry no message, with values at their bounds. */
 function sampleRecords(table: EventTable): EventRecord[] {
   const memory = EventMemory.create(8 * 1024 * 1024);
-  memory.flags = EventFlag.CLASSIC_RECORDS | EventFlag.THROW_EXCEPTIONS;
+  memory.flags = EventFlag.THROW_EXCEPTIONS;
   memory.setEnabled(table.typeCode, maskOf(Object.values(table.rows).map(({ id }) => id)));
   const source = new EventSource(table, memory, { nanoTime: () => 12_345_678_900 });
   for (const [name, { fields }] of Object.entries(table.rows)) {

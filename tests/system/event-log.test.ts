@@ -213,7 +213,6 @@ describe('the log of a driver', () => {
         const settings = {
           'aeron.event.log': 'all',
           'aeron.event.log.style': style,
-          'aeron.event.log.record': '1.52',
           'aeron.event.log.filename': join(folder, 'events.log'),
           'aeron.event.log.file.max.length': '4k',
         };

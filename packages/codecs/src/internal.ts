@@ -14,7 +14,6 @@ export * from './command/null-value.ts';
 export * from './eventlog/archive-events.ts';
 export * from './eventlog/catalogue.ts';
 export * from './eventlog/cbor-writer.ts';
-export * from './eventlog/classic-writer.ts';
 export * from './eventlog/cluster-events.ts';
 export * from './eventlog/compiled-event.ts';
 export * from './eventlog/driver-events.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Our driver, with all its events as records of the older form in a file. Arguments: the file, then settings, `-Dname=value`. Ends
+// Our driver, with all its events as records in a file. Arguments: the file, then settings, `-Dname=value`. Ends
 // in order on SIGTERM. The file: type id, length, record, and an empty line for the reference to fill in; as EventRecords.java has it.
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { driverEvents, EVENT_MEMORY_NAME, EventFlag, EventMemory, maskOf } from '@aeron/codecs/internal';
@@ -11,7 +11,7 @@ const [file, ...defines] = process.argv.slice(2);
 const properties = Object.fromEntries(defines.map((define) => define.slice(2).split(/=(.*)/s)));
 
 const memory = EventMemory.create(8 * 1024 * 1024);
-memory.flags = EventFlag.CLASSIC_RECORDS | EventFlag.RENDER_DATA;
+memory.flags = EventFlag.RENDER_DATA;
 memory.setEnabled(driverEvents.typeCode, maskOf(Object.values(driverEvents.rows).map(({ id }) => id)));
 nodePlatform().host.offerSharedMemory(EVENT_MEMORY_NAME, memory.shared);
 

@@ -52,7 +52,6 @@ export function fileMaxLength({ eventLogFileMaxLength: text }: AgentConfig, warn
 export function memoryFlags(config: AgentConfig): number {
   return (
     (config.eventLogRenderData ? EventFlag.RENDER_DATA : 0) |
-    (config.eventLogRecord === '1.52' ? EventFlag.CLASSIC_RECORDS : 0) |
     (config.eventLogThrowExceptions ? EventFlag.THROW_EXCEPTIONS : 0)
   );
 }

@@ -93,12 +93,6 @@ const ownSettings = settingsTable(
       aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
       doc: 'Format of the lines: of the reference from 1.53 on, of the reference up to 1.52 (and of the C driver), or JSON, one document per line.',
     }),
-    eventLogRecord: choice(['1.53', '1.52'], {
-      property: 'aeron.event.log.record',
-      default: '1.53',
-      aliases: { cbor: '1.53', classic: '1.52' },
-      doc: 'Format of the records in the ring buffer: CBOR as from 1.53 on, or the records of releases up to 1.52.',
-    }),
     eventLogExtensions: list({
       property: 'aeron.event.log.extensions',
       default: '',

@@ -85,11 +85,10 @@ describe('settings of event logging', () => {
     expect(warnings).toEqual(['log files will not be rolled, invalid size: aeron.event.log.file.max.length=lots']);
   });
 
-  it('select the format and the content of records', () => {
+  it('select the content of records, and whether hooks throw', () => {
     const flags = (properties: Record<string, string>) => memoryFlags(resolveAgentConfig({ ...none, properties }));
     expect(flags({})).toBe(0);
     expect(flags({ 'aeron.event.log.render.data': 'true' })).toBe(1);
-    expect(flags({ 'aeron.event.log.record': 'classic' })).toBe(2);
     expect(flags({ 'aeron.event.log.throw.exceptions': 'true' })).toBe(4);
   });
 

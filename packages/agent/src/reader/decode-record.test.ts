@@ -2,7 +2,6 @@
 import {
   EVENT_TABLES,
   EventCatalogue,
-  EventFlag,
   EventMemory,
   EventSource,
   type EventTable,
@@ -18,9 +17,8 @@ import type { LogEvent } from './log-event.ts';
 const clock = { nanoTime: () => 12_345_678_900 };
 const catalogue = new EventCatalogue();
 
-function newMemory(flags = 0, ringLength = 64 * 1024): EventMemory {
+function newMemory(ringLength = 64 * 1024): EventMemory {
   const memory = EventMemory.create(ringLength);
-  memory.flags = flags;
   for (const { typeCode, rows } of EVENT_TABLES) {
     memory.setEnabled(typeCode, maskOf(Object.values(rows).map(({ id }) => id)));
   }
@@ -39,8 +37,8 @@ function readAll(memory: EventMemory): LogEvent[] {
   return events;
 }
 
-function logged(table: EventTable, name: string, values: Record<string, unknown>, flags = 0): LogEvent {
-  const memory = newMemory(flags);
+function logged(table: EventTable, name: string, values: Record<string, unknown>): LogEvent {
+  const memory = newMemory();
   new EventSource(table, memory, clock).log(name, values as never);
   const [event, ...more] = readAll(memory);
   expect([more, memory.droppedCount, memory.failedCount]).toEqual([[], 0, 0]);
@@ -62,13 +60,10 @@ function written(values: Record<string, unknown>): Record<string, unknown> {
 describe('a record', () => {
   const rows = EVENT_TABLES.flatMap((table) => Object.entries(table.rows).map(([name, row]) => ({ table, name, row })));
 
-  it.each([
-    ['from 1.53 on', 0],
-    ['up to 1.52', EventFlag.CLASSIC_RECORDS],
-  ])('of each event contains the logged values, including the limits of each type: format %s', (_, flags) => {
+  it('of each event contains the logged values, including the limits of each type', () => {
     for (const { table, name, row } of rows) {
       for (const values of sampleValues(row)) {
-        const event = logged(table, name, values, flags);
+        const event = logged(table, name, values);
         expect([name, readValues(event)]).toEqual([name, written(values)]);
         expect(event).toMatchObject({ context: table.context, name, timeNs: 12_345_678_900, isTruncated: false });
       }
@@ -157,14 +152,6 @@ describe('a record', () => {
     expect(election.fields.at(-1)?.value.value).toMatch(/^r{3000,}\.\.\.$/);
     const cleanup = logged(driver, 'REMOVE_PUBLICATION_CLEANUP', { channel: reason, sessionId: 1, streamId: 2 });
     expect(cleanup).toMatchObject({ isTruncated: true, fields: [] });
-    const classic = logged(
-      driver,
-      'REMOVE_PUBLICATION_CLEANUP',
-      { channel: reason, sessionId: 1, streamId: 2 },
-      EventFlag.CLASSIC_RECORDS,
-    );
-    expect(classic).toMatchObject({ isTruncated: true, captureLength: 4079, originalLength: 5012 });
-    expect(classic.fields[0]?.value.value).toMatch(/^r+\.\.\.$/);
   });
 
   it('of the reference is decoded, although it has two extra bytes for an address that is null', () => {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An event read from the ring buffer, independent of the format of its record. */
+/** An event read from the ring buffer. */
 
 /** Kind of a field that holds an encoded message. */
 export type MessageKind = 'frame' | 'command' | 'sbe' | 'bytes';
@@ -30,10 +30,8 @@ export interface LogEvent {
   readonly fields: readonly LogField[];
   /** Whether part of the event did not fit into the record. */
   readonly isTruncated: boolean;
-  /** Length in bytes of the recorded part, as releases up to 1.52 count it. */
-  readonly captureLength: number;
-  /** Length in bytes of the whole event, as releases up to 1.52 count it. */
-  readonly originalLength: number;
+  /** Length in bytes of its record in the ring buffer. */
+  readonly recordLength: number;
 }
 
 /** Value of a field, or undefined when the event has no such field. */

@@ -13,8 +13,7 @@ const event = (name: string): LogEvent => ({
   timeNs: 0,
   fields: [],
   isTruncated: false,
-  captureLength: 0,
-  originalLength: 0,
+  recordLength: 0,
 });
 
 function newFiles() {

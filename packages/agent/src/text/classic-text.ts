@@ -4,13 +4,11 @@
  * `[12.345678900] DRIVER: RESEND [49/49]: sessionId=7 streamId=10 …`.
  */
 import {
-  CLASSIC_WIDTHS,
   classicParts,
   type EventCatalogue,
   type FieldKind,
   formatVersion,
   type LogEventRow,
-  MAX_CLASSIC_CAPTURE_LENGTH,
 } from '@aeron/codecs/internal';
 import { hexDump } from '@aeron/core/internal';
 import { fieldOf, type LogEvent, type LogValue } from '../reader/log-event.ts';
@@ -21,6 +19,22 @@ import { bare, bits, classicAddress, quoted, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
+/** The most bytes of an event that releases up to 1.52 keep: 4096, less a line separator and the header of the record. */
+const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
+/** Bytes of a value in a record of releases up to 1.52, without its text or bytes. */
+const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
+  i8: 1,
+  bool: 1,
+  i32: 4,
+  i64: 8,
+  text: 4,
+  enum: 4,
+  address: 4,
+  bytes: 4,
+  frame: 0,
+  command: 0,
+  sbe: 0,
+};
 
 export class ClassicText implements LineFormat {
   readonly #catalogue: EventCatalogue;
@@ -38,7 +52,8 @@ export class ClassicText implements LineFormat {
   /** Formats an event. */
   line(event: LogEvent): string {
     const row = this.#catalogue.find(event.typeId)?.row;
-    const [captured, original] = row === undefined ? lengthsAsRead(event) : classicLengths(event, row);
+    const [captured, original] =
+      row === undefined ? [event.recordLength, event.recordLength] : classicLengths(event, row);
     const text = row === undefined ? namesAndValues(event) : this.#fromTemplate(event, row);
     return `${timestamp(event.timeNs)} ${event.context}: ${event.name} [${captured}/${original}]: ${text}`;
   }
@@ -109,11 +124,7 @@ function namesAndValues({ fields }: LogEvent): string {
   return fields.map(({ name, value }) => `${name}=${bare(String(value.value))}`).join(' ');
 }
 
-function lengthsAsRead({ captureLength, originalLength }: LogEvent): readonly [number, number] {
-  return [captureLength, originalLength];
-}
-
-/** The lengths of the event as a record of releases up to 1.52, whatever format its record had. */
+/** The lengths that the event would have as a record of releases up to 1.52. */
 function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, number] {
   let length = 0;
   for (const part of classicParts(row)) {
@@ -126,7 +137,7 @@ function classicLengths(event: LogEvent, row: LogEventRow): readonly [number, nu
       length += lengthOf(part.kind, fieldOf(event, part.field));
     }
   }
-  return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.originalLength : 0)];
+  return [Math.min(length, MAX_CLASSIC_CAPTURE_LENGTH), Math.max(length, event.isTruncated ? event.recordLength : 0)];
 }
 
 function lengthOf(kind: FieldKind, value: LogValue | undefined): number {

@@ -56,10 +56,8 @@ function logged(table: EventTable, log: (source: EventSource<never>) => void, fl
 
 function lines(table: EventTable, name: string, values: Record<string, unknown>): [modern: string, classic: string] {
   const log = (source: EventSource<never>): void => source.log(name as never, values as never);
-  const older = logged(table, log, EventFlag.CLASSIC_RECORDS);
-  const newer = logged(table, log);
-  expect(classic.line(newer)).toBe(classic.line(older)); // does not depend on the record format
-  return [modern.line(newer), classic.line(newer)];
+  const event = logged(table, log);
+  return [modern.line(event), classic.line(event)];
 }
 
 describe('log lines', () => {

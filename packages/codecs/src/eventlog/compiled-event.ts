@@ -14,15 +14,11 @@ export interface CompiledField {
   readonly mayBeCut: boolean;
 }
 
-/** A part of a record in the format of releases up to 1.52. */
-export type ClassicPart = (
+/** A part of a record of releases up to 1.52. We write no such records, but the lines of those releases show their length. */
+export type ClassicPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }
   | { readonly form: 'transition'; readonly from: string; readonly to: string }
-  | { readonly form: 'socket'; readonly address: string; readonly port: string }
-) & {
-  /** Minimum length of all later parts in bytes. */
-  readonly tailLength: number;
-};
+  | { readonly form: 'socket'; readonly address: string; readonly port: string };
 
 export interface CompiledEvent {
   readonly name: string;
@@ -30,7 +26,6 @@ export interface CompiledEvent {
   /** The name, encoded in CBOR. */
   readonly nameText: Uint8Array;
   readonly fields: readonly CompiledField[];
-  readonly classic: readonly ClassicPart[];
 }
 
 export function compileEvent(table: EventTable, name: string, row: LogEventRow): CompiledEvent {
@@ -44,25 +39,8 @@ export function compileEvent(table: EventTable, name: string, row: LogEventRow):
       key: cborText(field),
       mayBeCut: kind === 'frame' || row.cut.includes(field),
     })),
-    classic: classicParts(row),
   };
 }
-
-/** Bytes of a value in a record of releases up to 1.52, without its text or bytes. */
-export const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {
-  i8: 1,
-  bool: 1,
-  i32: 4,
-  i64: 8,
-  text: 4,
-  enum: 4,
-  address: 4,
-  bytes: 4,
-  frame: 0,
-  command: 0,
-  sbe: 0,
-};
-const SOCKET_MIN_LENGTH = 8;
 
 /** @throws RangeError when the form contains an unknown field. */
 export function classicParts(row: LogEventRow): readonly ClassicPart[] {
@@ -74,28 +52,24 @@ export function classicParts(row: LogEventRow): readonly ClassicPart[] {
     return kind;
   };
   const parts: ClassicPart[] = [];
-  let tailLength = 0;
-  for (const word of row.classic.body.split(' ').reverse()) {
+  for (const word of row.classic.body.split(' ')) {
     const transition = /^(\w+)>(\w+)$/.exec(word);
     const socket = /^(\w+):(\w+)$/.exec(word);
     if (transition !== null) {
       const [, from = '', to = ''] = transition;
       kindOf(from);
       kindOf(to);
-      parts.push({ form: 'transition', from, to, tailLength });
-      tailLength += CLASSIC_WIDTHS.text;
+      parts.push({ form: 'transition', from, to });
     } else if (socket !== null) {
       const [, address = '', port = ''] = socket;
       kindOf(address);
       kindOf(port);
-      parts.push({ form: 'socket', address, port, tailLength });
-      tailLength += SOCKET_MIN_LENGTH;
+      parts.push({ form: 'socket', address, port });
     } else {
-      parts.push({ form: 'value', field: word, kind: kindOf(word), tailLength });
-      tailLength += CLASSIC_WIDTHS[kindOf(word)];
+      parts.push({ form: 'value', field: word, kind: kindOf(word) });
     }
   }
-  return parts.reverse();
+  return parts;
 }
 
 /** @throws RangeError for names beyond 255 characters. */

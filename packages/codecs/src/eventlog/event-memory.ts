@@ -46,7 +46,7 @@ const RING_OFFSET = DIRECTORIES_OFFSET + MAX_EVENT_DIRECTORIES * DIRECTORY_LENGT
 const DirectoryState = { FREE: 0, TAKEN: 1, OPEN: 2 } as const;
 
 /** Options for the format and content of records. */
-export const EventFlag = { RENDER_DATA: 1, CLASSIC_RECORDS: 2, THROW_EXCEPTIONS: 4 } as const;
+export const EventFlag = { RENDER_DATA: 1, THROW_EXCEPTIONS: 4 } as const;
 
 /** One bit for each event id of a component. */
 export type EventMask = readonly number[];

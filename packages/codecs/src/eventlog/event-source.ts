@@ -14,13 +14,19 @@ import type { AtomicBuffer, Clock } from '@aeron/core/internal';
 import { FrameType } from '../protocol/frame-type.ts';
 import { DATA_HEADER_BLOCK_LENGTH, FRAME_HEADER_TYPE_OFFSET } from '../protocol/generated/index.ts';
 import { CborWriter } from './cbor-writer.ts';
-import { ClassicWriter, type MessageRange } from './classic-writer.ts';
 import { type CompiledEvent, compileEvent } from './compiled-event.ts';
 import { EventFlag, type EventMemory, hasEvent } from './event-memory.ts';
 import type { EventRows, EventTable, EventValues } from './event-table.ts';
 import { blankCredentials, blankFrameSecrets } from './secrets.ts';
 
 type Switches<R> = { readonly [K in keyof R]: boolean };
+
+/** A message inside of a buffer. */
+interface MessageRange {
+  readonly buffer: AtomicBuffer;
+  readonly offset: number;
+  readonly length: number;
+}
 
 const MIN_FRAME_LENGTH = 8;
 const NO_VALUES = {};
@@ -34,7 +40,7 @@ export class EventSource<R extends EventRows> {
   readonly #clock: Pick<Clock, 'nanoTime'> | undefined;
   readonly #switches: Record<string, boolean>;
   readonly #compiled = new Map<string, CompiledEvent>();
-  #writers: { readonly cbor: CborWriter; readonly classic: ClassicWriter } | undefined = undefined;
+  #writer: CborWriter | undefined = undefined;
   #generation = -1;
   #flags = 0;
 
@@ -118,31 +124,10 @@ export class EventSource<R extends EventRows> {
     values: Readonly<Record<string, unknown>>,
     message: MessageRange | undefined,
   ): void {
-    this.#writers ??= { cbor: new CborWriter(), classic: new ClassicWriter() };
-    const { cbor, classic } = this.#writers;
-    const timeNs = this.#clock?.nanoTime() ?? 0;
-    const isClassic = (this.#flags & EventFlag.CLASSIC_RECORDS) !== 0;
-    const length = isClassic
-      ? classic.write(event, timeNs, values, message)
-      : this.#encodeCbor(cbor, event, timeNs, values, message);
-    const { buffer, messageOffset, messageLength } = isClassic ? classic : cbor;
-    if (messageLength > 0) {
-      blankSecrets(event, buffer, messageOffset, messageLength);
-    }
-    if (!memory.ring.write(event.typeId, buffer, 0, length)) {
-      memory.countDropped();
-    }
-  }
-
-  #encodeCbor(
-    cbor: CborWriter,
-    event: CompiledEvent,
-    timeNs: number,
-    values: Readonly<Record<string, unknown>>,
-    message: MessageRange | undefined,
-  ): number {
+    this.#writer ??= new CborWriter();
+    const cbor = this.#writer;
     cbor.messageLength = 0;
-    cbor.begin(event, timeNs);
+    cbor.begin(event, this.#clock?.nanoTime() ?? 0);
     for (const field of event.fields) {
       const { name, kind } = field;
       if (message !== undefined && (kind === 'frame' || kind === 'command' || kind === 'sbe')) {
@@ -151,7 +136,13 @@ export class EventSource<R extends EventRows> {
         cbor.field(field, values[name]);
       }
     }
-    return cbor.end();
+    const length = cbor.end();
+    if (cbor.messageLength > 0) {
+      blankSecrets(event, cbor.buffer, cbor.messageOffset, cbor.messageLength);
+    }
+    if (!memory.ring.write(event.typeId, cbor.buffer, 0, length)) {
+      memory.countDropped();
+    }
   }
 
   #eventOf(name: string): CompiledEvent {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables of log events, one row per event. Encoders, decoders, both text formats, types and documentation follow from the rows. Ids are
+ * Tables of log events, one row per event. The encoder, the decoder, all text formats, types and documentation follow from the rows. Ids are
  * permanent: a retired id is never used again.
  *
  * @source aeron-client/EventCode
  */
 
 /**
- * The type of a field. `i8`, `i32` and `i64` are the same in CBOR, and have different lengths in the older format. `frame`, `command`
+ * The type of a field. `i8`, `i32` and `i64` are the same in CBOR, and count differently in the lengths that lines of releases up to 1.52 show. `frame`, `command`
  * and `sbe` are complete messages: a UDP frame, a message between client and driver, an SBE message.
  */
 export type FieldKind =
@@ -47,7 +47,7 @@ export interface EventFields {
 export interface ClassicForm {
   /**
    * Fields in the order of the record: `name`, `from>to` for a transition of states in one string, `address:port` for a socket
-   * address.
+   * address. The length at the start of the text line is computed from it.
    */
   readonly body: string;
   /** The text line. A field name becomes `name=value`, and `{field}` only its value. All other text is copied. */

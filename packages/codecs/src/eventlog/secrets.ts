@@ -13,9 +13,10 @@ import {
   FRAME_HEADER_FLAGS_OFFSET,
   FRAME_HEADER_TYPE_OFFSET,
 } from '../protocol/generated/index.ts';
-import { LENGTH_PREFIX } from './classic-writer.ts';
 
 const SBE_HEADER_LENGTH = 8;
+/** The bytes before a field of variable length, which hold its length. */
+const LENGTH_PREFIX = 4;
 const BEGIN_FLAG = 0x80;
 const ALL_BEHIND_THE_BLOCK = -1;
 
