@@ -149,6 +149,23 @@ describe('tidy', () => {
     expect(findingsFor('packages/core/src/generated/a.ts', `class A { ${fields(31)} }`)).toEqual([]);
   });
 
+  it.each([
+    ['a: text({})', 'server/b.ts', '', 1],
+    ['a: text({})', 'server/b.ts', 'f({ a: 1 });', 1],
+    ['a: text({})', 'client/b.test.ts', 'f(config.a);', 1],
+    ['a: text({})', 'server/b.ts', 'f(config.a);', 1],
+    ['a: text({})', 'client/b.ts', 'f(config.a);', 0],
+    ['a: text({})', 'client/b.ts', 'const { a: b } = config;', 0],
+    ['aArgs: text({})', 'client/b.ts', `f(config[\`\${name}Args\`]);`, 0],
+    ["a: ignored(text({}), 'why')", 'server/b.ts', '', 0],
+  ])('finds settings that nothing reads: the row %s of a client, and in %s: %s', (row, path, body, count) => {
+    const files = [
+      parseSource('packages/archive/src/client/a.ts', `${LICENCE}settingsTable({ ${row} });`),
+      parseSource(`packages/archive/src/${path}`, LICENCE + body),
+    ];
+    expect(tidy(files).filter(({ rule }) => rule === 'settings')).toHaveLength(count);
+  });
+
   it('finds unfinished work and a missing licence line', () => {
     expect(findingsFor('packages/core/src/a.ts', `// ${'TO'}${'DO'} later`)).toEqual(['unfinished']);
     expect(tidy([parseSource('packages/core/src/a.ts', 'export {};')]).map((finding) => finding.rule)).toEqual([

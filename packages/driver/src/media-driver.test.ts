@@ -77,6 +77,18 @@ describe('a driver in INVOKER mode', () => {
     await driver.close();
   });
 
+  it('reports a setting of the reference that it ignores', async () => {
+    const notices: string[] = [];
+    const driver = await launch(newWorld().platform, {
+      properties: { 'aeron.unicast.flow.control.strategy': 'io.aeron.driver.UnicastFlowControl' },
+      notice: (_stream, text) => notices.push(text),
+    });
+    expect(notices).toEqual([
+      'WARNING: aeron.unicast.flow.control.strategy=unicast has no effect here, because there is only one strategy for unicast',
+    ]);
+    await driver.close();
+  });
+
   it('warns of a loss rate that has no effect without its debug endpoint', async () => {
     const notices: string[] = [];
     const driver = await launch(newWorld().platform, {

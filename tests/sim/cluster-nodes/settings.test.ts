@@ -31,6 +31,29 @@ it('a second module with the same cluster id does not start beside the first', (
     await expect(ConsensusModule.launch(options)).rejects.toThrow('already has a consensus module');
   }));
 
+it("the reference's settings for its timer wheel are accepted, and reported once as ignored", () =>
+  simulate({ service, nodes: 1 }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const notices: string[] = [];
+    const properties = {
+      ...node.properties,
+      'aeron.cluster.timer.service.supplier': 'io.aeron.cluster.WheelTimerServiceSupplier',
+      'aeron.cluster.ticks.per.wheel': '256',
+    };
+    const options = {
+      platform: cluster.world.platform(node.host.name),
+      properties,
+      clusterDirectoryName: '/data/other',
+    };
+    // The launch gets past its settings, and fails only because the node has a module.
+    const launching = ConsensusModule.launch({ ...options, notice: (text) => notices.push(text) });
+    await expect(launching).rejects.toThrow('already has a consensus module');
+    expect(notices).toEqual([
+      'WARNING: aeron.cluster.timer.service.supplier=wheel has no effect here, because timers are always kept in a heap',
+      'WARNING: aeron.cluster.ticks.per.wheel=256 has no effect here, because timers are always kept in a heap',
+    ]);
+  }));
+
 it('timers count in the unit of the clock, and a log of another unit is refused', () => {
   const delays: number[] = [];
   const timing = (): ClusteredService => {

@@ -8,7 +8,7 @@
 
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { ignoredSettingNotices, toError } from '@aeron/core/internal';
 import type {
   AvailableCounterHandler,
   ClientConfig,
@@ -16,7 +16,7 @@ import type {
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
 } from '../config/client-options.ts';
-import type { ClientSettings } from '../config/client-settings.ts';
+import { type ClientSettings, clientSettings } from '../config/client-settings.ts';
 import { ClientDiagnostics } from '../diagnostics/client-diagnostics.ts';
 import { emitSafely } from '../events/emit-safely.ts';
 import type { Image } from '../subscription/image.ts';
@@ -57,6 +57,9 @@ export class Callbacks {
     this.#dependencies = dependencies;
     this.diagnostics = new ClientDiagnostics(platform.diagnostics, identity, (publish) => this.#queue.push(publish));
     this.#print = PRINTERS[settings.fallbackLogger];
+    for (const text of ignoredSettingNotices(clientSettings, settings)) {
+      this.#print(`WARNING: ${text}`);
+    }
   }
 
   /** Passes an error to the error handler and the listeners, or prints it if there are none. Never throws. */

@@ -228,6 +228,18 @@ describe('the error handler', () => {
     }
   });
 
+  it('does not get the notice of an ignored setting, which is printed once', async () => {
+    const printed = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+    try {
+      await ClientHarness.open({ enableExperimentalFeatures: true }).advance(30);
+      expect(printed.mock.calls).toEqual([
+        ['WARNING: aeron.enable.experimental.features=true has no effect here, because no feature depends on it'],
+      ]);
+    } finally {
+      printed.mockRestore();
+    }
+  });
+
   it('receives channel endpoint errors of old drivers', async () => {
     const harness = ClientHarness.open();
     harness.driver.silentOn.add('ADD_SUBSCRIPTION');

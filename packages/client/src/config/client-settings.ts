@@ -10,6 +10,7 @@ import {
   choice,
   debugTimeoutSetting,
   duration,
+  ignored,
   integer,
   type SettingsConfig,
   settingsTable,
@@ -70,15 +71,17 @@ export const clientSettings = settingsTable(
       default: false,
       doc: 'Touch every page of a log after mapping it, so that no later access causes a page fault.',
     }),
-    enableExperimentalFeatures: boolean({
-      property: 'aeron.enable.experimental.features',
-      default: false,
-      doc: 'Allow experimental features, which may change in any release.',
-    }),
+    enableExperimentalFeatures: ignored(
+      boolean({
+        property: 'aeron.enable.experimental.features',
+        doc: 'Allows the experimental features of the reference.',
+      }),
+      'no feature depends on it',
+    ),
     fallbackLogger: choice(['stderr', 'stdout', 'no_op'], {
       property: 'aeron.fallback.logger',
       default: 'stderr',
-      doc: 'Where to print errors when there is neither an error handler nor a listener.',
+      doc: 'Where to print errors when there is neither an error handler nor a listener, and notices of ignored settings.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -6,11 +6,14 @@ import {
   duration,
   idleStrategyArgsSetting,
   idleStrategySetting,
+  ignored,
   integer,
   settingsTable,
   size,
   text,
 } from '@aeron/core/internal';
+
+const ALWAYS_HEAP = 'timers are always kept in a heap';
 
 export const sessionSettings = settingsTable(
   {
@@ -73,28 +76,34 @@ export const sessionSettings = settingsTable(
       default: 'MILLIS',
       doc: 'Unit of timestamps and timer deadlines, the same on all members. The clock advances in whole milliseconds. Services see nanoseconds rounded to a multiple of 256.',
     }),
-    timerServiceSupplier: choice(['wheel', 'heap'], {
-      property: 'aeron.cluster.timer.service.supplier',
-      aliases: {
-        'io.aeron.cluster.WheelTimerServiceSupplier': 'wheel',
-        'io.aeron.cluster.PriorityHeapTimerServiceSupplier': 'heap',
-      },
-      default: 'heap',
-      doc: 'How timers are kept. Both expire them in the order of their deadlines. The wheel is faster if most are cancelled.',
-    }),
-    wheelTickResolutionNs: duration({
-      property: 'aeron.cluster.wheel.tick.resolution',
-      default: '8ms',
-      min: '1ms',
-      doc: 'Resolution of the timer wheel.',
-    }),
-    ticksPerWheel: integer({
-      property: 'aeron.cluster.ticks.per.wheel',
-      default: 128,
-      min: 2,
-      check: (ticks) => ((ticks & (ticks - 1)) === 0 ? undefined : 'must be a power of two'),
-      doc: 'Ticks of a turn of the timer wheel.',
-    }),
+    timerServiceSupplier: ignored(
+      choice(['wheel', 'heap'], {
+        property: 'aeron.cluster.timer.service.supplier',
+        aliases: {
+          'io.aeron.cluster.WheelTimerServiceSupplier': 'wheel',
+          'io.aeron.cluster.PriorityHeapTimerServiceSupplier': 'heap',
+        },
+        doc: 'How the reference keeps timers.',
+      }),
+      ALWAYS_HEAP,
+    ),
+    wheelTickResolutionNs: ignored(
+      duration({
+        property: 'aeron.cluster.wheel.tick.resolution',
+        min: '1ms',
+        doc: "Resolution of the reference's timer wheel.",
+      }),
+      ALWAYS_HEAP,
+    ),
+    ticksPerWheel: ignored(
+      integer({
+        property: 'aeron.cluster.ticks.per.wheel',
+        min: 2,
+        check: (ticks) => ((ticks & (ticks - 1)) === 0 ? undefined : 'must be a power of two'),
+        doc: "Ticks of a turn of the reference's timer wheel.",
+      }),
+      ALWAYS_HEAP,
+    ),
     idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the consensus module'),
     idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
     dormantParkPeriodNs: duration({

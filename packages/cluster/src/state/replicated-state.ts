@@ -5,12 +5,9 @@
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
-import { UNITS_PER_MS } from './cluster-clock.ts';
 import { PendingServiceMessages } from './pending-service-messages.ts';
 import { type SessionRecord, SessionTable } from './session-table.ts';
 import { ClusterTimers } from './timers/cluster-timers.ts';
-import { TimerHeap } from './timers/timer-heap.ts';
-import { TimerWheel } from './timers/timer-wheel.ts';
 
 export class ReplicatedState {
   readonly sessions: SessionTable;
@@ -21,15 +18,7 @@ export class ReplicatedState {
   constructor(config: ConsensusModuleConfig) {
     const { maxConcurrentSessions, sessionTimeoutNs, serviceCount } = config;
     this.sessions = new SessionTable({ maxConcurrentSessions, sessionTimeoutMs: sessionTimeoutNs / NS_PER_MS });
-    this.timers = new ClusterTimers(
-      config.timerServiceSupplier === 'heap'
-        ? new TimerHeap()
-        : new TimerWheel(
-            (config.wheelTickResolutionNs / NS_PER_MS) * UNITS_PER_MS[config.timeUnit],
-            config.ticksPerWheel,
-          ),
-      serviceCount,
-    );
+    this.timers = new ClusterTimers(serviceCount);
     this.serviceMessages = Array.from(
       { length: serviceCount },
       (_, serviceId) => new PendingServiceMessages(serviceId),

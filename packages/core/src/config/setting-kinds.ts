@@ -20,6 +20,21 @@ interface QuantityFacts extends Facts<string> {
 
 type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
 
+/**
+ * A setting of the reference that has no effect here. It is accepted and validated, so that a configuration for the reference
+ * works. The component must report it at its start, with `ignoredSettingNotices`.
+ *
+ * @param row has no default, so that a value shows that the user has given one.
+ * @param reason completes the sentence "It has no effect here, because …".
+ */
+export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I> {
+  if (row.defaultValue !== undefined) {
+    throw new TypeError(`an ignored setting must have no default: ${row.property}=${row.defaultText}`);
+  }
+  const doc = `${row.doc} It has no effect here, because ${reason}.`;
+  return Object.freeze({ ...row, doc, ignoredBecause: reason });
+}
+
 /** A duration in ns. Options: ns as a number, or a text such as `'500ms'`. */
 export function duration<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
   return quantity(facts, parseDurationNs, {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { resolveSettings } from './resolve-settings.ts';
-import { duration, integer, size } from './setting-kinds.ts';
+import { duration, ignored, integer, size } from './setting-kinds.ts';
 import { joinSettings, settingsTable } from './settings.ts';
-import { describeSettings, helpText, settingsMarkdown } from './settings-text.ts';
+import { describeSettings, helpText, ignoredSettingNotices, settingsMarkdown } from './settings-text.ts';
 
 const table = joinSettings(
   settingsTable(
@@ -55,5 +55,28 @@ describe('the text of a settings table', () => {
     const config = resolveSettings(table, { options: { timerIntervalNs: 5e6, termLength: 65536 } });
     expect(describeSettings(table, config)).toBe('aeron.timer.interval=5ms\nonlyOption=3\naeron.term=64k');
     expect(describeSettings(table, resolveSettings(table, {}))).toContain('aeron.term=');
+  });
+});
+
+describe('an ignored setting', () => {
+  const facts = { property: 'aeron.ticks', min: 2, doc: 'Ticks of the wheel.' };
+  const wheel = settingsTable({ ticks: ignored(integer(facts), 'there is no wheel') });
+  const noticesFor = (properties: Record<string, string>) =>
+    ignoredSettingNotices(wheel, resolveSettings(wheel, { properties }));
+
+  it('is reported only if it is given, and is still validated', () => {
+    expect(noticesFor({})).toEqual([]);
+    expect(noticesFor({ 'aeron.ticks': '64' })).toEqual([
+      'aeron.ticks=64 has no effect here, because there is no wheel',
+    ]);
+    expect(() => noticesFor({ 'aeron.ticks': '1' })).toThrow('aeron.ticks=1');
+  });
+
+  it('says so in the documentation', () => {
+    expect(settingsMarkdown(wheel)).toContain('Ticks of the wheel. It has no effect here, because there is no wheel.');
+  });
+
+  it('has no default, which would be reported at each start', () => {
+    expect(() => ignored(integer({ ...facts, default: 128 }), 'there is no wheel')).toThrow('must have no default');
   });
 });

@@ -48,6 +48,17 @@ export function describeSettings<T extends SettingsTable>(table: T, config: Sett
     .join('\n');
 }
 
+/** One line for each setting that the user has given although it has no effect, for the output at start-up. */
+export function ignoredSettingNotices(table: SettingsTable, config: object): string[] {
+  const values = config as Readonly<Record<string, unknown>>;
+  return Object.entries(table.rows)
+    .filter(([key, row]) => row.ignoredBecause !== undefined && values[key] !== undefined)
+    .map(
+      ([key, row]) =>
+        `${row.property ?? key}=${row.format(values[key])} has no effect here, because ${row.ignoredBecause}`,
+    );
+}
+
 function markdownRow(key: string, row: Setting<unknown, unknown>): string {
   const uri = row.uriParameter === undefined ? '' : ` Channel parameter \`${row.uriParameter}\`.`;
   const cells = [

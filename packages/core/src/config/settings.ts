@@ -33,6 +33,8 @@ export interface Setting<V, I = V> extends SettingFacts {
   readonly bounds: string;
   /** The value if no source has one. */
   readonly defaultValue: V;
+  /** Set for a setting of the reference that is accepted, but has no effect. It says why. */
+  readonly ignoredBecause?: string;
   /** Converts a text to a value. */
   parse(text: string): Parsed<V>;
   /** Converts an option, which can be a text, to a value. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings that the driver corrects with a warning instead of refusing to start, as the reference does. Pure. */
-import { formatDurationNs } from '@aeron/core/internal';
+import { formatDurationNs, ignoredSettingNotices } from '@aeron/core/internal';
 import { hostAndPortProblem } from './checks.ts';
 import { type DriverConfig, driverSettings } from './driver-config.ts';
 
@@ -24,13 +24,13 @@ const LOSS_ARGUMENTS = [
 
 export interface AdjustedConfig {
   readonly config: DriverConfig;
-  /** One text for each setting value that was changed or skipped. */
+  /** One text for each setting value that was changed, skipped or ignored. */
   readonly warnings: readonly string[];
 }
 
 /** Raises NAK delays that are too short, and removes malformed bootstrap neighbors. */
 export function adjustSettings(config: DriverConfig): AdjustedConfig {
-  const warnings = unusedLossWarnings(config);
+  const warnings = [...ignoredSettingNotices(driverSettings, config), ...unusedLossWarnings(config)];
   const nakDelay = (property: string, delayNs: number): number => {
     if (delayNs >= NAK_DELAY_MIN_NS) {
       return delayNs;

@@ -1,23 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings for flow control and congestion control. The reference's class and symbol names are other spellings of a choice. */
-import { boolean, choice, duration, INT32_MAX, int64, integer, settingsTable, text } from '@aeron/core/internal';
+import {
+  boolean,
+  choice,
+  duration,
+  INT32_MAX,
+  ignored,
+  int64,
+  integer,
+  settingsTable,
+  text,
+} from '@aeron/core/internal';
 import { groupTagBytes } from './checks.ts';
 
 const JAVA = 'io.aeron.driver';
+const ONE_STRATEGY = 'there is only one strategy for unicast';
 const MULTIPLE_DOC = 'Maximum length of one retransmit, in receiver windows,';
 
 export const strategySettings = settingsTable(
   {
-    unicastFlowControlSupplier: choice(['default', 'unicast'], {
-      property: 'aeron.unicast.FlowControl.supplier',
-      default: 'default',
-      aliases: {
-        unicast_max: 'unicast',
-        [`${JAVA}.DefaultUnicastFlowControlSupplier`]: 'default',
-        aeron_unicast_flow_control_strategy_supplier: 'unicast',
-      },
-      doc: 'Flow control of streams with one receiver. There is only one strategy. Applications can pass their own one.',
-    }),
+    unicastFlowControlSupplier: ignored(
+      choice(['default', 'unicast'], {
+        property: 'aeron.unicast.FlowControl.supplier',
+        aliases: {
+          unicast_max: 'unicast',
+          [`${JAVA}.DefaultUnicastFlowControlSupplier`]: 'default',
+          aeron_unicast_flow_control_strategy_supplier: 'unicast',
+        },
+        doc: 'Flow control of streams with one receiver. An application passes its own in the option `suppliers`.',
+      }),
+      ONE_STRATEGY,
+    ),
     multicastFlowControlSupplier: choice(['default', 'max', 'min', 'tagged'], {
       property: 'aeron.multicast.FlowControl.supplier',
       default: 'default',
@@ -36,12 +49,14 @@ export const strategySettings = settingsTable(
       },
       doc: 'Flow control of streams to a group if the channel has no `fc`. `default` uses `multicastFlowControlStrategy`.',
     }),
-    unicastFlowControlStrategy: choice(['unicast'], {
-      property: 'aeron.unicast.flow.control.strategy',
-      default: 'unicast',
-      aliases: { [`${JAVA}.UnicastFlowControl`]: 'unicast' },
-      doc: 'Strategy of the default supplier for unicast flow control.',
-    }),
+    unicastFlowControlStrategy: ignored(
+      choice(['unicast'], {
+        property: 'aeron.unicast.flow.control.strategy',
+        aliases: { [`${JAVA}.UnicastFlowControl`]: 'unicast' },
+        doc: 'Strategy of the default supplier for unicast flow control.',
+      }),
+      ONE_STRATEGY,
+    ),
     multicastFlowControlStrategy: choice(['max', 'min', 'tagged'], {
       property: 'aeron.multicast.flow.control.strategy',
       uriParameter: 'fc',

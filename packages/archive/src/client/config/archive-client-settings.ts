@@ -77,12 +77,12 @@ export const archiveClientSettings = settingsTable(
     }),
     recordingEventsChannel: text({
       property: 'aeron.archive.recording.events.channel',
-      doc: 'Channel on which the archive publishes when recordings start, progress and stop.',
+      doc: 'Channel on which the archive publishes when recordings start, progress and stop. The client only keeps it in `AeronArchive.settings`, for an application that subscribes to the events.',
     }),
     recordingEventsStreamId: integer({
       property: 'aeron.archive.recording.events.stream.id',
       default: 30,
-      doc: 'Stream id of these events.',
+      doc: 'Stream id of these events, kept in the same way.',
     }),
     clientName: text({
       property: 'aeron.archive.client.name',

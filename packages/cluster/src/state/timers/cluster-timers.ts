@@ -5,8 +5,7 @@
  */
 
 import { Expiries, type Expiry, ends } from './expiries.ts';
-import { compareTimers } from './timer-heap.ts';
-import type { Timer, TimerService } from './timer-service.ts';
+import { compareTimers, type Timer, TimerHeap } from './timer-heap.ts';
 
 interface UncommittedExpiry extends Expiry {
   /** The timer to restore if the entry is lost. */
@@ -15,24 +14,23 @@ interface UncommittedExpiry extends Expiry {
 
 export class ClusterTimers {
   readonly expiries: Expiries;
-  readonly #service: TimerService;
+  readonly #heap = new TimerHeap();
   /** Keyed by timer id, oldest first. */
   readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
   /** Counts the timers that expired in the log before the service scheduled them. Only reference services need it. */
   readonly #expiredEarly = new Map<bigint, number>();
 
-  constructor(service: TimerService, serviceCount = 1) {
+  constructor(serviceCount = 1) {
     this.expiries = new Expiries(serviceCount);
-    this.#service = service;
   }
 
   get size(): number {
-    return this.#service.size;
+    return this.#heap.size;
   }
 
   /** No timer is due before this cluster time. */
   get earliestDeadline(): number {
-    return this.#service.earliestDeadline;
+    return this.#heap.earliestDeadline;
   }
 
   /** A service schedules a timer while it handles the entry that ends at `logPosition`. */
@@ -43,7 +41,7 @@ export class ClusterTimers {
     }
     const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => ends(each, timer, logPosition));
     if (expiry === undefined) {
-      this.#service.schedule(timer);
+      this.#heap.schedule(timer);
     } else {
       expiry.timer = timer;
     }
@@ -59,13 +57,13 @@ export class ClusterTimers {
     } else if (count === 1) {
       this.#expiredEarly.delete(correlationId);
     } else {
-      this.#service.schedule(timer);
+      this.#heap.schedule(timer);
     }
   }
 
   /** A service cancels a timer. */
   cancel(correlationId: bigint): void {
-    this.#service.cancel(correlationId);
+    this.#heap.cancel(correlationId);
     for (const expiry of this.#uncommitted.get(correlationId) ?? []) {
       expiry.timer = undefined;
     }
@@ -78,7 +76,7 @@ export class ClusterTimers {
    * @returns their number.
    */
   poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
-    return this.#service.poll(now, (timer) => {
+    return this.#heap.poll(now, (timer) => {
       const { correlationId } = timer;
       const logPosition = append(correlationId, now);
       if (logPosition === undefined) {
@@ -94,12 +92,12 @@ export class ClusterTimers {
   onTimerEvent(expiry: Expiry): void {
     const { correlationId } = expiry;
     if (this.expiries.knowsPositions) {
-      const timer = this.#service.get(correlationId);
+      const timer = this.#heap.get(correlationId);
       if (timer !== undefined && ends(expiry, timer)) {
-        this.#service.cancel(correlationId);
+        this.#heap.cancel(correlationId);
       }
       this.expiries.add(expiry);
-    } else if (!this.#service.cancel(correlationId)) {
+    } else if (!this.#heap.cancel(correlationId)) {
       this.#expiredEarly.set(correlationId, (this.#expiredEarly.get(correlationId) ?? 0) + 1);
     }
   }
@@ -121,7 +119,7 @@ export class ClusterTimers {
     this.onCommit(commitPosition);
     for (const { timer } of [...this.#uncommitted.values()].flat()) {
       if (timer !== undefined) {
-        this.#service.schedule(timer);
+        this.#heap.schedule(timer);
       }
     }
     this.#uncommitted.clear();
@@ -129,6 +127,6 @@ export class ClusterTimers {
 
   /** Returns the timers for a snapshot, in an order that is the same on all members. */
   snapshot(): readonly Timer[] {
-    return [...this.#service.timers()].sort(compareTimers);
+    return [...this.#heap.timers()].sort(compareTimers);
   }
 }

@@ -3,7 +3,7 @@
  * The module reads the log ahead of its services. So a timer can expire in the log before the service of this member
  * schedules it. See ADR 85.
  */
-import type { Timer } from './timer-service.ts';
+import type { Timer } from './timer-heap.ts';
 
 /** A TimerEvent in the log. */
 export interface Expiry {

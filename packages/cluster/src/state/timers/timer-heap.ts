@@ -1,15 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Timers in a binary heap: exact, and the cost grows with the logarithm of their number.
+ * The timers of the services, in cluster time. All members keep them; only the leader lets them expire. They are in a binary
+ * heap, which is exact, and whose cost grows with the logarithm of their number.
  *
  * @source aeron-cluster/PriorityHeapTimerService
  */
-import { TIMER_POLL_LIMIT, type Timer, type TimerHandler, type TimerService } from './timer-service.ts';
+
+/** Ids and deadlines are chosen by the services and use all 64 bits. */
+export interface Timer {
+  readonly correlationId: bigint;
+  readonly deadline: bigint;
+}
+
+/** @returns false if the timer could not be dealt with now. It stays, and the poll ends. */
+type TimerHandler = (timer: Timer) => boolean;
+
+/** Expired timers per poll. */
+export const TIMER_POLL_LIMIT = 20;
 
 /** Below this many, timers that were cancelled or moved are not worth removing. */
 const STALE_MIN = 64;
 
-export class TimerHeap implements TimerService {
+export class TimerHeap {
   /** Also holds timers that were cancelled or moved. Only those in `#byId` are current. */
   #heap: Timer[] = [];
   readonly #byId = new Map<bigint, Timer>();
@@ -18,6 +30,7 @@ export class TimerHeap implements TimerService {
     return this.#byId.size;
   }
 
+  /** No timer is due before this time. After a poll that finds nothing, it is in the future. */
   get earliestDeadline(): number {
     return Number(this.#heap[0]?.deadline ?? Number.POSITIVE_INFINITY);
   }
@@ -26,6 +39,7 @@ export class TimerHeap implements TimerService {
     return this.#byId.get(correlationId);
   }
 
+  /** A timer with the same id is replaced. */
   schedule(timer: Timer): void {
     this.#byId.set(timer.correlationId, timer);
     this.#push(timer);
@@ -35,10 +49,12 @@ export class TimerHeap implements TimerService {
     }
   }
 
+  /** @returns whether there was such a timer. */
   cancel(correlationId: bigint): boolean {
     return this.#byId.delete(correlationId);
   }
 
+  /** Passes the timers whose deadline is not after `now` to the handler, the earliest first. @returns their number. */
   poll(now: number, onExpired: TimerHandler): number {
     let count = 0;
     for (let first = this.#heap[0]; first !== undefined && count < TIMER_POLL_LIMIT; first = this.#heap[0]) {
@@ -55,6 +71,7 @@ export class TimerHeap implements TimerService {
     return count;
   }
 
+  /** Returns all timers, in no particular order. */
   timers(): Iterable<Timer> {
     return this.#byId.values();
   }

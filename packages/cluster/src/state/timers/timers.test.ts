@@ -2,22 +2,14 @@
 import { SeededRandom } from '@aeron/core/testing';
 import { ClusterTimers } from './cluster-timers.ts';
 import type { Expiry } from './expiries.ts';
-import { TimerHeap } from './timer-heap.ts';
-import { TIMER_POLL_LIMIT, type Timer, type TimerService } from './timer-service.ts';
-import { TimerWheel } from './timer-wheel.ts';
+import { TIMER_POLL_LIMIT, type Timer, TimerHeap } from './timer-heap.ts';
 
-const RESOLUTION = 8;
-const SERVICES: Readonly<Record<string, { create: () => TimerService; resolution: number }>> = {
-  heap: { create: () => new TimerHeap(), resolution: 1 },
-  wheel: { create: () => new TimerWheel(RESOLUTION, 16), resolution: RESOLUTION },
-};
-
-describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, resolution }) => {
+describe('timers in a heap', () => {
   it('expire like a sorted list of timers, whatever is scheduled, moved and cancelled', () => {
     const problems: string[] = [];
     for (let seed = 1; seed <= 20; seed++) {
       const random = new SeededRandom(seed);
-      const service = create();
+      const service = new TimerHeap();
       const expected = new Map<bigint, bigint>();
       let now = random.pick([0, 1_700_000_000_000]);
       const expire = ({ correlationId, deadline }: Timer): boolean => {
@@ -43,7 +35,7 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
         while (service.poll(now, expire) > 0) {
           // until nothing is due
         }
-        const isLate = [...expected.values()].some((deadline) => deadline <= now - resolution);
+        const isLate = [...expected.values()].some((deadline) => deadline <= now);
         if (isLate || service.size !== expected.size || service.earliestDeadline <= now) {
           problems.push(`seed=${seed} now=${now} size=${service.size} expected=${expected.size} isLate=${isLate}`);
         }
@@ -53,7 +45,7 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
   });
 
   it('keep a timer whose handler refuses it, and deliver a limited number at once', () => {
-    const service = create();
+    const service = new TimerHeap();
     for (let id = 0; id < 2 * TIMER_POLL_LIMIT; id++) {
       service.schedule({ correlationId: BigInt(id), deadline: 5n });
     }
@@ -63,7 +55,7 @@ describe.each(Object.entries(SERVICES))('timers in a %s', (_name, { create, reso
   });
 
   it('take deadlines that use all 64 bits', () => {
-    const service = create();
+    const service = new TimerHeap();
     service.schedule({ correlationId: 1n, deadline: (1n << 63n) - 1n });
     service.schedule({ correlationId: 2n, deadline: -(1n << 63n) });
     const expired: bigint[] = [];
@@ -76,7 +68,7 @@ describe('timers and the log', () => {
   const timer = (correlationId: bigint, deadline: bigint): Timer => ({ correlationId, deadline });
 
   it('bring a timer back if its entry was not committed', () => {
-    const timers = new ClusterTimers(new TimerHeap());
+    const timers = new ClusterTimers();
     timers.schedule(timer(1n, 10n));
     timers.schedule(timer(2n, 20n));
     let position = 0;
@@ -87,7 +79,7 @@ describe('timers and the log', () => {
   });
 
   it('leave a timer alone that was scheduled again or cancelled before the entry was lost', () => {
-    const timers = new ClusterTimers(new TimerHeap());
+    const timers = new ClusterTimers();
     timers.schedule(timer(1n, 10n));
     timers.schedule(timer(2n, 10n));
     timers.poll(30, () => 32);
@@ -98,7 +90,7 @@ describe('timers and the log', () => {
   });
 
   it('skip a timer that has expired in the log before the slower service scheduled it', () => {
-    const timers = new ClusterTimers(new TimerHeap());
+    const timers = new ClusterTimers();
     timers.onTimerEvent({ correlationId: 7n, logPosition: 64, timestamp: 10 });
     timers.schedule(timer(7n, 10n));
     expect(timers.snapshot()).toEqual([]);
@@ -118,7 +110,7 @@ describe('timers and the log', () => {
           cancels: random.chance(0.2),
         });
       const member = () => {
-        const timers = new ClusterTimers(new TimerHeap());
+        const timers = new ClusterTimers();
         let position = 0;
         timers.expiries.onServicePosition(0, 0);
         const applyUpTo = (limit: number): void => {
@@ -166,9 +158,9 @@ describe('timers and the log', () => {
 
   it('have the same snapshot whatever the order in which they were scheduled', () => {
     const all = [timer(3n, 5n), timer(1n, 9n), timer(2n, 5n), timer(4n, 1n)];
-    const snapshots = [new TimerHeap(), new TimerWheel(RESOLUTION, 16)].map((service, index) => {
-      const timers = new ClusterTimers(service);
-      for (const each of index === 0 ? all : all.toReversed()) {
+    const snapshots = [all, all.toReversed()].map((inOrder) => {
+      const timers = new ClusterTimers();
+      for (const each of inOrder) {
         timers.schedule(each);
       }
       return timers.snapshot();
