@@ -35,6 +35,8 @@ export interface ConnectionSetupOptions {
 export class ConnectionSetup {
   /** Whether a receiver has ever sent a status message. */
   hasConnected = false;
+  /** Whether a receiver has asked for a SETUP, and no receiver has been connected at a SETUP since. */
+  isRequested = false;
   /** No SETUP is sent until this time. */
   quietUntilNs = Number.NEGATIVE_INFINITY;
   readonly #spec: SenderPublicationSpec;
@@ -45,7 +47,6 @@ export class ConnectionSetup {
   readonly #counters: SenderCounters;
   readonly #connectionTimeoutNs: number;
   readonly #isForPeer: boolean;
-  #isRequested = false;
   /** The time between the last SETUP and the next invitation to an address that a peer has named. */
   #invitationIntervalNs = 0;
   /** Time and position of the last invitation that no receiver was known to wait for. */
@@ -75,12 +76,12 @@ export class ConnectionSetup {
 
   /** Whether the set-up can do without a visit in each pass. */
   get isResting(): boolean {
-    return (this.hasConnected || this.#isForPeer) && !this.#isRequested && !this.#spec.spiesSimulateConnection;
+    return (this.hasConnected || this.#isForPeer) && !this.isRequested && !this.#spec.spiesSimulateConnection;
   }
 
-  /** Sends a SETUP if one is due. */
+  /** Sends a SETUP if one is due. A stream that has connected needs this only while `isRequested`. */
   poll(now: CycleTime): void {
-    if (this.#isRequested || (!this.hasConnected && this.#mayInvite(now))) {
+    if (this.isRequested || (!this.hasConnected && this.#mayInvite(now))) {
       this.#sendIfDue(now);
     }
   }
@@ -94,7 +95,7 @@ export class ConnectionSetup {
 
   onSetupRequested(now: CycleTime): void {
     this.expectReceiver(now);
-    this.#isRequested = true;
+    this.isRequested = true;
   }
 
   onStatusMessage(): void {
@@ -151,15 +152,15 @@ export class ConnectionSetup {
   }
 
   #sendIfDue(now: CycleTime): void {
-    if (now.ns <= this.quietUntilNs || (!this.#isRequested && !this.#takeInvitation(now))) {
+    if (now.ns <= this.quietUntilNs || (!this.isRequested && !this.#takeInvitation(now))) {
       return;
     }
     this.quietUntilNs = now.ns + SETUP_INTERVAL_NS;
-    if (this.#isRequested) {
+    if (this.isRequested) {
       this.#receivers.onSetupSent();
     }
     const position = this.#position.getPlain();
-    if (!this.#isRequested && now.ns > this.#joinDeadlineNs) {
+    if (!this.isRequested && now.ns > this.#joinDeadlineNs) {
       this.#invitationNs = now.ns;
       this.#invitationPosition = position;
     }
@@ -172,7 +173,7 @@ export class ConnectionSetup {
     }
     // Keep sending SETUP frames until a receiver is connected.
     if (this.#receivers.hasReceivers) {
-      this.#isRequested = false;
+      this.isRequested = false;
     }
   }
 

@@ -152,7 +152,9 @@ export class SenderPublication {
       this.#duty.poll();
       return 0;
     }
-    this.#setup.poll(now);
+    if (this.#setup.isRequested || !this.#setup.hasConnected) {
+      this.#setup.poll(now);
+    }
     const shortSendCount = this.#counters.shortSendCount;
     let bytesSent = dataSender.send();
     const hasSent = bytesSent > 0;

@@ -274,7 +274,7 @@ export class Requests {
           list = this.#replies.beginList(session);
           room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
         }
-        this.#replies.addToList(list, idOf(message), stored.outcome);
+        this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored.outcome);
       }
     }
   }

@@ -382,9 +382,10 @@ export function decodeAnswer(message: unknown): Answer | undefined {
 }
 
 export function answerFields(id: number | null, outcome: Outcome): unknown[] {
-  return outcome.code === null
-    ? endingWith([id, null], outcome.result)
-    : endingWith([id, outcome.code, outcome.message], outcome.data);
+  if (outcome.code !== null) {
+    return endingWith([id, outcome.code, outcome.message], outcome.data);
+  }
+  return outcome.result === undefined ? [id, null] : [id, null, outcome.result];
 }
 
 /** @param start the index of the code. */
