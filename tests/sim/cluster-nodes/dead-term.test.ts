@@ -26,6 +26,7 @@ async function depose(cluster: Cluster, node: Node, paths: readonly string[]) {
   cluster.partition(node);
   await client.offerAsync(DEAD);
   await cluster.until(() => hasDeadEntry(node));
+  await cluster.advance(200); // longer than the interval in which the commit file confirms what was recorded
   const copies = paths.map((path) => node.disk.copy(path));
   await cluster.until(() => cluster.leader !== undefined && cluster.leader !== node);
   const { leadershipTermId } = cluster.leader as Node;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { ArchiveClient } from '@aeron/archive';
+import { readRecordingLog } from '@aeron/cluster/files/recording-log';
 import { simulate } from '@aeron/cluster/testing';
 import { clusterEvents, EVENT_MEMORY_NAME, EventCatalogue, EventMemory, maskOf } from '@aeron/codecs/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
@@ -44,7 +46,10 @@ it('members log every event of the cluster, with all its fields', async () => {
     await archive.purgeRecording(1);
     await archive.close();
     first.counter('NODE_CONTROL_TOGGLE')?.set(VALIDATE_RECORDING_LOG);
-    await cluster.until(() => first.counter('NODE_CONTROL_TOGGLE')?.get() !== VALIDATE_RECORDING_LOG);
+    const { files } = cluster.world.platform(first.host.name);
+    await cluster.until(() =>
+      readRecordingLog(files, '/data/cluster').every(({ recordingId, isValid }) => recordingId !== 1 || !isValid),
+    );
     cluster.leader?.counter('CONTROL_TOGGLE')?.set(TOGGLE.ABORT);
     await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
   });

@@ -49,7 +49,7 @@ describe('a leader that differs', () => {
       const { leader } = simulation.cluster;
       onLeader(() => 2);
       await client.pay(100);
-      await simulation.cluster.until(() => leader?.errors.join().includes('diverged') === true, 2000);
+      await simulation.cluster.advance(2000); // the time within which the others must have replaced the leader
       expect([leader?.errors.join(), await client.total()]).toEqual([expect.stringContaining('diverged'), 100]);
     }));
 });

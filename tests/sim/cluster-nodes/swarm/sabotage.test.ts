@@ -56,19 +56,17 @@ function prepare(seed: number, choices: Partial<Plan>): SwarmRun {
 
 /**
  * @param isAffected saves the time of the seeds whose plan can't show the fault. They count all the same.
- * @param firstSeed where the search begins. One that has shown the fault before saves time, and after the last seed comes seed 1.
  * @returns the first seed with that finding.
  */
 async function expectFinding(
   choices: Partial<Plan>,
   finding: RegExp,
   isAffected: (plan: Plan) => boolean,
-  firstSeed = 1,
 ): Promise<number> {
   let failures = '';
   let seed = 0;
   for (let count = 0; count < MAX_SEED && !finding.test(failures); count++) {
-    seed = ((firstSeed - 1 + count) % MAX_SEED) + 1;
+    seed = count + 1;
     if (!IS_UNGUIDED || isAffected(choosePlan(seed))) {
       const run = prepare(seed, choices);
       await run.run().catch((error) => {
@@ -87,10 +85,9 @@ async function expectFinding(
 it('notices answers that are given before the log is on disk', () => {
   wrongDefaults = { [SYNC_LEVEL]: '0' };
   return expectFinding(
-    { faults: ['power', 'isolate'], snapshotRate: 0 },
+    { faults: ['blackout'], snapshotRate: 0 },
     /has lost a part of its log|lacks committed entries/,
     ({ properties }) => !(SYNC_LEVEL in properties),
-    17,
   );
 });
 
