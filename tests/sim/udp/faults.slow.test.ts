@@ -119,7 +119,7 @@ describe('flow control', () => {
     const publication = world.addPublication(a, CHANNEL);
     world.until('connection', () => publication.isConnected && subscription.isConnected);
     const producer = new Producer(publication);
-    world.elapse(500, () => producer.offer(10));
+    world.elapse(500, () => producer.offer(10)); // the subscriber reads nothing for this long
     expect(producer.offer(1)).toBe(0);
     expect(publication.position).toBeLessThanOrEqual(64 * 1024 + 8192);
     const consumer = new Consumer(subscription);

@@ -116,7 +116,7 @@ it('drivers exchange their names with security', async () => {
     ...resolver('second', '10.0.0.2'),
     resolverBootstrapNeighbor: '10.0.0.1:8050',
   });
-  world.elapse(1500);
+  world.elapse(1500); // longer than the interval at which the resolvers exchange their names
   expect(stream(world, a, b, 'aeron:udp?endpoint=second:40123')(500)).toBeGreaterThan(10);
   expect(tap.seen.filter(({ content }) => Buffer.from(content).includes('second'))).toEqual([]);
 });

@@ -126,7 +126,7 @@ describe('the beginning of a recording', () => {
       );
     };
     await replayFrames(SEGMENT_LENGTH / 1024);
-    await stage.advance(10);
+    await stage.advance(50); // longer than any lag: no counter shows when the conductor learns how far the replay is
     expect(await client.ask('PurgeSegmentsRequest', { recordingId: 0, newStartPosition: SEGMENT_LENGTH })).toBe(1);
     await stage.advance(100);
     await replayFrames(1);
