@@ -4,7 +4,7 @@
  *
  *     npx tsx bench/micro/encryption.ts
  */
-import { NodeCryptography } from '../../packages/core/src/platform/node/crypto/node-cryptography.ts';
+import { NodeCryptography } from '../../packages/core/src/platform/node/node-cryptography.ts';
 import { measure } from './micro.ts';
 
 const crypto = new NodeCryptography();

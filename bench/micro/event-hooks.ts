@@ -5,7 +5,7 @@
  */
 import { driverEvents, EventMemory, EventSource, maskOf, NO_EVENTS } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import type { DriverEvents } from '../../packages/driver/src/events/driver-events.ts';
+import type { DriverEvents } from '../../packages/driver/src/status/driver-events.ts';
 import { measure } from './micro.ts';
 
 const CALLS = 20_000_000;

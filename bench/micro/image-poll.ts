@@ -6,9 +6,9 @@
  *     node --expose-gc --import tsx bench/micro/image-poll.ts
  */
 import { memoryUsage } from 'node:process';
-import { ControlledAction } from '../../packages/client/src/subscription/controlled-action.ts';
-import { FragmentAssembler } from '../../packages/client/src/subscription/fragment-assembler.ts';
+import { FragmentAssembler } from '../../packages/client/src/subscription/fragment-assemblers.ts';
 import type { FragmentHandler } from '../../packages/client/src/subscription/handlers.ts';
+import { ControlledAction } from '../../packages/client/src/subscription/handlers.ts';
 import { bytes, SubscriptionFixture } from '../../packages/client/src/testing/subscription-fixture.ts';
 
 const TERM_LENGTH = 16 * 1024 * 1024;

@@ -6,7 +6,7 @@
  *     npx tsx bench/micro/int64-access.ts
  */
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
-import { fenceAfterRelease, fullFence } from '../../packages/core/src/buffer/fence.ts';
+import { fenceAfterRelease, fullFence } from '../../packages/core/src/buffer/memory-order.ts';
 import { measure } from './micro.ts';
 
 const CALLS = 5_000_000;

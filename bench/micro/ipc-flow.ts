@@ -2,8 +2,8 @@
 /** One pass of the conductor over one IPC publication: with nothing to do, and with the limit moved and the log cleaned. */
 import { computeLogLength, initialiseLog } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import { IpcFlow } from '../../packages/driver/src/conductor/ipc/ipc-flow.ts';
-import { ipcLogParameters } from '../../packages/driver/src/conductor/streams/log-parameters.ts';
+import { IpcFlow } from '../../packages/driver/src/conductor/ipc-flow.ts';
+import { ipcLogParameters } from '../../packages/driver/src/conductor/log-parameters.ts';
 import { MappedLog } from '../../packages/driver/src/resources/mapped-log.ts';
 import { PLAIN_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
 import { measure } from './micro.ts';

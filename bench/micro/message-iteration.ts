@@ -6,7 +6,7 @@
  *     npx tsx bench/micro/message-iteration.ts
  */
 import { nodePlatform } from '@aeron/core/internal';
-import { readable } from '../../packages/client/src/streams/readable.ts';
+import { readable } from '../../packages/client/src/api/node-streams.ts';
 import { bytes, SubscriptionFixture } from '../../packages/client/src/testing/subscription-fixture.ts';
 
 const TERM_LENGTH = 16 * 1024 * 1024;

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { NodeClock } from '../../packages/core/src/platform/node/clock.ts';
-import { DgramTransport } from '../../packages/core/src/platform/node/datagram/dgram-transport.ts';
+import { DgramTransport } from '../../packages/core/src/platform/node/datagram/choose-transport.ts';
 import { chooseMapper } from '../../packages/core/src/platform/node/mapping/choose-mapper.ts';
 import type { DatagramSocket, FileMapper } from '../../packages/core/src/platform/ports.ts';
 import { measure } from './micro.ts';

@@ -2,17 +2,17 @@
 /** One pass of the conductor over one network publication, and over one image: with nothing to do, and with the stream moving. */
 import { computeLogLength, initialiseLog } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import { ImageFlow } from '../../packages/driver/src/conductor/network/image-flow.ts';
-import { PublicationFlow } from '../../packages/driver/src/conductor/network/publication-flow.ts';
-import { ipcLogParameters } from '../../packages/driver/src/conductor/streams/log-parameters.ts';
-import { StaticWindowCongestionControl } from '../../packages/driver/src/congestion/congestion-control.ts';
-import { StaticDelayGenerator } from '../../packages/driver/src/loss/feedback-delay.ts';
-import { LossDetector } from '../../packages/driver/src/loss/loss-detector.ts';
-import { WindowLossDetector } from '../../packages/driver/src/loss/window-loss-detector.ts';
+import { ImageFlow } from '../../packages/driver/src/conductor/image-flow.ts';
+import { ipcLogParameters } from '../../packages/driver/src/conductor/log-parameters.ts';
+import { PublicationFlow } from '../../packages/driver/src/conductor/publication-flow.ts';
 import { MappedLog } from '../../packages/driver/src/resources/mapped-log.ts';
-import { SharedImageState } from '../../packages/driver/src/shared-state/shared-image-state.ts';
-import { SharedPublicationState } from '../../packages/driver/src/shared-state/shared-publication-state.ts';
-import { createStateMemory, stateSlot } from '../../packages/driver/src/shared-state/state-table.ts';
+import { SharedImageState } from '../../packages/driver/src/shared/shared-image-state.ts';
+import { SharedPublicationState } from '../../packages/driver/src/shared/shared-publication-state.ts';
+import { createStateMemory, stateSlot } from '../../packages/driver/src/shared/state-table.ts';
+import { StaticWindowCongestionControl } from '../../packages/driver/src/strategies/congestion-control.ts';
+import { StaticDelayGenerator } from '../../packages/driver/src/strategies/feedback-delay.ts';
+import { LossDetector } from '../../packages/driver/src/strategies/loss-detector.ts';
+import { WindowLossDetector } from '../../packages/driver/src/strategies/window-loss-detector.ts';
 import { PLAIN_PARAMS } from '../../packages/driver/src/testing/ipc-log.ts';
 import { measure } from './micro.ts';
 

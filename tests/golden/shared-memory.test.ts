@@ -37,9 +37,14 @@ import {
   ManyToOneRingBuffer,
   readErrorLog,
 } from '@aeron/core/internal';
-import { LossReport } from '@aeron/driver/reports/loss-report';
-import { newClientHeartbeat, newStreamCounter, newSubscriberPosition } from '@aeron/driver/status/driver-counters';
-import { newChannelCounter, newLocalSocketAddress } from '@aeron/driver/status/endpoint-counters';
+import {
+  newChannelCounter,
+  newClientHeartbeat,
+  newLocalSocketAddress,
+  newStreamCounter,
+  newSubscriberPosition,
+} from '@aeron/driver/status/driver-counters';
+import { LossReport } from '@aeron/driver/status/loss-report';
 import { goldenLines, goldenRow } from './golden-rows.ts';
 
 const golden = JSON.parse(

@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, 
 import { delimiter, join } from 'node:path';
 import { environmentNameOf } from '@aeron/core/internal';
 import { parse } from 'yaml';
-import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
+import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { PageRunner } from '../support/page-runner.ts';
 import { freePort } from '../support/ports.ts';

@@ -2,7 +2,7 @@
 /** Checks that the simulation detects errors: each kind of damage must make runs fail. */
 import type { LogBuffers } from '@aeron/codecs/internal';
 import { AtomicCounter } from '@aeron/core/internal';
-import { SendEndpointRegistry } from '@aeron/driver/conductor/network/send-endpoint-registry';
+import { SendEndpointRegistry } from '@aeron/driver/conductor/send-endpoint-registry';
 import { InvariantViolation } from './model/expect.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { Simulation } from './simulation.ts';

@@ -4,7 +4,7 @@
  * each accessor is a distinct small function that inlines and a receiver always has one shape.
  */
 
-import { capitalized } from '../../packages/sbe/src/emit/names.ts';
+import { capitalized } from '../../packages/sbe/src/model/names.ts';
 import type { FixedField, MessageLayout, Primitive, TailField } from './model.ts';
 import { minimumLength, PRIMITIVE_LENGTH, requiredBlockLength } from './model.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits one source file per layout: offset constants, flyweight, dissector, and the layout as a table row. Pure: text out. */
 
-import { capitalized, upperSnake } from '../../packages/sbe/src/emit/names.ts';
+import { capitalized, upperSnake } from '../../packages/sbe/src/model/names.ts';
 import { diagram } from './diagram.ts';
 import { emitClass, type Helpers, hex } from './emit-class.ts';
 import type { MessageLayout } from './model.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** From the layout tables to the text of every generated file, in memory. Knows where tables and generated code are. */
 import { emitDefinition, emitIndex, emitSchemaFile, type Target } from '../../packages/sbe/src/emit/files.ts';
-import { kebab } from '../../packages/sbe/src/emit/names.ts';
-import type { Definition, Message } from '../../packages/sbe/src/model.ts';
+import type { Definition, Message } from '../../packages/sbe/src/model/model.ts';
+import { kebab } from '../../packages/sbe/src/model/names.ts';
 import { emitLayout, header } from './emit.ts';
 import type { MessageLayout } from './model.ts';
 
@@ -46,7 +46,7 @@ function generateFolder(folder: string, tables: readonly TableSource[]): Generat
   const files = tables.flatMap(({ table, exports }) => [
     ...layoutsOf(exports).map((layout) => ({
       name: `${kebab(layout.name)}.ts`,
-      text: emitLayout(layout, `${TABLE_ROOT}/${folder}/${table}`, '../../flyweight.ts'),
+      text: emitLayout(layout, `${TABLE_ROOT}/${folder}/${table}`, '../../base/flyweight.ts'),
     })),
     ...Object.values(exports)
       .filter(isDefinition)

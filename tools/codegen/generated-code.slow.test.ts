@@ -5,10 +5,10 @@
  */
 
 import fc from 'fast-check';
+import type { Flyweight, MessageLayout as Row } from '../../packages/codecs/src/base/flyweight.ts';
 import * as cluster from '../../packages/codecs/src/cluster/generated/index.ts';
 import * as cnc from '../../packages/codecs/src/cnc/generated/index.ts';
 import * as command from '../../packages/codecs/src/command/generated/index.ts';
-import type { Flyweight, MessageLayout as Row } from '../../packages/codecs/src/flyweight.ts';
 import * as protocol from '../../packages/codecs/src/protocol/generated/index.ts';
 import * as status from '../../packages/codecs/src/status/generated/index.ts';
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';

@@ -5,7 +5,7 @@
  * by tests, never at run time.
  */
 
-import { upperSnake } from '../../packages/sbe/src/emit/names.ts';
+import { upperSnake } from '../../packages/sbe/src/model/names.ts';
 import type { FixedField, FlagBit, MessageLayout, Primitive, TailField } from './model.ts';
 import { PRIMITIVE_LENGTH } from './model.ts';
 

@@ -11,7 +11,7 @@ import * as archive from '../../packages/codecs/src/archive.ts';
 import * as cluster from '../../packages/codecs/src/cluster.ts';
 import type { SbeFlyweight, SbeSchema } from '../../packages/codecs/src/sbe.ts';
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
-import type { Definition, Message } from '../../packages/sbe/src/model.ts';
+import type { Definition, Message } from '../../packages/sbe/src/model/model.ts';
 import type { SchemaFile } from '../../packages/sbe/src/schema/element.ts';
 import { readSchema } from '../../packages/sbe/src/schema/schema.ts';
 import { CARS_SCHEMA } from '../../tests/support/sbe/generated/car/index.ts';

@@ -17,7 +17,7 @@ import {
   type Schema,
   STANDARD_GROUP_HEADER,
   STANDARD_HEADER,
-} from '../../packages/sbe/src/model.ts';
+} from '../../packages/sbe/src/model/model.ts';
 
 /** What a getter returns for a field that an older sender does not have, if the row does not say otherwise. */
 const NO_ABSENT_VALUE = '';

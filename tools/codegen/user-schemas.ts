@@ -2,7 +2,7 @@
 /** The code of the schemas in tests/support/sbe, which shows and tests what users of @aeron/sbe get. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { generateSbe } from '../../packages/sbe/src/generate.ts';
+import { generateSbe } from '../../packages/sbe/src/commands/generate.ts';
 import type { SchemaFile } from '../../packages/sbe/src/schema/element.ts';
 import type { GeneratedFile } from './generate.ts';
 

@@ -2,7 +2,7 @@
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 import { type CounterFamily, findFamily } from '../../packages/client/src/metrics/counter-families.ts';
 import { prometheusName } from '../../packages/client/src/metrics/prometheus.ts';
-import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/health/node-metrics.ts';
+import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/typed/service/observer.ts';
 import {
@@ -20,10 +20,14 @@ import {
   SYSTEM_COUNTER_TYPE_ID,
   TRANSPORT_COUNTER_TYPE_RANGES,
 } from '../../packages/codecs/src/status/driver-counters.ts';
-import { SECURITY_COUNTER_TYPE_ID, SECURITY_COUNTERS } from '../../packages/codecs/src/status/security-counters.ts';
-import { SYSTEM_COUNTERS, type SystemCounterRow } from '../../packages/codecs/src/status/system-counters.ts';
+import {
+  SECURITY_COUNTER_TYPE_ID,
+  SECURITY_COUNTERS,
+  SYSTEM_COUNTERS,
+  type SystemCounterRow,
+} from '../../packages/codecs/src/status/system-counters.ts';
 import { NAME_ENTRY_COUNTER } from '../../packages/driver/src/naming/resolver-counters.ts';
-import { DATAGRAM_TRANSPORT_COUNTER } from '../../packages/driver/src/status/datagram-transport-counter.ts';
+import { DATAGRAM_TRANSPORT_COUNTER } from '../../packages/driver/src/status/system-counters.ts';
 import { diagram } from '../codegen/diagram.ts';
 import type { MessageLayout } from '../codegen/model.ts';
 import * as keyLayouts from '../codegen/tables/status/counter-keys.layout.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/DIAGNOSTICS.md, generated from the tables of diagnostics channels. */
-import { CLIENT_CHANNELS } from '../../packages/client/src/diagnostics/client-channels.ts';
-import { DRIVER_CHANNELS } from '../../packages/driver/src/diagnostics/driver-diagnostics.ts';
+import { CLIENT_CHANNELS } from '../../packages/client/src/conductor/client-diagnostics.ts';
+import { DRIVER_CHANNELS } from '../../packages/driver/src/status/driver-diagnostics.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Diagnostics channels

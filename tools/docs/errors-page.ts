@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/ERRORS.md, generated from the tables of error codes and of the error classes themselves. */
-import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../packages/archive/src/errors/archive-error.ts';
+import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../packages/archive/src/common/archive-error.ts';
+import { OFFER_RESULTS } from '../../packages/client/src/publication/offer-result.ts';
 import {
   ChannelEndpointError,
   ClientTimeoutError,
   ConductorServiceTimeoutError,
   DriverTimeoutError,
   RegistrationError,
-} from '../../packages/client/src/errors/client-errors.ts';
-import { OFFER_RESULTS } from '../../packages/client/src/publication/offer-result.ts';
+} from '../../packages/client/src/waiting/client-errors.ts';
 import { ERROR_CODE_ROWS } from '../../packages/codecs/src/command/error-code.ts';
 import {
   AeronError,
@@ -16,7 +16,7 @@ import {
   AgentTerminationError,
   ConfigurationError,
   ERROR_CODES,
-} from '../../packages/core/src/errors/aeron-error.ts';
+} from '../../packages/core/src/base/aeron-error.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# Errors

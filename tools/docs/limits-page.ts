@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/LIMITS.md, generated from the table of limits and from the tables of their settings. */
-import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
+import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
-import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
+import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
 import { NO_RULES } from '../../packages/cluster/src/typed/definition/rules.ts';
 import { MAX_CONSUMERS } from '../../packages/cluster/src/typed/state/event-log.ts';
 import { MAX_LIST_COUNT } from '../../packages/cluster/src/typed/wire/envelope.ts';

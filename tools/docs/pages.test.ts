@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ERROR_CODES } from '../../packages/core/src/errors/aeron-error.ts';
+import { ERROR_CODES } from '../../packages/core/src/base/aeron-error.ts';
 import { readSourceFiles } from '../tidy/source-files.ts';
 import { PAGES } from './pages.ts';
 

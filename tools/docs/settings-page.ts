@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/CONFIG.md, generated from the settings tables of all packages. */
-import { agentSettings } from '../../packages/agent/src/config/agent-settings.ts';
-import { archiveClientSettings } from '../../packages/archive/src/client/config/archive-client-settings.ts';
-import { launcherSettings } from '../../packages/archive/src/launcher/launcher-settings.ts';
-import { archiveSettings } from '../../packages/archive/src/server/config/archive-config.ts';
-import { clientSettings } from '../../packages/client/src/config/client-settings.ts';
-import { clusterBackupSettings } from '../../packages/cluster/src/backup/backup-settings.ts';
-import { clusterClientSettings } from '../../packages/cluster/src/client/config/cluster-client-settings.ts';
+import { agentSettings } from '../../packages/agent/src/config/agent-config.ts';
+import { archiveClientSettings } from '../../packages/archive/src/client/control/archive-client-settings.ts';
+import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
+import { launcherSettings } from '../../packages/archive/src/launcher/archiving-media-driver.ts';
+import { clientSettings } from '../../packages/client/src/conductor/client-settings.ts';
+import { clusterBackupSettings } from '../../packages/cluster/src/backup/backup-options.ts';
+import { clusterClientSettings } from '../../packages/cluster/src/client/cluster-client-settings.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
-import { containerSettings } from '../../packages/cluster/src/service/config/container-settings.ts';
+import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
 import { settingsMarkdown } from '../../packages/core/src/config/settings-text.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { GENERATED } from './markdown.ts';

@@ -7,16 +7,15 @@
  */
 
 export { AeronArchive, type AeronArchiveEvents } from './client/aeron-archive.ts';
-export { resolveArchiveClientOptions } from './client/config/archive-client-options.ts';
-export { AsyncConnect } from './client/connect/async-connect.ts';
-export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
+export { resolveArchiveClientOptions } from './client/control/archive-client-options.ts';
 export type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './client/control/archive-proxy.ts';
+export { type ControlHandlers, ControlStream } from './client/control/archive-proxy.ts';
 export type { ArchiveRequest, ArchiveRequestOptions, RequestFollower } from './client/control/archive-request.ts';
 export { ArchiveSession, type ArchiveSessionListener } from './client/control/archive-session.ts';
-export { type ControlHandlers, ControlStream } from './client/control/control-stream.ts';
-export type { PersistentSubscriptionOptions } from './client/persistent-subscription/persistent-options.ts';
-export { PersistentSubscription } from './client/persistent-subscription/persistent-subscription.ts';
-export { RecordingEventsAdapter, type RecordingEventsListener } from './client/recording-events-adapter.ts';
-export { RecordingPos } from './client/recording-pos.ts';
-export type { MergeState } from './client/replay-merge/merge-states.ts';
-export { ReplayMerge, type ReplayMergeOptions } from './client/replay-merge/replay-merge.ts';
+export { AsyncConnect, CONNECT_STEPS, type ConnectStep } from './client/control/async-connect.ts';
+export type { PersistentSubscriptionOptions } from './client/following/persistent-subscription.ts';
+export { PersistentSubscription } from './client/following/persistent-subscription.ts';
+export { RecordingEventsAdapter, type RecordingEventsListener } from './client/recording/recording-events-adapter.ts';
+export { RecordingPos } from './client/recording/recording-pos.ts';
+export type { MergeState } from './client/replay/replay-merge.ts';
+export { ReplayMerge, type ReplayMergeOptions } from './client/replay/replay-merge.ts';

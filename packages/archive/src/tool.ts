@@ -5,9 +5,8 @@ export type { RetentionCut, RetentionLimits } from './storage/retention-plan.ts'
 export { type AddChecksumsOptions, addChecksums } from './tools/add-checksums.ts';
 export { changeState } from './tools/change-state.ts';
 export { compact, deleteOrphanedSegments } from './tools/delete-files.ts';
-export { describe, describeAll, describeRecording } from './tools/describe.ts';
+export { describe, describeAll, describeRecording, printErrors } from './tools/describe.ts';
 export { dump } from './tools/dump.ts';
-export { printErrors } from './tools/print-errors.ts';
 export { type RetainOptions, retain } from './tools/retain.ts';
 export type { ArchiveToolCall } from './tools/tool-call.ts';
 export { type VerifyOptions, verify } from './tools/verify.ts';

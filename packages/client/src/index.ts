@@ -59,78 +59,92 @@ export {
   NULL_COUNTER_ID,
   ReadableCounter,
 } from '@aeron/core';
-export type { AeronProgram } from './aeron.ts';
-export { Aeron, type CounterDetails } from './aeron.ts';
+export type { AeronProgram } from './api/aeron.ts';
+export { Aeron, type CounterDetails } from './api/aeron.ts';
+export {
+  type DriverActivityOptions,
+  DriverDirectory,
+  type DriverDirectoryOptions,
+  type DriverFacts,
+} from './api/driver-directory.ts';
+export type { FeedMessage } from './api/feed.ts';
+export { FeedPublisher, type FeedStreams } from './api/feed.ts';
+export {
+  type ReadableOptions,
+  readable,
+  readableStream,
+  type WritableOptions,
+  type WritablePublication,
+  writable,
+  writableStream,
+} from './api/node-streams.ts';
+export type { RequestChannels } from './api/request-channels.ts';
+export type { Requester, RequesterOptions } from './api/requester.ts';
+export type { RequestHandler, Responder, ResponderOptions } from './api/responder.ts';
+export * from './conductor/aeron-counters.ts';
 export type { AeronEvents } from './conductor/callbacks.ts';
-export type { WaitOptions } from './conductor/ports.ts';
-export type { ImageHandlers } from './conductor/registrations.ts';
+export {
+  CLIENT_CHANNELS,
+  type ClientChannelName,
+  type ClientDiagnosticMessages,
+  type ClientMessage,
+} from './conductor/client-diagnostics.ts';
 export type {
   AeronOptions,
   AvailableCounterHandler,
   ClientDependencies,
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
-} from './config/client-options.ts';
-export { type ClientSettings, clientSettings } from './config/client-settings.ts';
-export type { ConnectConfig, ConnectDependencies } from './config/connect-dependencies.ts';
-export * from './counter/aeron-counters.ts';
-export { Counter } from './counter/counter.ts';
-export {
-  CLIENT_CHANNELS,
-  type ClientChannelName,
-  type ClientDiagnosticMessages,
-  type ClientMessage,
-} from './diagnostics/client-channels.ts';
-export {
-  type DriverActivityOptions,
-  DriverDirectory,
-  type DriverDirectoryOptions,
-  type DriverFacts,
-} from './driver-directory.ts';
-export * from './errors/client-errors.ts';
-export { FeedPublisher, type FeedStreams } from './feed/feed-publisher.ts';
-export type { FeedMessage } from './feed/feed-sessions.ts';
+} from './conductor/client-options.ts';
+export { type ClientSettings, clientSettings } from './conductor/client-settings.ts';
+export { Counter } from './conductor/counter.ts';
+export type { ImageHandlers } from './conductor/registrations.ts';
 export { BufferClaim } from './publication/buffer-claim.ts';
 export { ConcurrentPublication } from './publication/concurrent-publication.ts';
 export { DirectBufferVector } from './publication/direct-buffer-vector.ts';
 export { ExclusivePublication } from './publication/exclusive-publication.ts';
-export type { MessageBytes, MessageParts, MessageRange, ReservedValueSupplier } from './publication/message-types.ts';
+export type { MessageBytes, MessageParts, MessageRange, ReservedValueSupplier } from './publication/message-parts.ts';
 export type { OfferOptions } from './publication/offer-queue.ts';
 export * from './publication/offer-result.ts';
 export { Publication } from './publication/publication.ts';
-export type { RequestChannels } from './request/request-channels.ts';
-export type { Requester, RequesterOptions } from './request/requester.ts';
-export type { RequestHandler, Responder, ResponderOptions } from './request/responder.ts';
-export { ALLOW_ALL_AUTHENTICATOR, type Authenticator, type SessionProxy } from './security/authenticator.ts';
+export {
+  ALLOW_ALL_AUTHENTICATOR,
+  type Authenticator,
+  type CredentialsSupplier,
+  NULL_CREDENTIALS,
+  type SessionProxy,
+  SimpleAuthenticator,
+  type SimplePrincipal,
+} from './servers/authenticator.ts';
 export {
   ALLOW_ALL,
   type AuthorisationRule,
   type AuthorisationService,
   DENY_ALL,
   SimpleAuthorisationService,
-} from './security/authorisation-service.ts';
-export { type CredentialsSupplier, NULL_CREDENTIALS } from './security/credentials-supplier.ts';
-export { SimpleAuthenticator, type SimplePrincipal } from './security/simple-authenticator.ts';
-export { Message } from './streams/message.ts';
-export type { BatchesOptions } from './streams/message-batches.ts';
-export type { MessageIterator, MessagesOptions } from './streams/message-iterator.ts';
-export type { Polling, PollingOptions } from './streams/polling.ts';
-export { type ReadableOptions, readable, readableStream } from './streams/readable.ts';
-export type { EventWaitOptions } from './streams/wait-for.ts';
-export { type WritableOptions, type WritablePublication, writable, writableStream } from './streams/writable.ts';
+} from './servers/authorisation-service.ts';
+export type { ConnectConfig, ConnectDependencies } from './servers/connect-dependencies.ts';
 export { BufferBuilder } from './subscription/buffer-builder.ts';
-export { ControlledAction } from './subscription/controlled-action.ts';
-export { ControlledFragmentAssembler } from './subscription/controlled-fragment-assembler.ts';
-export { FragmentAssembler } from './subscription/fragment-assembler.ts';
+export {
+  ControlledFragmentAssembler,
+  FragmentAssembler,
+  ImageControlledFragmentAssembler,
+  ImageFragmentAssembler,
+} from './subscription/fragment-assemblers.ts';
 export type {
   BlockHandler,
   ControlledFragmentHandler,
   FragmentHandler,
   RawBlockHandler,
 } from './subscription/handlers.ts';
+export { ControlledAction } from './subscription/handlers.ts';
 export type { Header } from './subscription/header.ts';
 export type { Image } from './subscription/image.ts';
-export { ImageControlledFragmentAssembler } from './subscription/image-controlled-fragment-assembler.ts';
-export { ImageFragmentAssembler } from './subscription/image-fragment-assembler.ts';
 export type { ImageSubscription } from './subscription/image-state.ts';
+export { Message } from './subscription/message.ts';
+export type { BatchesOptions, MessageIterator, MessagesOptions } from './subscription/message-iterator.ts';
+export type { Polling, PollingOptions } from './subscription/polling.ts';
 export type { AvailableImageHandler, Subscription, UnavailableImageHandler } from './subscription/subscription.ts';
+export * from './waiting/client-errors.ts';
+export type { WaitOptions } from './waiting/ports.ts';
+export type { EventWaitOptions } from './waiting/waiter.ts';

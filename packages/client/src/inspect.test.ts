@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { ChannelUri } from '@aeron/codecs';
 import { AtomicBuffer, ReadableCounter } from '@aeron/core';
-import { DriverDirectory } from './driver-directory.ts';
+import { DriverDirectory } from './api/driver-directory.ts';
 import { BufferClaim } from './publication/buffer-claim.ts';
 import { Header } from './subscription/header.ts';
 import { ClientHarness } from './testing/client-harness.ts';

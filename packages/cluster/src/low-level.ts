@@ -8,7 +8,6 @@
  */
 
 export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts';
-export { resolveClusterClientOptions } from './client/config/cluster-client-options.ts';
-export { AsyncConnect, type OpenedSession } from './client/connect/async-connect.ts';
-export { CONNECT_STEPS, type ConnectStep } from './client/connect/connect-steps.ts';
-export type { EgressListener } from './client/egress/egress-listener.ts';
+export { AsyncConnect, CONNECT_STEPS, type ConnectStep, type OpenedSession } from './client/async-connect.ts';
+export { resolveClusterClientOptions } from './client/cluster-client-options.ts';
+export type { EgressListener } from './client/egress-stream.ts';

@@ -10,14 +10,15 @@ export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
 export type { EventOptions } from './typed/client/event-reader.ts';
 export type {
+  Aged,
   CallFunctions,
   ClientBase,
   ServiceClient,
   ServiceEvent,
   StandbyClient,
+  StandbyOptions,
 } from './typed/client/service-client.ts';
-export type { Aged, StandbyOptions } from './typed/client/standby-client.ts';
-export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/schema.ts';
+export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/shape.ts';
 export {
   type Argument,
   type Bounds,

@@ -2,10 +2,25 @@
 /** Public entry for applications. Other packages of this project use `./internal`. */
 export * from './agent/agent.ts';
 export * from './agent/idle-strategy.ts';
-export * from './agent/idle-strategy-names.ts';
+export {
+  AeronError,
+  type AeronErrorCode,
+  type AeronErrorOptions,
+  AgentTerminationError,
+  type AgentTerminationOptions,
+  ConfigurationError,
+  ERROR_CODES,
+  type ErrorCategory,
+  isAeronError,
+} from './base/aeron-error.ts';
 export * from './buffer/atomic-buffer.ts';
+export {
+  createIdleStrategy,
+  IDLE_STRATEGY_ALIASES,
+  type IdleStrategyDependencies,
+  idleStrategyAlias,
+} from './config/idle-strategy-settings.ts';
 export type { ServerDependencies } from './config/server-dependencies.ts';
 export * from './counters/counters-descriptor.ts';
 export * from './counters/counters-reader.ts';
 export * from './counters/readable-counter.ts';
-export * from './errors/aeron-error.ts';

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry point for sister packages whose code also runs in browsers. Nothing behind it needs Node. */
+
+export { AeronError } from './base/aeron-error.ts';
 export { AtomicBuffer } from './buffer/atomic-buffer.ts';
-export { AeronError } from './errors/aeron-error.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for tests: the simulated platform and seeded random numbers. */
 
+export { SeededRandom } from './base/seeded-random.ts';
 export { changesDisk } from './platform/sim/disk-faults.ts';
 export type { UnsyncedFate } from './platform/sim/inode.ts';
 export { MemoryPool } from './platform/sim/memory.ts';
@@ -8,5 +9,4 @@ export type { DatagramInFlight, LinkModel } from './platform/sim/network-model.t
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';
-export { SeededRandom } from './testing/seeded-random.ts';
 export { wokenPlatform } from './testing/woken-platform.ts';

@@ -3,8 +3,8 @@
 import { inspect } from 'node:util';
 import * as runtime from '@aeron/codecs/sbe';
 import { transformSync } from '@swc/core';
-import { decodeMessages } from './decode.ts';
-import { generateSbe } from './generate.ts';
+import { decodeMessages } from './commands/decode.ts';
+import { generateSbe } from './commands/generate.ts';
 import { readSchema } from './schema/schema.ts';
 
 const u16 = (...names: string[]): string =>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The public entry point: the generator as a function. The program aeron-sbe does the same with files. */
+
+export { type GenerateOptions, generateSbe } from './commands/generate.ts';
 export type { EmittedFile } from './emit/files.ts';
-export { type GenerateOptions, generateSbe } from './generate.ts';
 export { type ReadInclude, SchemaError, type SchemaFile } from './schema/element.ts';
 export type { Int64Type } from './schema/types.ts';

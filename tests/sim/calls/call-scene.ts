@@ -5,7 +5,7 @@ import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-st
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
 import type { Platform } from '@aeron/core/internal';
-import { ScriptedMember } from '../../../packages/cluster/src/testing/scripted-member.ts';
+import { ScriptedMember } from '../../../packages/cluster/src/testing/scripted-peers.ts';
 import { openClient } from '../../../packages/cluster/src/typed/client/service-client.ts';
 import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
 import { bankV1 } from '../typed/bank.ts';

@@ -7,7 +7,7 @@ import { Aeron, DRIVER_COUNTERS, type Publication, writable, writableStream } fr
 import { Receipts } from '@aeron/codecs/internal';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
-import { deliverAtClose } from '../../../packages/driver/src/deliver-at-close.ts';
+import { deliverAtClose } from '../../../packages/driver/src/launch/deliver-at-close.ts';
 import { IPC, openScene } from './call-scene.ts';
 
 const COUNT = 40;

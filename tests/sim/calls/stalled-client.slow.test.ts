@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A client that asks for more than its streams hold, and then stops polling, must not delay the answers to others. */
 import { ArchiveClient } from '@aeron/archive';
-import { resolveArchiveClientOptions } from '@aeron/archive/client/config/archive-client-options';
-import { AsyncConnect } from '@aeron/archive/client/connect/async-connect';
+import { resolveArchiveClientOptions } from '@aeron/archive/client/control/archive-client-options';
+import { AsyncConnect } from '@aeron/archive/client/control/async-connect';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import type { ClusteredService } from '@aeron/cluster';

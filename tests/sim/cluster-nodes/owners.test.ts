@@ -10,8 +10,8 @@ import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/clus
 import { wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_PROPERTIES, SecureEnd, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
-import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
+import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { ownerOf } from '../../../packages/cluster/src/state/session-owner.ts';
 import { count, createCounter as service } from './counter-service.ts';
 

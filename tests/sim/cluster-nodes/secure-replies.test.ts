@@ -3,8 +3,8 @@
 import { Aeron } from '@aeron/client';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
-import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
-import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
+import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { createCounter } from './counter-service.ts';
 import { giveKeys } from './swarm/keys.ts';
 

@@ -3,8 +3,8 @@
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { simulate } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
-import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
-import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
+import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 
 const REFUSED_STREAM_ID = 999;
 

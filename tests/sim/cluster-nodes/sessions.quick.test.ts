@@ -9,8 +9,8 @@ import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/l
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { AdminRequestType, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AtomicBuffer } from '@aeron/core';
-import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
-import { MessageWriter } from '../../../packages/cluster/src/message-writer.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
+import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { count, hasReported, createCounter as service, TOGGLE } from './counter-service.ts';
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();

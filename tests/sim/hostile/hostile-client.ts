@@ -8,12 +8,12 @@ import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
 import { FrameType } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
-import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../../packages/cluster/src/config/versions.ts';
 import {
   type ClusterMessageFields,
   type ClusterMessageName,
   MessageWriter,
-} from '../../../packages/cluster/src/message-writer.ts';
+} from '../../../packages/cluster/src/protocol/message-writer.ts';
 import { FLAGS, frame, HEADER_LENGTH, PAYLOAD_LENGTH, RawStream } from './raw-stream.ts';
 
 /** The session ids of its streams, and the stream ids of its replies, begin here. */

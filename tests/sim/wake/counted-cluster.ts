@@ -11,7 +11,7 @@ import { createIdleStrategy, runAgent, threadPlatform } from '@aeron/core/intern
 import { MediaDriver } from '@aeron/driver';
 import * as v from 'valibot';
 import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
-import { NodeAgent } from '../../../packages/cluster/src/launcher/node-agent.ts';
+import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
 import { createTypedService } from '../../../packages/cluster/src/typed/service/typed-service.ts';
 import { SleepyWorld } from './sleepy-world.ts';
 

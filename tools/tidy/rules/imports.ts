@@ -29,7 +29,7 @@ const HARMLESS_MODULES = new Set(['node:events']);
 const MAY_TOUCH_SYSTEM = [
   /^packages\/core\/src\/platform\/(node|conformance)\//,
   /^packages\/[a-z]+\/src\/(bin|launcher)\//,
-  /^packages\/client\/src\/streams\//,
+  /^packages\/client\/src\/api\/node-streams\.ts$/,
   /^packages\/core\/src\/(program|testing)\//,
   // Speaks HTTP, and validates what arrives by it.
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,

@@ -5,8 +5,8 @@ import { parse } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigurationError, environmentNameOf, nodePlatform } from '@aeron/core/internal';
 import type { AgentOptions, AgentSources } from '../config/agent-config.ts';
-import type { EventLog } from '../event-log.ts';
-import { install } from '../install.ts';
+import type { EventLog } from '../reader/event-log.ts';
+import { install } from '../reader/install.ts';
 import { loadModule } from './load-module.ts';
 
 const INSTALLED = Symbol.for('@aeron/agent');

@@ -1,9 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Resolves the settings of event logging, and which events they enable. */
-
 import { EventFlag, type EventMask, type EventTable } from '@aeron/codecs/internal';
-import { environmentNameOf, parseSize, resolveSettings, type SettingsOptions } from '@aeron/core/internal';
-import { type AgentConfig, agentSettings } from './agent-settings.ts';
+import {
+  boolean,
+  choice,
+  environmentNameOf,
+  joinSettings,
+  list,
+  parseSize,
+  resolveSettings,
+  type SettingsConfig,
+  type SettingsOptions,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
 import { selectedMask } from './event-selection.ts';
 
 /** The settings of the event log, as options. */
@@ -55,3 +66,101 @@ export function memoryFlags(config: AgentConfig): number {
     (config.eventLogThrowExceptions ? EventFlag.THROW_EXCEPTIONS : 0)
   );
 }
+
+// The settings of event logging. The last group has no counterpart in the reference.
+
+const isPowerOfTwo = (value: number): string | undefined =>
+  Number.isInteger(Math.log2(value)) ? undefined : 'expected a power of two';
+
+const events = (property: string, whose: string) =>
+  text({
+    property,
+    doc: `Events of ${whose} to log: \`all\`, names and ids, separated by commas; for the driver also \`admin\` (all but frames). Case matters. Unknown events are reported and ignored.`,
+  });
+const disabled = (property: string, whose: string) =>
+  text({ property, doc: `Events of ${whose} to leave out of that selection, in the same format.` });
+
+const selectionSettings = settingsTable(
+  {
+    eventLog: events('aeron.event.log', 'the driver'),
+    eventLogDisable: disabled('aeron.event.log.disable', 'the driver'),
+    eventArchiveLog: events('aeron.event.archive.log', 'the archive'),
+    eventArchiveLogDisable: disabled('aeron.event.archive.log.disable', 'the archive'),
+    eventClusterLog: events('aeron.event.cluster.log', 'the cluster'),
+    eventClusterLogDisable: disabled('aeron.event.cluster.log.disable', 'the cluster'),
+  },
+  'Events',
+);
+
+/** Class names of the readers in all releases of the reference. */
+const READERS = {
+  'io.aeron.agent.EventLogReaderAgent': 'default',
+  'io.aeron.logging.CborLoggerReaderAgent': 'default',
+  'io.aeron.agent.CollectingEventLogReaderAgent': 'collecting',
+  'io.aeron.logging.CollectingEventLogReaderAgent': 'collecting',
+  'io.aeron.test.CountingEventReaderAgent': 'counting',
+} as const;
+
+/** Resolves the setting `eventLogReader`: the name of a built-in reader, or the module of another one. */
+export function readerOf(name: string): string {
+  return (READERS as Readonly<Record<string, string>>)[name] ?? name;
+}
+
+const outputSettings = settingsTable(
+  {
+    eventLogFilename: text({
+      property: 'aeron.event.log.filename',
+      doc: 'File to append to. Unset: standard output.',
+    }),
+    eventLogFileMaxLength: text({
+      property: 'aeron.event.log.file.max.length',
+      doc: 'Length at which the file is renamed to `<file>.<n>` and a new one is started, such as `64m`. Unset or invalid: no limit.',
+    }),
+    eventLogReader: text({
+      property: 'aeron.event.log.reader.classname',
+      default: 'default',
+      doc: "What happens to the events: `default` writes lines, `collecting` keeps them in memory, `counting` counts them. The reference's class names work, too. Or a module that exports `createEventSink`.",
+    }),
+    eventLogRenderData: boolean({
+      property: 'aeron.event.log.render.data',
+      default: false,
+      doc: 'Whether to log payloads, and keys and labels of counters. Credentials and tokens are never logged.',
+    }),
+    eventLogThrowExceptions: boolean({
+      property: 'aeron.event.log.throw.exceptions',
+      default: false,
+      doc: 'For tests: throw when an event cannot be logged. By default, such events are counted.',
+    }),
+    eventBufferLength: size({
+      property: 'aeron.event.buffer.length',
+      default: '8m',
+      min: '64k',
+      max: '1g',
+      check: isPowerOfTwo,
+      doc: 'Length of the ring buffer between the driver and the event reader. Events that do not fit are dropped and counted.',
+    }),
+  },
+  'Output',
+);
+
+const ownSettings = settingsTable(
+  {
+    eventLogStyle: choice(['1.53', '1.52', 'json'], {
+      property: 'aeron.event.log.style',
+      default: '1.53',
+      aliases: { cbor: '1.53', classic: '1.52', c: '1.52', ndjson: 'json' },
+      doc: 'Format of the lines: of the reference from 1.53 on, of the reference up to 1.52 (and of the C driver), or JSON, one document per line.',
+    }),
+    eventLogExtensions: list({
+      property: 'aeron.event.log.extensions',
+      default: '',
+      doc: 'Modules that export `eventTables`, which define events of your own. Paths or URLs. Each table has its own property to select events.',
+    }),
+  },
+  'Beyond the reference',
+);
+
+export const agentSettings = joinSettings(selectionSettings, outputSettings, ownSettings);
+
+/** The settings of the event log, resolved. */
+export type AgentConfig = SettingsConfig<typeof agentSettings>;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { archiveEvents, driverEvents, type EventTable } from '@aeron/codecs/internal';
-import { enabledEvents, fileMaxLength, memoryFlags, resolveAgentConfig } from './agent-config.ts';
-import { readerOf } from './agent-settings.ts';
+import { enabledEvents, fileMaxLength, memoryFlags, readerOf, resolveAgentConfig } from './agent-config.ts';
 import { selectedMask, selectedNames } from './event-selection.ts';
 
 function select(enabled: string | undefined, disabled?: string, table: EventTable = driverEvents) {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import { ControlActions } from './control-actions.ts';
 import { callControl } from './control-client.ts';
 import { ControlFile, controlFilePath } from './control-file.ts';
 import type { ControlRequest } from './control-messages.ts';
-import { ControlServer } from './control-server.ts';
+import { ControlActions, ControlServer } from './control-server.ts';
 
 const DIRECTORY = '/dev/shm/aeron-test';
 

@@ -2,18 +2,16 @@
 /** Creates the sink selected by the settings. Runs in the reader thread. */
 import { type EventCatalogue, type EventMemory, hasEvent } from '@aeron/codecs/internal';
 import { COMMIT, ConfigurationError, type ErrorHandler, type Platform, VERSION } from '@aeron/core/internal';
-import { fileMaxLength } from '../config/agent-config.ts';
-import { type AgentConfig, readerOf } from '../config/agent-settings.ts';
-import { CollectingSink } from '../sinks/collecting-sink.ts';
-import { CountingSink } from '../sinks/counting-sink.ts';
+import { type AgentConfig, fileMaxLength, readerOf } from '../config/agent-config.ts';
 import type { EventSink } from '../sinks/event-sink.ts';
 import { type LineOutput, StreamOutput } from '../sinks/line-output.ts';
 import { LineSink } from '../sinks/line-sink.ts';
+import { CollectingSink, CountingSink } from '../sinks/memory-sinks.ts';
 import { RollingFile } from '../sinks/rolling-file.ts';
 import { ClassicText } from '../text/classic-text.ts';
-import { dateTimeText } from '../text/date-time.ts';
 import { JsonLines } from '../text/json-lines.ts';
 import type { LineFormat } from '../text/line-format.ts';
+import { dateTimeText } from '../text/line-format.ts';
 import { ModernText } from '../text/modern-text.ts';
 import { exportOf, type LoadModule } from './load-extensions.ts';
 

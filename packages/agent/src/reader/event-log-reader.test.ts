@@ -8,8 +8,8 @@ import {
   maskOf,
   NO_EVENTS,
 } from '@aeron/codecs/internal';
-import { CountingSink } from '../sinks/counting-sink.ts';
 import type { EventSink } from '../sinks/event-sink.ts';
+import { CountingSink } from '../sinks/memory-sinks.ts';
 import { EventLogReader } from './event-log-reader.ts';
 
 const ALL = maskOf(Object.values(driverEvents.rows).map(({ id }) => id));

@@ -7,8 +7,8 @@
  */
 import type { EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Agent, type Clock, type ErrorHandler, type MessageHandler, toError } from '@aeron/core/internal';
+import { decodeRecord } from '../decode/decode-record.ts';
 import type { EventSink } from '../sinks/event-sink.ts';
-import { decodeRecord } from './decode-record.ts';
 
 /** Maximum events per pass. Sinks flush after each pass. */
 const PASS_LIMIT = 256;

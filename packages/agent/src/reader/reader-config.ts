@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Messages between the reader thread and the thread that installed event logging. Plain data, since they are cloned. */
-import type { AgentConfig } from '../config/agent-settings.ts';
+import type { AgentConfig } from '../config/agent-config.ts';
 
 export interface ReaderConfig {
   readonly memory: SharedArrayBuffer;

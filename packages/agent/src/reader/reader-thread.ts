@@ -5,12 +5,10 @@
  */
 import { EVENT_TABLES, EventCatalogue, EventMemory } from '@aeron/codecs/internal';
 import { type Platform, toError } from '@aeron/core/internal';
-import { type AgentConfig, readerOf } from '../config/agent-settings.ts';
-import { ControlActions } from '../control/control-actions.ts';
-import { ControlServer } from '../control/control-server.ts';
-import { CollectingSink } from '../sinks/collecting-sink.ts';
-import { CountingSink } from '../sinks/counting-sink.ts';
+import { type AgentConfig, readerOf } from '../config/agent-config.ts';
+import { ControlActions, ControlServer } from '../control/control-server.ts';
 import type { EventSink } from '../sinks/event-sink.ts';
+import { CollectingSink, CountingSink } from '../sinks/memory-sinks.ts';
 import { createSink, newLineFormat } from './create-sink.ts';
 import { EventLogReader } from './event-log-reader.ts';
 import { type LoadModule, loadEventTables } from './load-extensions.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Interface of the consumers of events. */
-import type { LogEvent } from '../reader/log-event.ts';
+import type { LogEvent } from '../decode/log-event.ts';
 
 /** Consumes events in the reader thread. An error that it throws is reported, and reading continues. */
 export interface EventSink {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes events as lines. */
 import type { Clock } from '@aeron/core/internal';
-import type { LogEvent } from '../reader/log-event.ts';
+import type { LogEvent } from '../decode/log-event.ts';
 import type { LineFormat } from '../text/line-format.ts';
 import type { EventSink } from './event-sink.ts';
 import type { LineOutput } from './line-output.ts';

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SimulatedWorld } from '@aeron/core/testing';
-import type { LogEvent } from '../reader/log-event.ts';
-import { CollectingSink } from './collecting-sink.ts';
-import { CountingSink } from './counting-sink.ts';
+import type { LogEvent } from '../decode/log-event.ts';
 import { StreamOutput } from './line-output.ts';
+import { CollectingSink, CountingSink } from './memory-sinks.ts';
 import { RollingFile } from './rolling-file.ts';
 
 const event = (name: string): LogEvent => ({

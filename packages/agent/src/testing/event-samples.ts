@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sample values for each field of each event, including the limits of the record formats. */
 import type { FieldKind, LogEventRow } from '@aeron/codecs/internal';
-import type { LogEvent } from '../reader/log-event.ts';
+import type { LogEvent } from '../decode/log-event.ts';
 
 /** Lengths at which the header of a CBOR text grows. */
 const TEXTS = [0, 1, 23, 24, 255, 256].map((length) => 'x'.repeat(length));

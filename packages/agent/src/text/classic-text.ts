@@ -11,7 +11,7 @@ import {
   type LogEventRow,
 } from '@aeron/codecs/internal';
 import { hexDump } from '@aeron/core/internal';
-import { fieldOf, type LogEvent, type LogValue } from '../reader/log-event.ts';
+import { fieldOf, type LogEvent, type LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';

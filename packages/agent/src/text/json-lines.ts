@@ -4,7 +4,7 @@
 import { eventIdOf } from '@aeron/codecs/internal';
 import type { Clock } from '@aeron/core/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { LogEvent, LogValue } from '../reader/log-event.ts';
+import type { LogEvent, LogValue } from '../decode/log-event.ts';
 import { commandFields } from './command-text.ts';
 import { frameFields } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';

@@ -7,7 +7,7 @@
  */
 
 import { hexDump } from '@aeron/core/internal';
-import type { LogEvent, LogValue } from '../reader/log-event.ts';
+import type { LogEvent, LogValue } from '../decode/log-event.ts';
 import { commandText } from './command-text.ts';
 import { frameText } from './frame-text.ts';
 import type { LineFormat } from './line-format.ts';

@@ -22,8 +22,8 @@ import {
   writeResolutionEntry,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, hexDump } from '@aeron/core/internal';
-import { decodeRecord } from '../reader/decode-record.ts';
-import type { LogEvent } from '../reader/log-event.ts';
+import { decodeRecord } from '../decode/decode-record.ts';
+import type { LogEvent } from '../decode/log-event.ts';
 import { ClassicText } from './classic-text.ts';
 import { frameText } from './frame-text.ts';
 import { JsonLines } from './json-lines.ts';

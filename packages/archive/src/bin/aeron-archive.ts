@@ -9,10 +9,9 @@
 import { ConfigurationError, joinSettings, resolveSettings } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { driverSettings } from '@aeron/driver/internal';
-import { ArchivingMediaDriver } from '../launcher/archiving-media-driver.ts';
-import { launcherSettings } from '../launcher/launcher-settings.ts';
+import { archiveSettings } from '../config/archive-config.ts';
+import { ArchivingMediaDriver, launcherSettings } from '../launcher/archiving-media-driver.ts';
 import { Archive } from '../server/archive.ts';
-import { archiveSettings } from '../server/config/archive-config.ts';
 
 const settings = joinSettings(launcherSettings, archiveSettings);
 

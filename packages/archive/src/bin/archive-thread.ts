@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker thread that runs an archive: all agents in SHARED mode, else the conductor. */
 import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
-import { loadSecurity } from '../server/threads/load-security.ts';
-import {
-  type ArchiveThreadData,
-  type ArchiveThreadMessage,
-  startInCallingThread,
-} from '../server/threads/start-archive.ts';
+import { loadSecurity } from '../server/archive-setup.ts';
+import { type ArchiveThreadData, type ArchiveThreadMessage, startInCallingThread } from '../server/start-archive.ts';
 
 void serveServerThread<ArchiveThreadData, ArchiveThreadMessage>(nodeThreadContext(), async (thread) => {
   const { config } = thread.data;

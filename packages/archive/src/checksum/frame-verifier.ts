@@ -17,8 +17,7 @@ import {
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { crc32c, createChecksum } from './checksum.ts';
-import { type EpochSpan, NO_EPOCH, spanAt, spanOf } from './epoch-spans.ts';
-import { epochOfFrame } from './frame-checksums.ts';
+import { type EpochSpan, epochOfFrame, NO_EPOCH, spanAt, spanOf } from './frame-checksums.ts';
 import { hasValidChecksum } from './payload-checksums.ts';
 
 const crc32 = createChecksum('CRC-32');

@@ -9,23 +9,23 @@ import { Aeron, type ConcurrentPublication, type ExclusivePublication } from '@a
 import { ownAeronOptions, pollUntil, SessionRunner, untilConnected } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, type Task } from '@aeron/core/internal';
-import type { ArchiveError } from '../errors/archive-error.ts';
-import { ArchiveOperations, type ArchiveWaitOptions } from './archive-operations.ts';
-import { type ArchiveClientOptions, resolveArchiveClientOptions } from './config/archive-client-options.ts';
-import type { ArchiveClientSettings } from './config/archive-client-settings.ts';
-import { AsyncConnect } from './connect/async-connect.ts';
+import type { ArchiveError } from '../common/archive-error.ts';
+import type { StorageSpace } from '../common/storage-space.ts';
+import { type ArchiveClientOptions, resolveArchiveClientOptions } from './control/archive-client-options.ts';
+import type { ArchiveClientSettings } from './control/archive-client-settings.ts';
+import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './control/archive-request.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
+import { AsyncConnect } from './control/async-connect.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
+import type { RecordingSignalEvent } from './control/recording-descriptor.ts';
+import { type ReplayParams, replayFields, replayRequestName } from './control/replay-params.ts';
+import { requestOf } from './control/request-of.ts';
 import { checkReplayChannel } from './following/replay-channel.ts';
-import { type RecordOptions, recordFields, type SourceLocationName } from './recording/record-options.ts';
-import type { RecordingSignalEvent } from './recording-signal.ts';
+import { type RecordOptions, recordFields, type SourceLocationName } from './recording/start-recording.ts';
 import { openReplay } from './replay/open-replay.ts';
 import type { Replay } from './replay/replay.ts';
-import { type ReplayParams, replayFields, replayRequestName } from './replay/replay-params.ts';
-import { requestOf } from './request-of.ts';
-import type { StorageSpace } from './storage-space.ts';
 
 /** The events of an {@link AeronArchive}, with the arguments of their listeners. */
 export interface AeronArchiveEvents {

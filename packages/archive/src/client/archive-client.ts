@@ -7,26 +7,28 @@
 import { Aeron, type Message, type Subscription } from '@aeron/client';
 import { ownAeronOptions, SessionRunner, type WaitLimits } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
-import type { ArchiveError } from '../errors/archive-error.ts';
-import type { RecordingFilter } from './archive-access.ts';
-import { ArchiveOperations, type ArchiveWaitOptions } from './archive-operations.ts';
+import type { ArchiveError } from '../common/archive-error.ts';
+import type { StorageSpace } from '../common/storage-space.ts';
+import type { RecordingFilter } from './control/archive-access.ts';
 import {
   type ArchiveClientConfig,
   type ArchiveClientOptions,
   resolveArchiveClientOptions,
-} from './config/archive-client-options.ts';
-import type { ConsumeOptions } from './consuming/consume-options.ts';
-import { Consumer } from './consuming/consumer.ts';
+} from './control/archive-client-options.ts';
 import { ArchiveLink } from './control/archive-link.ts';
+import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './control/archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './control/archive-request.ts';
 import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
+import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
+import { requestOf } from './control/request-of.ts';
+import type { ConsumeOptions } from './following/consumed-recording.ts';
+import { Consumer } from './following/consumer.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
 import { awaitDurable } from './recording/await-recorded.ts';
 import { listRecordings } from './recording/list-recordings.ts';
 import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
-import type { RecordOptions, SourceLocationName } from './recording/record-options.ts';
 import {
   addRecordedPublication,
   type RecordedPublication,
@@ -34,12 +36,9 @@ import {
   resumeRecording,
 } from './recording/recorded-publication.ts';
 import { RecordedWaits } from './recording/recorded-waits.ts';
+import { RecordingPos } from './recording/recording-pos.ts';
+import type { RecordOptions, SourceLocationName } from './recording/start-recording.ts';
 import { type StartedRecording, startRecording } from './recording/start-recording.ts';
-import type { RecordingDescriptor } from './recording-descriptor.ts';
-import { RecordingPos } from './recording-pos.ts';
-import type { RecordingSignalEvent } from './recording-signal.ts';
-import { requestOf } from './request-of.ts';
-import type { StorageSpace } from './storage-space.ts';
 
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [

@@ -5,6 +5,8 @@
  *
  * @source aeron-archive/ArchivingMediaDriver
  */
+
+import { boolean, settingsTable } from '@aeron/core/internal';
 import type { MediaDriver, MediaDriverOptions } from '@aeron/driver';
 import { Archive } from '../server/archive.ts';
 import type { ArchiveDependencies, ArchiveOptions } from '../server/archive-options.ts';
@@ -133,3 +135,16 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     }
   }
 }
+
+// Settings rows: what the program aeron-archive takes besides the settings of the archive and of the media driver.
+
+export const launcherSettings = settingsTable(
+  {
+    existingDriver: boolean({
+      property: 'aeron.archive.existing.driver',
+      default: false,
+      doc: 'Use the media driver that serves aeron.dir, and launch none.',
+    }),
+  },
+  'Program aeron-archive',
+);

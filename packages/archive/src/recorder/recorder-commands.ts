@@ -5,7 +5,7 @@
  * until it gets `recordingStopped`.
  */
 
-import type { ArchiveErrorCode } from '../errors/archive-error.ts';
+import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { Confirmation } from '../storage/commit-file.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
 import type { CounterReference } from './guarded-counter.ts';

@@ -16,7 +16,7 @@ import {
   toError,
 } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 import { isOutOfSpace } from './next-segment.ts';
 import type {

@@ -14,7 +14,7 @@
  * ```
  */
 import { assert, type FileSync, type OpenFile, startFileSync, withOpenFile } from '@aeron/core/internal';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 import { commitFilePath, putConfirmation, SECTOR_LENGTH } from '../storage/commit-file.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import type { SegmentStore } from '../storage/segment-store.ts';

@@ -10,7 +10,7 @@ import {
   FRAME_ALIGNMENT,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import type { SegmentReader } from '../storage/segment-reader.ts';
+import type { SegmentReader } from '../storage/segment-store.ts';
 import type { StartReplayCommand } from './replayer-commands.ts';
 
 /** Every data frame is shorter, so one read finds it. */

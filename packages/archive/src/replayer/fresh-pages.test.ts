@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core';
 import { SimulatedWorld } from '@aeron/core/testing';
-import { FreshPages } from './fresh-pages.ts';
+import { FreshPages } from './replay-session.ts';
 
 const TERM_LENGTH = 256 * 1024;
 const LOG_FILE = '/replay.logbuffer';

@@ -2,8 +2,8 @@
 /** The dependencies that the replays of one replayer share. */
 import type { AtomicBuffer, Clock, CountersReader, FileMapper, Files, WakeFile } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
-import type { FileIoCounters } from '../status/file-io-counters.ts';
+import type { FileIoCounters } from '../common/archive-counters.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 
 /** The dependencies that all replays share. */
 export interface ReplayDependencies {

@@ -5,7 +5,7 @@
  * conductor keeps the ExclusivePublication open until it gets `replayEnded`, and never offers to it.
  */
 
-import type { EpochSpan } from '../checksum/epoch-spans.ts';
+import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import type { CounterReference } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 

@@ -15,8 +15,8 @@ import {
   toError,
 } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 import { ReplaySession } from './replay-session.ts';
 import type { ReplayerCommand, ReplayerReply, StartReplayCommand } from './replayer-commands.ts';

@@ -4,9 +4,9 @@
 import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
-import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from './config/archive-config.ts';
-import type { ArchiveHooks } from './threads/archive-setup.ts';
-import { archiveThreadModule } from './threads/thread-modules.ts';
+import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from '../config/archive-config.ts';
+import type { ArchiveHooks } from './archive-setup.ts';
+import { archiveThreadModule } from './archive-setup.ts';
 
 /** The options that are code, not data. */
 export interface ArchiveDependencies extends ServerDependencies {

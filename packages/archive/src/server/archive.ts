@@ -10,10 +10,10 @@
  */
 import { ConfigurationError } from '@aeron/core';
 import { type AgentInvoker, describeSettings } from '@aeron/core/internal';
+import { type ArchiveConfig, archiveSettings } from '../config/archive-config.ts';
 import { type ArchiveOptions, planArchive } from './archive-options.ts';
-import { type ArchiveConfig, archiveSettings } from './config/archive-config.ts';
-import { loadSecurity } from './threads/load-security.ts';
-import { type RunningArchive, startArchive } from './threads/start-archive.ts';
+import { loadSecurity } from './archive-setup.ts';
+import { type RunningArchive, startArchive } from './start-archive.ts';
 
 /** An archive that this process has launched. */
 export class Archive implements AsyncDisposable {

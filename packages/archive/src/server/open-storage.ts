@@ -2,7 +2,8 @@
 /** Opens the archive directory. If the last archive was killed, finishes its changes and repairs its recordings. */
 import { type Files, type Platform, replaceIfUnreadable } from '@aeron/core/internal';
 import { createChecksum } from '../checksum/checksum.ts';
-import type { ArchiveEvents } from '../events/archive-events.ts';
+import type { ArchiveEvents } from '../common/archive-events.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { CATALOG_FILE_NAME } from '../storage/catalog-layout.ts';
 import { commitFilePath, damageText, listCommitFiles } from '../storage/commit-file.ts';
@@ -10,9 +11,8 @@ import { NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { type RecordingRepair, recoverRecordings } from '../storage/recovery.ts';
 import { restoreCatalog } from '../storage/restore-catalog.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
-import type { ArchiveConfig } from './config/archive-config.ts';
-import { PendingChanges } from './segments/pending-changes.ts';
-import type { ArchiveHooks } from './threads/archive-setup.ts';
+import type { ArchiveHooks } from './archive-setup.ts';
+import { PendingChanges } from './base/pending-changes.ts';
 
 /** The common prefix of the names of the mark file and of its link. */
 const MARK_FILES_PREFIX = 'archive-mark.';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The consequences of a change to a catalog entry. Pure functions. */
-import { ArchiveError } from '../errors/archive-error.ts';
+import { ArchiveError } from '../common/archive-error.ts';
 import type { CatalogSync } from './catalog-file.ts';
 import type { Damage } from './commit-file.ts';
 import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from './recording-descriptor.ts';

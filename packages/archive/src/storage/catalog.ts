@@ -15,9 +15,17 @@ import {
 } from '@aeron/codecs/archive';
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import { ArchiveError } from '../errors/archive-error.ts';
-import { type CatalogConfig, CatalogFile, type CatalogSync, type OnCatalogResize } from './catalog-file.ts';
-import { type CatalogFilter, CatalogIndex, findById, indexFrom } from './catalog-index.ts';
+import { ArchiveError } from '../common/archive-error.ts';
+import {
+  type CatalogConfig,
+  CatalogFile,
+  type CatalogFilter,
+  CatalogIndex,
+  type CatalogSync,
+  findById,
+  indexFrom,
+  type OnCatalogResize,
+} from './catalog-file.ts';
 import {
   CATALOG_HEADER_LENGTH,
   type CatalogEntry,

@@ -12,7 +12,7 @@
  */
 import { AtomicBuffer, type Files } from '@aeron/core/internal';
 import { crc32c } from '../checksum/checksum.ts';
-import type { EpochSpan } from '../checksum/epoch-spans.ts';
+import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 
 /** A disk writes this many bytes wholly or not at all. */

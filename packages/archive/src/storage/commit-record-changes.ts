@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes of commit records while an archive runs. */
-import { joinSpans, spanOf } from '../checksum/epoch-spans.ts';
+import { joinSpans, spanOf } from '../checksum/frame-checksums.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord, Damage } from './commit-file.ts';

@@ -13,8 +13,8 @@ import { AtomicBuffer } from '@aeron/core/internal';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
 import { segmentBasePosition } from './segment-files.ts';
-import { SegmentReader } from './segment-reader.ts';
 import type { SegmentStore } from './segment-store.ts';
+import { SegmentReader } from './segment-store.ts';
 
 const READ_LENGTH = 1024 * 1024;
 

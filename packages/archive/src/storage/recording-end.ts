@@ -4,7 +4,7 @@
 import { alignFrame } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import { NO_EPOCH } from '../checksum/epoch-spans.ts';
+import { NO_EPOCH } from '../checksum/frame-checksums.ts';
 import { hasValidChecksum } from '../checksum/payload-checksums.ts';
 import type { CommitRecord } from './commit-file.ts';
 import { createFrameBuffer, FrameCursor } from './frame-cursor.ts';

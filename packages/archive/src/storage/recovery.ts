@@ -15,8 +15,8 @@
  */
 import { type Clock, type Files, toError } from '@aeron/core/internal';
 import { type Checksum, createChecksum } from '../checksum/checksum.ts';
-import { ArchiveError } from '../errors/archive-error.ts';
-import type { ArchiveConfig } from '../server/config/archive-config.ts';
+import { ArchiveError } from '../common/archive-error.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
 import type { Catalog } from './catalog.ts';
 import { joinDamage } from './catalog-rules.ts';
 import type { CommitRecord } from './commit-file.ts';

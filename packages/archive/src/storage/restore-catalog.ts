@@ -5,7 +5,7 @@
  */
 
 import { RecordingState } from '@aeron/codecs/archive';
-import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/epoch-spans.ts';
+import { type EpochSpan, joinSpans, NO_EPOCH, spanOf } from '../checksum/frame-checksums.ts';
 import type { Catalog } from './catalog.ts';
 import { remainingDamage } from './catalog-rules.ts';
 import { type CommitFileContent, type CommitRecord, listCommitFiles, readCommitFile } from './commit-file.ts';

@@ -2,12 +2,12 @@
 /** Reads a range of a recording, and verifies each frame. Unlike `FrameCursor`, it goes by the bytes alone. */
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, isPaddingFrame } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import type { EpochSpan } from '../checksum/epoch-spans.ts';
+import type { EpochSpan } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { SECTOR_LENGTH } from './commit-file.ts';
 import type { FrameFacts } from './frame-cursor.ts';
-import { SegmentReader } from './segment-reader.ts';
 import type { SegmentStore } from './segment-store.ts';
+import { SegmentReader } from './segment-store.ts';
 
 /** A read that fails so many times in a row is given up. */
 export const READ_ATTEMPTS = 3;

@@ -4,7 +4,7 @@ import type { Publication } from '@aeron/client';
 import type { Task } from '@aeron/core/internal';
 import { ArchiveClient } from '../client/archive-client.ts';
 import type { ArchiveSession } from '../client/control/archive-session.ts';
-import { protectRecordings } from '../client/integrity.ts';
+import { protectRecordings } from '../client/recording/integrity.ts';
 import { ARCHIVE_DIRECTORY, type ArchiveStage } from './archive-stage.ts';
 import { RECORDED_CHANNEL } from './recorded-streams.ts';
 

@@ -24,7 +24,7 @@ import {
   TermCleaner,
 } from '@aeron/codecs/internal';
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
-import { createLog } from '@aeron/codecs/testing/log-files';
+import { createLog } from '@aeron/codecs/testing/test-log';
 import type { AtomicBuffer, CountersManager, FileMapper } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CounterReference } from '../recorder/guarded-counter.ts';

@@ -5,9 +5,8 @@ import type { OpenFile } from '@aeron/core/internal';
 import { type Checksum, type ChecksumName, createChecksum } from '../checksum/checksum.ts';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
-import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `addChecksums`. */
 export interface AddChecksumsOptions {

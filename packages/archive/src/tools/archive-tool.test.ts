@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/archive';
 import { AtomicBuffer, MarkFileHeader } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import { MARK_FILE_LAYOUT } from '../server/archive-mark-file.ts';
+import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';

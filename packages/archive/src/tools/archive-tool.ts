@@ -9,16 +9,15 @@ import { AeronError } from '@aeron/core/internal';
 import { CHECKSUM_ALIASES, type ChecksumName } from '../checksum/checksum.ts';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
-import { readOwner, whileStopped } from './archive-owner.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
 import { changeState } from './change-state.ts';
 import { compact, deleteOrphanedSegments } from './delete-files.ts';
-import { describe, describeAll, describeRecording } from './describe.ts';
+import { describe, describeAll, describeRecording, printErrors } from './describe.ts';
 import { dump } from './dump.ts';
 import { migrate } from './migrate.ts';
-import { printErrors } from './print-errors.ts';
 import { retain } from './retain.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
+import { readOwner, whileStopped } from './tool-call.ts';
 import { verify } from './verify.ts';
 
 /** Values of the command-line options. */

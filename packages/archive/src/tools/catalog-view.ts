@@ -3,7 +3,7 @@
 import { CATALOG_HEADER_VERSION_OFFSET, RECORDING_DESCRIPTOR_HEADER_CHECKSUM_OFFSET } from '@aeron/codecs/archive';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
-import { ArchiveError } from '../errors/archive-error.ts';
+import { ArchiveError } from '../common/archive-error.ts';
 import { Catalog } from '../storage/catalog.ts';
 import {
   CATALOG_FILE_NAME,

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `mark-invalid` and `mark-valid`: hides a recording from clients, and shows it again. */
 import { RecordingState } from '@aeron/codecs/archive';
-import { ArchiveError } from '../errors/archive-error.ts';
-import { whileStopped } from './archive-owner.ts';
+import { ArchiveError } from '../common/archive-error.ts';
 import { changeCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, unknownRecording } from './tool-call.ts';
+import { type ArchiveToolCall, unknownRecording, whileStopped } from './tool-call.ts';
 
 /** A no-op if the recording is in that state. @throws ArchiveError if there is no such recording, or it was deleted. */
 export function changeState(call: ArchiveToolCall, recordingId: number, target: 'VALID' | 'INVALID'): Promise<void> {

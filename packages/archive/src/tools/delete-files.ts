@@ -5,9 +5,8 @@ import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { descriptorProblem, NULL_POSITION } from '../storage/recording-descriptor.ts';
 import { segmentBasePosition, segmentFileName } from '../storage/segment-files.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
-import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Removes recordings that are not VALID from the catalog, with their segment files. */
 export async function compact(call: ArchiveToolCall): Promise<void> {

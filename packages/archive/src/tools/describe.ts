@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Prints what an archive directory holds. Changes nothing, so it also works on a running archive. */
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/archive';
+import { CncFile, cncFilePath } from '@aeron/codecs/internal';
+import { formatErrorLog } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
-import { isArchiveRunning, readOwner } from './archive-owner.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
-import { localTime } from './local-time.ts';
-import { sbeText } from './sbe-text.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, isArchiveRunning, readOwner, segmentsOf } from './tool-call.ts';
 
 const DESCRIPTOR = {
   name: 'RecordingDescriptor',
@@ -86,5 +85,57 @@ function printAbandoned(call: ArchiveToolCall, recordings: readonly RecordingDes
     call.print(
       `(recordingId=${recording.recordingId}) active, but its archive is dead: stopPosition=${position} after the next start`,
     );
+  }
+}
+
+/** `yyyy-MM-dd HH:mm:ss` in the time zone of this machine. */
+export function localTime(epochMs: number): string {
+  const date = new Date(epochMs);
+  const [year, ...rest] = [
+    date.getFullYear(),
+    date.getMonth() + 1,
+    date.getDate(),
+    date.getHours(),
+    date.getMinutes(),
+    date.getSeconds(),
+  ];
+  const [month, day, hours, minutes, seconds] = rest.map((part) => String(part).padStart(2, '0'));
+  return `${year}-${month}-${day} ${hours}:${minutes}:${seconds}`;
+}
+
+// Messages as the reference's tools print them: `[Name](sbeTemplateId=…|…):field=value|text='value'`.
+
+/** The fields that identify a message in the text. */
+export interface SbeTextRow {
+  readonly name: string;
+  readonly templateId: number;
+  readonly schemaId: number;
+  readonly schemaVersion: number;
+  readonly blockLength: number;
+}
+
+/** @param fields in the order of the schema. */
+export function sbeText(row: SbeTextRow, fields: object): string {
+  const { name, templateId, schemaId, schemaVersion, blockLength } = row;
+  const ids = `sbeTemplateId=${templateId}|sbeSchemaId=${schemaId}|sbeSchemaVersion=${schemaVersion}`;
+  const values = Object.entries(fields).map(
+    ([key, value]) => `${key}=${typeof value === 'string' ? `'${value}'` : value}`,
+  );
+  return `[${name}](${ids}|sbeBlockLength=${blockLength}):${values.join('|')}`;
+}
+
+// `errors`: prints the error log of the archive, and that of its media driver.
+
+/** @throws AeronError if the media driver has left no file. The archive's errors are printed nevertheless. */
+export function printErrors(call: ArchiveToolCall): void {
+  const { header, errorLog } = readOwner(call);
+  call.print('Archive error log:');
+  call.print(formatErrorLog(errorLog).text);
+  call.print(`Aeron driver error log (directory: ${header.aeronDirectory}):`);
+  const file = call.ports.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
+  try {
+    call.print(formatErrorLog(new CncFile(file).errorLog).text);
+  } finally {
+    file.unmap();
   }
 }

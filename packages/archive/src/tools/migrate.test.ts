@@ -2,7 +2,7 @@
 import { composeVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import { MARK_FILE_LAYOUT } from '../server/archive-mark-file.ts';
+import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { oldCatalog } from '../testing/old-catalog.ts';
 import { migrate } from './migrate.ts';

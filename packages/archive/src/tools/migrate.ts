@@ -10,13 +10,13 @@
 import { CATALOG_HEADER_VERSION_OFFSET } from '@aeron/codecs/archive';
 import { composeVersion, majorVersion, minorVersion, patchVersion } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, replaceFile } from '@aeron/core/internal';
-import { existingLayout } from '../server/archive-mark-file.ts';
+import { existingLayout } from '../server/base/archive-mark-file.ts';
 import { ARCHIVE_FILES_VERSION, CATALOG_FILE_NAME, convertOldCatalog } from '../storage/catalog-layout.ts';
 import type { RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { parseSegmentFileName } from '../storage/segment-files.ts';
-import { markFilePath, whileStopped } from './archive-owner.ts';
 import { readCatalog } from './catalog-view.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
+import { markFilePath, whileStopped } from './tool-call.ts';
 
 interface MigrationStep {
   readonly version: number;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `retain`: deletes old data by age, size and number of recordings, or says what it would delete. */
 import { RecordingState } from '@aeron/codecs/archive';
-import { ArchiveError } from '../errors/archive-error.ts';
+import { ArchiveError } from '../common/archive-error.ts';
 import { descriptorProblem, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import {
   planRetention,
@@ -10,9 +10,8 @@ import {
   retainedRecording,
 } from '../storage/retention-plan.ts';
 import { timeIndexFileName } from '../storage/time-index.ts';
-import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, readCatalog } from './catalog-view.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `retain`. */
 export interface RetainOptions extends RetentionLimits {

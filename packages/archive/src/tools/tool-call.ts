@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The context of a call of archive-tool. Applications that use the tool as a library provide it without a terminal. */
-import type { Platform } from '@aeron/core/internal';
+
+import { ARCHIVE_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/archive';
+import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile, type Platform } from '@aeron/core/internal';
+import { existingLayout, MARK_FILE_NAME, MARK_LINK_NAME } from '../server/base/archive-mark-file.ts';
+import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
 import { SegmentStore } from '../storage/segment-store.ts';
 
 /** The directory that a tool works on, and its dialogue with the user. */
@@ -28,4 +33,70 @@ export function unknownRecording(recordingId: number): string {
 
 export function segmentsOf({ ports, directory }: Pick<ArchiveToolCall, 'ports' | 'directory'>): SegmentStore {
   return new SegmentStore(ports.files, directory);
+}
+
+// Reads the mark file of the archive that owns a directory, and keeps tools from changing the files of a running
+// archive.
+
+export interface ArchiveOwner {
+  readonly markFile: string;
+  readonly header: MarkFileHeaderFields;
+  readonly errorLog: AtomicBuffer;
+}
+
+/** Path of the mark file, which need not be in the archive directory. */
+export function markFilePath({ ports, directory }: ArchiveToolCall): string {
+  return `${findMarkDirectory(ports.files, `${directory}/${MARK_LINK_NAME}`, directory)}/${MARK_FILE_NAME}`;
+}
+
+/** @throws AeronError FILE_ACCESS if no archive has run in the directory. */
+export function readOwner(call: ArchiveToolCall): ArchiveOwner {
+  const { files } = call.ports;
+  const markFile = markFilePath(call);
+  if (files.kind(markFile) !== 'file') {
+    throw new AeronError('FILE_ACCESS', `no archive has run in this directory: there is no ${markFile}`);
+  }
+  const buffer = new AtomicBuffer(files.read(markFile));
+  const message = wrapMarkHeader(new MarkFileHeaderFlyweight(), ARCHIVE_MARK_SCHEMA.id, buffer);
+  const problem = markHeaderProblem(message, ARCHIVE_FILES_VERSION);
+  if (problem !== undefined) {
+    throw new AeronError('FILE_ACCESS', `mark file can't be read: path=${markFile} ${problem}`);
+  }
+  const header = message.toObject();
+  const errorLogLength = Math.min(header.errorBufferLength, buffer.capacity - header.headerLength);
+  return { markFile, header, errorLog: buffer.slice(header.headerLength, Math.max(0, errorLogLength)) };
+}
+
+/** Whether an archive is running in the directory, as far as can be told. */
+export function isArchiveRunning(call: ArchiveToolCall): boolean {
+  const unlock = lockDirectory(call);
+  unlock?.();
+  return unlock === undefined;
+}
+
+/**
+ * Runs an action that must not happen while an archive is running. The mark file is locked, so that no archive of this
+ * project can start meanwhile.
+ *
+ * @throws AeronError ACTIVE_MARK_FILE if an archive is running, unless forced.
+ */
+export async function whileStopped<T>(call: ArchiveToolCall, act: () => T | Promise<T>): Promise<T> {
+  const unlock = lockDirectory(call);
+  if (unlock === undefined && !call.isForced) {
+    const path = markFilePath(call);
+    throw new AeronError(
+      'ACTIVE_MARK_FILE',
+      `an archive is running in this directory: path=${path}: stop it first, or use --force at your own risk`,
+    );
+  }
+  try {
+    return await act();
+  } finally {
+    unlock?.();
+  }
+}
+
+/** @returns what unlocks it again; undefined if an archive is running. */
+function lockDirectory(call: ArchiveToolCall): (() => void) | undefined {
+  return lockUnusedMarkFile(call.ports, markFilePath(call), existingLayout);
 }

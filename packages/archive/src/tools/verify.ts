@@ -15,10 +15,9 @@ import { descriptorProblem, NULL_POSITION, type RecordingDescriptor } from '../s
 import { findIntactEnd } from '../storage/recording-end.ts';
 import { segmentBasePosition } from '../storage/segment-files.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';
-import { whileStopped } from './archive-owner.ts';
 import { changeCatalog, findRecording, readCatalog } from './catalog-view.ts';
 import { stateName } from './describe.ts';
-import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
+import { type ArchiveToolCall, segmentsOf, whileStopped } from './tool-call.ts';
 
 /** Options of `verify`. */
 export interface VerifyOptions {

@@ -5,24 +5,22 @@
  * - Handlers run during the conductor's duty cycle. Client calls inside them fail with REENTRANT_CALL.
  * - Events are queued and emitted after the duty cycle. Their listeners may call the client.
  */
-
 import type { EventEmitter } from 'node:events';
 import type { CountersReader } from '@aeron/core';
 import { ignoredSettingNotices, toError } from '@aeron/core/internal';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { ClientGuard } from '../waiting/client-guard.ts';
+import { emitSafely } from '../waiting/emit-safely.ts';
+import { ClientDiagnostics } from './client-diagnostics.ts';
 import type {
   AvailableCounterHandler,
   ClientConfig,
   ClientDependencies,
   PublicationErrorFrameHandler,
   UnavailableCounterHandler,
-} from '../config/client-options.ts';
-import { type ClientSettings, clientSettings } from '../config/client-settings.ts';
-import { ClientDiagnostics } from '../diagnostics/client-diagnostics.ts';
-import { emitSafely } from '../events/emit-safely.ts';
-import type { Image } from '../subscription/image.ts';
-import type { Subscription } from '../subscription/subscription.ts';
-import { ClientGuard } from './client-guard.ts';
-import { HandlerList } from './handler-list.ts';
+} from './client-options.ts';
+import { type ClientSettings, clientSettings } from './client-settings.ts';
 
 /** The events of an {@link Aeron} client, for `aeron.on`. */
 export interface AeronEvents {
@@ -163,3 +161,31 @@ const PRINTERS: Readonly<Record<FallbackLogger, (error: unknown) => void>> = {
   stdout: (error) => console.log(error),
   no_op: () => undefined,
 };
+
+/** Handlers in the order in which they were added. They are removed by id or by function. */
+
+class HandlerList<H> {
+  readonly #handlers = new Map<number, H>();
+
+  add(id: number, handler: H): void {
+    this.#handlers.set(id, handler);
+  }
+
+  /** @param idOrHandler a function removes its first registration. @returns false if it was not there. */
+  remove(idOrHandler: number | H): boolean {
+    if (typeof idOrHandler === 'number') {
+      return this.#handlers.delete(idOrHandler);
+    }
+    for (const [id, handler] of this.#handlers) {
+      if (handler === idOrHandler) {
+        return this.#handlers.delete(id);
+      }
+    }
+    return false;
+  }
+
+  /** A copy, so that handlers can be removed while they are called. */
+  all(): H[] {
+    return [...this.#handlers.values()];
+  }
+}

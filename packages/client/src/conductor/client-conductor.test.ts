@@ -3,10 +3,10 @@ import { EventEmitter, once } from 'node:events';
 import { inspect } from 'node:util';
 import { hasClientThreadEnded } from '@aeron/codecs/internal';
 import { AgentTerminationError } from '@aeron/core';
-import type { AeronOptions } from '../config/client-options.ts';
 import type { Image } from '../subscription/image.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
 import { FakeDriver } from '../testing/fake-driver.ts';
+import type { AeronOptions } from './client-options.ts';
 
 const CHANNEL = 'aeron:ipc';
 const HEARTBEAT_TYPE_ID = 11;

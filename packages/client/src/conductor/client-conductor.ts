@@ -16,8 +16,14 @@
  * @source aeron-client/ClientConductor
  */
 import type { EventEmitter } from 'node:events';
-import { type CncFile, type DriverVersions, hasDriverProcessEnded } from '@aeron/codecs/internal';
-import { AeronError, type Agent, AgentTerminationError, CountersReader, isAeronError } from '@aeron/core';
+import {
+  type CncFile,
+  type DriverVersions,
+  hasDriverProcessEnded,
+  SYSTEM_COUNTER_TYPE_ID,
+  SystemCounterId,
+} from '@aeron/codecs/internal';
+import { AeronError, type Agent, AgentTerminationError, CounterState, CountersReader, isAeronError } from '@aeron/core';
 import {
   BroadcastReceiver,
   ConfigurationError,
@@ -28,20 +34,18 @@ import {
   WakeFile,
   type Watch,
 } from '@aeron/core/internal';
-import type { ClientConfig } from '../config/client-options.ts';
-import type { DriverConnection } from '../connect/connect.ts';
-import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
 import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { type AeronEvents, Callbacks } from './callbacks.ts';
+import type { ClientConfig } from './client-options.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { DriverConnection } from './connect.ts';
+import { Counter } from './counter.ts';
 import { Deliveries } from './deliveries.ts';
 import { DriverCommands } from './driver-commands.ts';
-import { DriverEventsAdapter } from './driver-events-adapter.ts';
-import { DriverEventsHandler } from './driver-events-handler.ts';
+import { DriverEventsAdapter, DriverEventsHandler } from './driver-events-handler.ts';
 import { DriverProxy } from './driver-proxy.ts';
-import { readDriverVersions } from './driver-versions.ts';
 import { Liveness } from './liveness.ts';
 import { LogBuffersRegistry } from './log-buffers-registry.ts';
 import { Registrations } from './registrations.ts';
@@ -316,4 +320,24 @@ export function checkKeepAlive(keepAliveIntervalNs: number, clientLivenessTimeou
         `clientLivenessTimeoutNs=${formatDurationNs(clientLivenessTimeoutNs)}`,
     );
   }
+}
+
+// Reads the versions of the driver.
+
+/** Reads the versions from the system counters. 0 for a driver that does not publish them. */
+function readDriverVersions(counters: CountersReader): DriverVersions {
+  return {
+    controlProtocol: systemCounter(counters, SystemCounterId.CONTROL_PROTOCOL_VERSION),
+    aeron: systemCounter(counters, SystemCounterId.AERON_VERSION),
+  };
+}
+
+/** In an old driver the id may belong to another counter. */
+function systemCounter(counters: CountersReader, counterId: number): number {
+  const isThere =
+    counterId <= counters.maxCounterId &&
+    counters.getCounterState(counterId) === CounterState.ALLOCATED &&
+    counters.getCounterTypeId(counterId) === SYSTEM_COUNTER_TYPE_ID &&
+    counters.getCounterRegistrationId(counterId) === counterId;
+  return isThere ? counters.getCounterValue(counterId) : 0;
 }

@@ -6,10 +6,10 @@
 
 import type { ErrorHandler, IdleStrategy } from '@aeron/core';
 import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic } from '@aeron/core/internal';
-import type { ClientConfig } from '../config/client-options.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
+import type { ClientConfig } from './client-options.ts';
 
 /** Timers are rounded, and can fire a millisecond early. A duty cycle just before its deadline would be in vain. */
 const DEADLINE_MARGIN_NS = 2 * NS_PER_MS;

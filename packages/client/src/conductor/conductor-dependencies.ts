@@ -3,10 +3,10 @@
 
 import type { DriverVersions } from '@aeron/codecs/internal';
 import type { CountersReader } from '@aeron/core';
-import type { ClientConfig } from '../config/client-options.ts';
 import type { DeliveryPort, Publication } from '../publication/publication.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 import type { Callbacks } from './callbacks.ts';
+import type { ClientConfig } from './client-options.ts';
 import type { DriverCommands } from './driver-commands.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 import type { LogBuffersRegistry } from './log-buffers-registry.ts';

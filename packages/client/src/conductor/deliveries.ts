@@ -7,11 +7,11 @@ import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } f
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
+import { checkTimeout } from '../waiting/arguments.ts';
+import { closedError } from '../waiting/client-guard.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
-import { checkTimeout } from './arguments.ts';
-import { closedError } from './client-guard.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { WaitOptions } from './ports.ts';
 
 const DEFAULT_CLOSE_TIMEOUT_NS = 3e9;
 

@@ -10,18 +10,18 @@
 
 import { COMMANDS, ErrorCode, type EventName, NULL_VALUE } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { ClientConfig } from '../config/client-options.ts';
-import type { Counter } from '../counter/counter.ts';
-import { DriverTimeoutError, RegistrationError } from '../errors/client-errors.ts';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { checkTimeout } from './arguments.ts';
+import { checkTimeout } from '../waiting/arguments.ts';
+import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
+import { delay } from '../waiting/delay.ts';
+import { onAbort } from '../waiting/on-abort.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
 import type { Callbacks } from './callbacks.ts';
-import { delay } from './delay.ts';
+import type { ClientConfig } from './client-options.ts';
+import type { Counter } from './counter.ts';
 import type { ClientCommandName, CommandFields, DriverProxy } from './driver-proxy.ts';
-import { onAbort } from './on-abort.ts';
-import type { WaitOptions } from './ports.ts';
 
 /** Time between a temporary refusal and the next attempt. */
 const RETRY_DELAY_MS = 20;

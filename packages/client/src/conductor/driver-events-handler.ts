@@ -3,19 +3,25 @@
  * Acts on what the driver broadcasts: completes the command that an event answers, opens and closes images, and calls the
  * application's handlers. Answers to commands that are not pending in this client are ignored.
  */
-import { ErrorCode, type EventFlyweights, publicationErrorFrame } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
-import { Counter } from '../counter/counter.ts';
-import { ChannelEndpointError, ClientTimeoutError, RegistrationError } from '../errors/client-errors.ts';
+import {
+  ErrorCode,
+  type EventFlyweights,
+  type EventName,
+  eventById,
+  eventFlyweights,
+  publicationErrorFrame,
+} from '@aeron/codecs/internal';
+import { AeronError, isAeronError } from '@aeron/core';
+import { type CopyBroadcastReceiver, type MessageHandler, toError } from '@aeron/core/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters } from '../publication/publication.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription } from '../subscription/subscription.ts';
+import { ChannelEndpointError, ClientTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { Counter } from './counter.ts';
 import { addsResource, type PendingCommand } from './driver-commands.ts';
-import type { EventHandlers } from './driver-events-adapter.ts';
 import { BLOCKED_ADVICE } from './liveness.ts';
 import type { ResourcePort } from './resource-port.ts';
 
@@ -240,4 +246,57 @@ export class DriverEventsHandler implements EventHandlers {
       }
     }
   }
+}
+
+// Receives what the driver broadcasts to its clients, validates each message, and calls the method of the handler for it. Messages
+// of a type that this version does not know are skipped. A malformed message is an error, and skipped.
+//
+// @source aeron-client/DriverEventsAdapter
+
+/** Has a method for each event, with the name of the event. */
+export type EventHandlers = { readonly [Name in EventName]: (event: EventFlyweights[Name]) => void };
+
+export class DriverEventsAdapter {
+  readonly #receiver: CopyBroadcastReceiver;
+  readonly #handlers: EventHandlers;
+  readonly #flyweights = eventFlyweights();
+  #hasLostMessages = false;
+
+  constructor(receiver: CopyBroadcastReceiver, handlers: EventHandlers) {
+    this.#receiver = receiver;
+    this.#handlers = handlers;
+  }
+
+  /** Whether messages were lost. The client must close then, because it no longer knows the state of its resources. */
+  get hasLostMessages(): boolean {
+    return this.#hasLostMessages;
+  }
+
+  /** Whether the driver has sent a message. */
+  get hasNext(): boolean {
+    return this.#receiver.receiver.hasNext;
+  }
+
+  /** Receives at most one message. @returns the number of messages received. */
+  receive(): number {
+    try {
+      return this.#receiver.receive(this.#onMessage);
+    } catch (error) {
+      this.#hasLostMessages ||= isAeronError(error, 'BROADCAST_LAPPED') || isAeronError(error, 'BROADCAST_CORRUPT');
+      throw error;
+    }
+  }
+
+  readonly #onMessage: MessageHandler = (typeId, buffer, offset, length) => {
+    const name = eventById(typeId)?.name;
+    if (name === undefined) {
+      return;
+    }
+    const event = this.#flyweights[name];
+    const problem = event.wrap(buffer, offset).validate(length);
+    if (problem !== undefined) {
+      throw new AeronError('CONTROL_PROTOCOL', `malformed message from the driver: event=${name} ${problem}`);
+    }
+    this.#handlers[name](event as never); // the compiler can't infer that both have the same name
+  };
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes commands into the driver's ring. A command is encoded in a buffer of its own first, so a failed encoding leaves nothing
- * in the ring. The driver answers by broadcast: see driver-events-adapter.ts.
+ * in the ring. The driver answers by broadcast: see driver-events-handler.ts.
  *
  * @source aeron-client/DriverProxy
  */

@@ -16,14 +16,14 @@ import {
 } from '@aeron/codecs/internal';
 import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { AtomicCounter, COMMIT, formatDurationNs, NS_PER_MS, VERSION } from '@aeron/core/internal';
-import type { ClientConfig } from '../config/client-options.ts';
-import { appendToLabel } from '../counter/counter-label.ts';
 import {
   ClientTimeoutError,
   ConductorServiceTimeoutError,
   DriverShutdownError,
   DriverTimeoutError,
-} from '../errors/client-errors.ts';
+} from '../waiting/client-errors.ts';
+import type { ClientConfig } from './client-options.ts';
+import { appendToLabel } from './counter-label.ts';
 import type { DriverProxy } from './driver-proxy.ts';
 
 const DRIVER_HAS_SHUT_DOWN = -1;

@@ -5,7 +5,7 @@
  */
 import { LogBuffers } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
-import type { ClientConfig } from '../config/client-options.ts';
+import type { ClientConfig } from './client-options.ts';
 
 export class LogBuffersRegistry {
   readonly #config: ClientConfig;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { composeVersion, ErrorCode, SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
-import { Counter } from '../counter/counter.ts';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
 import { FakeDriver } from '../testing/fake-driver.ts';
+import { Counter } from './counter.ts';
 
 const CHANNEL = 'aeron:ipc';
 

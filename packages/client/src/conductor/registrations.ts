@@ -5,7 +5,6 @@
  */
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
 import {
   type AvailableImageHandler,
@@ -13,6 +12,7 @@ import {
   type UnavailableImageHandler,
 } from '../subscription/subscription.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { Counter } from './counter.ts';
 import type { PendingCommand } from './driver-commands.ts';
 import type { ClientCommandName } from './driver-proxy.ts';
 import type { Resource, ResourceClass } from './resource-map.ts';

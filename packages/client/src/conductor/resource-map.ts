@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The open resources of a client by registration id, and the refusals that the application has not asked for yet. */
 import { AeronError } from '@aeron/core';
-import type { Counter } from '../counter/counter.ts';
 import { Publication } from '../publication/publication.ts';
 import { Subscription } from '../subscription/subscription.ts';
+import type { Counter } from './counter.ts';
 
 export type Resource = Publication | Subscription | Counter;
 

@@ -4,13 +4,13 @@
 import { channelStatusOf, findLocalSocketAddresses, renumberedCommandsProblem } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { Counter, CounterPort } from '../counter/counter.ts';
 import type { DeliveryPort, Publication, PublicationPort } from '../publication/publication.ts';
 import type { Subscription, SubscriptionPort } from '../subscription/subscription.ts';
+import { checkChannel, idOf } from '../waiting/arguments.ts';
+import type { DestinationChange, WaitOptions } from '../waiting/ports.ts';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
-import { checkChannel, idOf } from './arguments.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import type { DestinationChange, WaitOptions } from './ports.ts';
+import type { Counter, CounterPort } from './counter.ts';
 
 const MAX_REASON_LENGTH = 1023;
 /** How long a log stays mapped after the application has closed its publication or subscription. */

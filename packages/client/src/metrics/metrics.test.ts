@@ -15,7 +15,7 @@ import {
   PeriodicExportingMetricReader,
 } from '@opentelemetry/sdk-metrics';
 import { Registry } from 'prom-client';
-import { DriverDirectory } from '../driver-directory.ts';
+import { DriverDirectory } from '../api/driver-directory.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
 import { FAKE_DIRECTORY, FakeDriver } from '../testing/fake-driver.ts';
 import { COUNTER_FAMILIES } from './counter-families.ts';

@@ -28,7 +28,7 @@ import {
 import type { AtomicBuffer } from '@aeron/core';
 import type { BufferClaim } from './buffer-claim.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
-import type { ReservedValueSupplier } from './message-types.ts';
+import type { ReservedValueSupplier } from './message-parts.ts';
 import { CLOSED } from './offer-result.ts';
 import { Publication } from './publication.ts';
 

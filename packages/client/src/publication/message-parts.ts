@@ -4,7 +4,6 @@ import { checkMessageRange, isInside } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
 import { MAX_UTF8_BYTES_PER_UNIT } from './message-text.ts';
-import type { MessageBytes, MessageParts } from './message-types.ts';
 
 /** @throws AeronError INVALID_ARGUMENT for an unsupported part. */
 export function vectorsOf(parts: MessageParts): readonly DirectBufferVector[] {
@@ -58,3 +57,16 @@ export function checkPacked(buffer: AtomicBuffer, offset: number, messageLength:
   }
   checkMessageRange(buffer.bytes, offset, messageLength * count);
 }
+
+// Types of the messages that an application can offer.
+
+export type { ReservedValueSupplier } from '@aeron/codecs/internal';
+
+/** A message of which a range can be offered. */
+export type MessageRange = AtomicBuffer | Uint8Array | DataView;
+
+/** A whole message. Strings are sent as UTF-8. */
+export type MessageBytes = MessageRange | string;
+
+/** Parts that are sent as one message, in this order. */
+export type MessageParts = readonly (DirectBufferVector | MessageBytes)[];

@@ -8,16 +8,16 @@
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { checkTimeout } from '../conductor/arguments.ts';
-import { closedError } from '../conductor/client-guard.ts';
-import { onAbort } from '../conductor/on-abort.ts';
-import type { ClientPort, WaitOptions } from '../conductor/ports.ts';
+import { checkTimeout } from '../waiting/arguments.ts';
+import { closedError } from '../waiting/client-guard.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
+import { onAbort } from '../waiting/on-abort.ts';
+import type { ClientPort, WaitOptions } from '../waiting/ports.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { DirectBufferVector } from './direct-buffer-vector.ts';
+import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-parts.ts';
 import { vectorOf } from './message-parts.ts';
-import type { MessageBytes, MessageParts, ReservedValueSupplier } from './message-types.ts';
 import { ADMIN_ACTION, errorString, isRetryable, MAX_POSITION_EXCEEDED, offerAdvice } from './offer-result.ts';
 
 const EAGER_ATTEMPTS = 100;

@@ -22,16 +22,16 @@ import {
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
 import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/internal';
-import { closedError } from '../conductor/client-guard.ts';
-import type { ClientPort, DestinationChange, WaitOptions } from '../conductor/ports.ts';
-import { waitFor } from '../streams/wait-for.ts';
+import { closedError } from '../waiting/client-guard.ts';
+import type { ClientPort, DestinationChange, WaitOptions } from '../waiting/ports.ts';
 import type { Turns } from '../waiting/turns.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
+import { waitFor } from '../waiting/waiter.ts';
 import type { BufferClaim } from './buffer-claim.ts';
 import { DirectBufferVector } from './direct-buffer-vector.ts';
+import type { MessageBytes, MessageParts, MessageRange } from './message-parts.ts';
 import { checkPacked, isValidMessage, vectorOf, vectorsOf } from './message-parts.ts';
 import { MessageText } from './message-text.ts';
-import type { MessageBytes, MessageParts, MessageRange } from './message-types.ts';
 import { type OfferOptions, OfferQueue } from './offer-queue.ts';
 import { CLOSED, NOT_CONNECTED, offerAdvice } from './offer-result.ts';
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { allocationPerCall } from '@aeron/core/testing/allocation';
 import { bytes, SubscriptionFixture } from '../testing/subscription-fixture.ts';
-import { ControlledAction } from './controlled-action.ts';
-import { ControlledFragmentAssembler } from './controlled-fragment-assembler.ts';
-import { FragmentAssembler } from './fragment-assembler.ts';
+import {
+  ControlledFragmentAssembler,
+  FragmentAssembler,
+  ImageControlledFragmentAssembler,
+  ImageFragmentAssembler,
+} from './fragment-assemblers.ts';
 import type { BlockHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
-import { ImageControlledFragmentAssembler } from './image-controlled-fragment-assembler.ts';
-import { ImageFragmentAssembler } from './image-fragment-assembler.ts';
+import { ControlledAction } from './handlers.ts';
 
 const TERM_LENGTH = 512 * 1024;
 const MESSAGE_COUNT = TERM_LENGTH / 64;

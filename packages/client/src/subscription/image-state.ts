@@ -5,20 +5,28 @@
  */
 import {
   activeTransportCount,
+  alignFrame,
+  computeTermIdFromPosition,
   consumedStepLength,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_TERM_ID_OFFSET,
   endOfStreamPosition,
+  frameLengthVolatile,
   type Identity,
   identityOfImage,
+  indexByPosition,
+  isImageLog,
   isPublicationRevoked,
   type LogBuffers,
   logTopic,
+  PARTITION_COUNT,
   positionBitsToShift,
+  producerPosition,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
-import type { ImagePort, WaitOptions } from '../conductor/ports.ts';
+import type { ImagePort, WaitOptions } from '../waiting/ports.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
-import { lagAt } from './image-lag.ts';
 
 /** The `Subscription` of an image, without the members that read from it. */
 export interface ImageSubscription {
@@ -212,4 +220,66 @@ export abstract class ImageState {
   [Symbol.for('nodejs.util.inspect.custom')](): string {
     return this.toString();
   }
+}
+
+// How far a subscriber is behind the publisher. Not for the hot path.
+
+/**
+ * Bytes of the stream after `position` that can be read, or can be read as soon as their writers commit them.
+ *
+ * The log of a publication on this machine has a tail that gives the answer. The log of a received image has none: there the
+ * frames are walked up to the first gap.
+ */
+function lagAt(logBuffers: LogBuffers, position: number): number {
+  const { metadata, termLength, initialTermId } = logBuffers;
+  if (isImageLog(metadata)) {
+    return contiguousEnd(logBuffers, position) - position;
+  }
+  return Math.max(0, producerPosition(metadata, termLength, initialTermId) - position);
+}
+
+function contiguousEnd(logBuffers: LogBuffers, position: number): number {
+  const { terms, termLength, initialTermId } = logBuffers;
+  const limit = position + (PARTITION_COUNT - 1) * termLength;
+  let end = position;
+  while (end < limit) {
+    const termBuffer = terms[indexByPosition(end, termLength)] as AtomicBuffer;
+    const offset = end & (termLength - 1);
+    const frameLength = frameLengthVolatile(termBuffer, offset);
+    const termId = termBuffer.getInt32(offset + DATA_HEADER_TERM_ID_OFFSET);
+    const isNew = termId === computeTermIdFromPosition(end, termLength, initialTermId);
+    if (frameLength < DATA_HEADER_BLOCK_LENGTH || frameLength > termLength - offset || !isNew) {
+      break;
+    }
+    end += alignFrame(frameLength);
+  }
+  return end;
+}
+
+// Errors for invalid data in shared memory. The image that reports one stops reading.
+
+/** The properties of an image that its errors contain. */
+export interface NamedImage {
+  readonly sessionId: number;
+  readonly subscriberPositionId: number;
+  readonly termBufferLength: number;
+  readonly filePath: string;
+}
+
+/** A frame is shorter than its header or longer than the rest of its term. */
+export function corruptFrame(image: NamedImage, termOffset: number, frameLength: number): AeronError {
+  return new AeronError(
+    'LOG_BUFFER_CORRUPT',
+    `frame length out of range, the image has stopped: frameLength=${frameLength} termOffset=${termOffset} ` +
+      `termLength=${image.termBufferLength} sessionId=${image.sessionId} file=${image.filePath}`,
+  );
+}
+
+/** A subscriber position is negative, beyond the last possible one, or not aligned to a frame. */
+export function corruptPosition(image: NamedImage, position: number): AeronError {
+  return new AeronError(
+    'LOG_BUFFER_CORRUPT',
+    `invalid subscriber position, the image has stopped: position=${position} ` +
+      `counterId=${image.subscriberPositionId} sessionId=${image.sessionId}`,
+  );
 }

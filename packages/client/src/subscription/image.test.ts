@@ -16,8 +16,8 @@ import { AtomicBuffer, isAeronError } from '@aeron/core';
 import fc from 'fast-check';
 import { MemoryLog } from '../testing/memory-log.ts';
 import { bytes, SubscriptionFixture } from '../testing/subscription-fixture.ts';
-import { ControlledAction } from './controlled-action.ts';
 import type { ControlledFragmentHandler, FragmentHandler } from './handlers.ts';
+import { ControlledAction } from './handlers.ts';
 
 const TERM_LENGTH = 65536;
 const { ABORT, BREAK, COMMIT, CONTINUE } = ControlledAction;

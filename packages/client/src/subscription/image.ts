@@ -22,11 +22,10 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { loadInt32Acquire, storeInt32Release, toError } from '@aeron/core/internal';
-import { ControlledAction } from './controlled-action.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
+import { ControlledAction } from './handlers.ts';
 import { Header } from './header.ts';
-import { corruptFrame, corruptPosition } from './image-errors.ts';
-import { type ImageParameters, ImageState } from './image-state.ts';
+import { corruptFrame, corruptPosition, type ImageParameters, ImageState } from './image-state.ts';
 
 const ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 /** The second word of a frame holds version, flags and, in its upper half, the type. */

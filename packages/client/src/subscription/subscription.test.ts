@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { isAeronError } from '@aeron/core';
 import { bytes, SubscriptionFixture } from '../testing/subscription-fixture.ts';
-import { ControlledAction } from './controlled-action.ts';
+import { ControlledAction } from './handlers.ts';
 
 /** A subscription with a log per session, each with `count` messages of one byte that names the session. */
 function withSessions(sessionCount: number, count: number): SubscriptionFixture {

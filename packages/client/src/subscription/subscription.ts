@@ -10,17 +10,16 @@
 
 import { ChannelUri, NO_CHANNEL_STATUS_ID } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
-import { closedError } from '../conductor/client-guard.ts';
-import type { DestinationChange, ImagePort, WaitOptions } from '../conductor/ports.ts';
-import type { Message } from '../streams/message.ts';
-import { type BatchesOptions, messageBatches } from '../streams/message-batches.ts';
-import { MessageIterator, type MessagesOptions } from '../streams/message-iterator.ts';
-import { MessageReader } from '../streams/message-reader.ts';
-import { Polling, type PollingOptions } from '../streams/polling.ts';
-import { type EventWaitOptions, waitFor } from '../streams/wait-for.ts';
+import { closedError } from '../waiting/client-guard.ts';
+import type { DestinationChange, ImagePort, WaitOptions } from '../waiting/ports.ts';
 import { WakeSource } from '../waiting/wait-schedule.ts';
+import { type EventWaitOptions, waitFor } from '../waiting/waiter.ts';
 import type { BlockHandler, ControlledFragmentHandler, FragmentHandler, RawBlockHandler } from './handlers.ts';
 import type { Image } from './image.ts';
+import type { Message } from './message.ts';
+import { type BatchesOptions, MessageIterator, type MessagesOptions, messageBatches } from './message-iterator.ts';
+import { MessageReader } from './message-reader.ts';
+import { Polling, type PollingOptions } from './polling.ts';
 
 /** Called when a subscription has a new image. Client calls inside the handler fail with REENTRANT_CALL. */
 export type AvailableImageHandler = (image: Image) => void;

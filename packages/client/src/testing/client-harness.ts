@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: a client connected to a fake driver, in a simulated world with virtual time. */
 import { NS_PER_MS } from '@aeron/core/internal';
-import { Aeron } from '../aeron.ts';
-import type { AeronOptions } from '../config/client-options.ts';
+import { Aeron } from '../api/aeron.ts';
+import type { AeronOptions } from '../conductor/client-options.ts';
 import { FAKE_DIRECTORY, FakeDriver } from './fake-driver.ts';
 
 const DEFAULT_LIMIT_MS = 60_000;

@@ -36,7 +36,7 @@ import {
   SYSTEM_COUNTERS,
   SystemCounterId,
 } from '@aeron/codecs/internal';
-import { createLog } from '@aeron/codecs/testing/log-files';
+import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer } from '@aeron/core';
 import {
   BROADCAST_TRAILER_LENGTH,

@@ -22,7 +22,7 @@ import {
   putIsConnected,
   UNFRAGMENTED,
 } from '@aeron/codecs/internal';
-import { createLog } from '@aeron/codecs/testing/log-files';
+import { createLog } from '@aeron/codecs/testing/test-log';
 import type { AtomicBuffer } from '@aeron/core';
 import type { FileMapper } from '@aeron/core/internal';
 

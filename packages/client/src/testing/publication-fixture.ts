@@ -7,7 +7,7 @@ import { LogBufferType, putIsConnected } from '@aeron/codecs/internal';
 import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Publication, PublicationParameters, PublicationPort } from '../publication/publication.ts';
-import { FragmentAssembler } from '../subscription/fragment-assembler.ts';
+import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
 import type { Image } from '../subscription/image.ts';
 import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';

@@ -6,9 +6,9 @@
 
 import { AtomicBuffer } from '@aeron/core';
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import type { DestinationChange, WaitOptions } from '../conductor/ports.ts';
 import { Image } from '../subscription/image.ts';
 import { Subscription, type SubscriptionPort } from '../subscription/subscription.ts';
+import type { DestinationChange, WaitOptions } from '../waiting/ports.ts';
 import { WaitSchedule } from '../waiting/wait-schedule.ts';
 import { MemoryLog, type MemoryLogOptions } from './memory-log.ts';
 

@@ -4,8 +4,8 @@
  * exactly once: its owner takes it, its deadline passes, its signal fires, or its owner fails it.
  */
 import type { Clock, Scheduler } from '@aeron/core/internal';
-import { onAbort } from '../conductor/on-abort.ts';
 import { DeadlineTimer } from './deadline-timer.ts';
+import { onAbort } from './on-abort.ts';
 
 /** The pause between two scans for expired calls, per pending call. It bounds the CPU time of the scans. */
 const SCAN_PAUSE_NS = 1000;

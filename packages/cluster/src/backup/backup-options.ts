@@ -6,12 +6,19 @@ import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ServerDependencies } from '@aeron/core';
 import {
   ConfigurationError,
+  choice,
+  duration,
   type ErrorHandler,
+  fileAccessSetting,
+  integer,
+  list,
   nodePlatform,
   resolveSettings,
   type SettingsOptions,
+  settingsTable,
+  size,
+  text,
 } from '@aeron/core/internal';
-import { clusterBackupSettings } from './backup-settings.ts';
 
 const ENDPOINT = /^[^\s|=]+:\d{1,5}$/;
 const LOCAL_ENDPOINT = /^(localhost|127\.\d+\.\d+\.\d+):/;
@@ -98,3 +105,108 @@ function checkEndpoints(members: readonly string[], catchupEndpoint: string | un
   }
   return own;
 }
+
+// The settings of a backup.
+//
+// @source aeron-cluster/ClusterBackup.Context
+
+/** Every setting of a {@link ClusterBackup}. */
+export const clusterBackupSettings = settingsTable(
+  {
+    clusterConsensusEndpoints: list({
+      property: 'aeron.cluster.consensus.endpoints',
+      default: '',
+      doc: 'The consensus endpoints of the members, as host:port. Required.',
+    }),
+    catchupEndpoint: text({
+      property: 'aeron.cluster.backup.catchup.endpoint',
+      doc: 'Where members send snapshots and log: a host:port of this machine. Port 0 is any free one. Required unless all members are on localhost.',
+    }),
+    catchupChannel: text({
+      property: 'aeron.cluster.backup.catchup.channel',
+      default: 'aeron:udp?alias=backup|cc=cubic|so-sndbuf=512k|so-rcvbuf=512k|rcv-wnd=512k',
+      doc: 'Channel for snapshots and log. It gets catchupEndpoint.',
+    }),
+    consensusChannel: text({
+      property: 'aeron.cluster.consensus.channel',
+      default: 'aeron:udp?term-length=64k',
+      doc: 'Channel on which members answer queries. Without an endpoint it gets a free port at the host of catchupEndpoint.',
+    }),
+    consensusStreamId: integer({
+      property: 'aeron.cluster.consensus.stream.id',
+      default: 108,
+      doc: 'Stream id of queries and answers.',
+    }),
+    logStreamId: integer({
+      property: 'aeron.cluster.log.stream.id',
+      default: 100,
+      doc: 'Stream id of the log, as on the members.',
+    }),
+    sourceType: choice(['ANY', 'LEADER', 'FOLLOWER'], {
+      property: 'aeron.cluster.backup.source.type',
+      default: 'ANY',
+      doc: 'Which member to copy from.',
+    }),
+    initialReplayStart: choice(['BEGINNING', 'LATEST_SNAPSHOT'], {
+      property: 'cluster.backup.initial.replay.start',
+      default: 'BEGINNING',
+      doc: 'Where the log of a new backup begins. The property has no aeron prefix, as in the reference.',
+    }),
+    intervalNs: duration({
+      property: 'aeron.cluster.backup.interval',
+      default: '3600s',
+      min: '1ms',
+      doc: 'How often to ask for new snapshots. The log is copied all the time.',
+    }),
+    responseTimeoutNs: duration({
+      property: 'aeron.cluster.backup.response.timeout',
+      default: '5s',
+      min: '1ms',
+      doc: 'How long to wait for a member before the next one is asked.',
+    }),
+    progressTimeoutNs: duration({
+      property: 'aeron.cluster.backup.progress.timeout',
+      default: '10s',
+      min: '1ms',
+      doc: 'How long the copy of the log may stand still while the member has more.',
+    }),
+    replicationProgressTimeoutNs: duration({
+      property: 'aeron.cluster.replication.progress.timeout',
+      default: '10s',
+      min: '1ms',
+      doc: 'How long the copy of a snapshot may stand still.',
+    }),
+    coolDownIntervalNs: duration({
+      property: 'aeron.cluster.backup.cool.down.interval',
+      default: '30s',
+      doc: 'How long to wait after a failure or an election.',
+    }),
+    clusterId: integer({
+      property: 'aeron.cluster.id',
+      default: 0,
+      doc: 'Tells the counters of backups apart that share a media driver.',
+    }),
+    clusterDirectoryName: text({
+      property: 'aeron.cluster.dir',
+      default: 'aeron-cluster',
+      doc: 'Directory for the recording log. It is created if it does not exist.',
+    }),
+    markFileDirectoryName: text({
+      property: 'aeron.cluster.mark.file.dir',
+      doc: 'Directory of the mark file. Unset: the cluster directory.',
+    }),
+    aeronDirectoryName: text({
+      property: 'aeron.dir',
+      doc: 'Directory of the media driver. Unset: the default directory of this user.',
+    }),
+    fileAccess: fileAccessSetting,
+    errorBufferLength: size({
+      property: 'aeron.cluster.error.buffer.length',
+      default: '1m',
+      min: '1m',
+      max: '1g',
+      doc: 'Length of the error log in the mark file.',
+    }),
+  },
+  'Backup',
+);

@@ -1,9 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
+/** `ClusterBackup`, how it is assembled, and its agent. */
 import { EventEmitter } from 'node:events';
-import { type RunningServer, runServer, threadPlatform } from '@aeron/core/internal';
-import { assembleBackup } from './assemble-backup.ts';
-import type { ClusterBackupEvents, ClusterBackupState } from './backup-dependencies.ts';
-import { type ClusterBackupOptions, planBackup } from './backup-options.ts';
+import { ArchiveError } from '@aeron/archive';
+import { protectRecordings } from '@aeron/archive/internal';
+import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
+import { Aeron } from '@aeron/client';
+import { pollUntil } from '@aeron/client/internal';
+import { clusterEvents, findEvents, NULL_VALUE, ServedDirectory } from '@aeron/codecs/internal';
+import {
+  type Agent,
+  AgentTerminationError,
+  createIdleStrategy,
+  isAeronError,
+  type MarkFile,
+  polling,
+  type RunningServer,
+  runServer,
+  type Server,
+  ServerErrors,
+  startWithMarkFile,
+  threadPlatform,
+  toError,
+} from '@aeron/core/internal';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import {
+  clusterMarkFileOptions,
+  FILE_PAGE_SIZE,
+  linkClusterMarkFile,
+  writeClusterMarkFile,
+} from '../files/cluster-mark-file.ts';
+import { MemberFiles } from '../files/member-files.ts';
+import { clusterCounter } from '../status/cluster-counter-details.ts';
+import type { ClusterCounterName } from '../status/cluster-counters.ts';
+import {
+  type BackupDependencies,
+  CLUSTER_BACKUP_STATES,
+  type ClusterBackupEvents,
+  type ClusterBackupState,
+} from './backup-dependencies.ts';
+import { type BackupPlan, type ClusterBackupOptions, planBackup } from './backup-options.ts';
+import { BackupRound } from './backup-round.ts';
 
 /**
  * Copies the snapshots and the committed log of a cluster, and follows the log. It does not vote and runs no service.
@@ -67,4 +103,196 @@ export class ClusterBackup extends EventEmitter<ClusterBackupEvents> implements 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+// Assembles a backup: mark file, recording log, Aeron client, counters, local archive. A step that fails undoes those
+// before it.
+
+function assembleBackup(plan: BackupPlan, emit: BackupDependencies['emit']): Promise<Server> {
+  const { config, notice, platform, properties } = plan;
+  const { aeronDirectoryName, clusterDirectoryName, errorBufferLength } = config;
+  const facts = { component: 'BACKUP', serviceId: NULL_VALUE, markDirectory: config.markFileDirectoryName } as const;
+  platform.files.createDirectories(clusterDirectoryName);
+  platform.files.createDirectories(facts.markDirectory);
+  const options = clusterMarkFileOptions({ ...facts, errorBufferLength, filePageSize: FILE_PAGE_SIZE, notice });
+  return startWithMarkFile(platform, options, async (markFile) => {
+    linkClusterMarkFile(platform.files, facts, clusterDirectoryName);
+    const errors = new ServerErrors(markFile, platform.clock, plan);
+    const { onError } = errors;
+    const memberFiles = new MemberFiles(platform, clusterDirectoryName, { canRepair: false, onError });
+    const { recordingLog } = memberFiles;
+    const servedDirectory = new ServedDirectory(platform);
+    let aeron: Aeron | undefined;
+    const release = (): void => {
+      servedDirectory.close();
+      memberFiles.close();
+      void aeron?.close();
+      errors.close();
+    };
+    try {
+      const clientName = `cluster-backup clusterId=${config.clusterId}`;
+      aeron = await Aeron.connect({
+        platform,
+        properties,
+        aeronDirectoryName,
+        clientName,
+        useConductorAgentInvoker: true,
+        errorHandler: onError,
+      });
+      errors.counter = await addCounter(aeron, plan, 'BACKUP_ERRORS');
+      const agent = await createAgent({ ...plan, aeron, emit, onError, memberFiles, recordingLog }, markFile);
+      servedDirectory.open(clusterDirectoryName);
+      const close = (): void => {
+        release();
+        markFile.close();
+      };
+      return { agent, idleStrategy: createIdleStrategy('sleep-ms', { initArgs: '1ms' }), onError, close };
+    } catch (error) {
+      release();
+      throw error;
+    }
+  });
+}
+
+async function createAgent(
+  dependencies: Omit<BackupDependencies, 'counters' | 'enter' | 'subscription'>,
+  markFile: MarkFile,
+): Promise<BackupAgent> {
+  const { aeron, config, emit, platform } = dependencies;
+  const counters = {
+    state: await addCounter(aeron, dependencies, 'BACKUP_STATE'),
+    logPosition: await addCounter(aeron, dependencies, 'BACKUP_LIVE_LOG_POSITION'),
+    queryDeadline: await addCounter(aeron, dependencies, 'BACKUP_QUERY_DEADLINE'),
+    snapshots: await addCounter(aeron, dependencies, 'BACKUP_SNAPSHOTS_RETRIEVED'),
+  };
+  const subscription = await aeron.addSubscription(config.consensusChannel, config.consensusStreamId);
+  const archiveConfig = resolveArchiveClientOptions({
+    errorHandler: dependencies.onError,
+    ...dependencies.localOptions,
+    aeron,
+  });
+  const connecting = new AsyncConnect(aeron, archiveConfig);
+  const archive = await pollUntil(aeron, archiveConfig, () => connecting.poll());
+  const protecting = polling(archive, protectRecordings(archive));
+  await pollUntil(aeron, archiveConfig, () => protecting.next().done || undefined);
+  const events = findEvents(clusterEvents, platform);
+  let oldState: ClusterBackupState = 'BACKUP_QUERY';
+  const enter = (newState: ClusterBackupState): void => {
+    events.refresh();
+    if (events.isOn.CLUSTER_BACKUP_STATE_CHANGE) {
+      events.log('CLUSTER_BACKUP_STATE_CHANGE', { memberId: NULL_VALUE, oldState, newState, reason: '' });
+    }
+    oldState = newState;
+    if (!counters.state.isClosed) {
+      counters.state.set(CLUSTER_BACKUP_STATES[newState]);
+    }
+    emit('state', newState);
+  };
+  writeHeader(dependencies, markFile, archiveConfig.settings.controlRequestStreamId);
+  markFile.signalReady(CLUSTER_PROTOCOL_VERSION, platform.clock.epochMs());
+  return new BackupAgent({ ...dependencies, counters, enter, subscription }, archive, () =>
+    markFile.updateActivity(platform.clock.epochMs()),
+  );
+}
+
+function addCounter(aeron: Aeron, { config }: BackupPlan, name: ClusterCounterName) {
+  const details = clusterCounter(name, config.clusterId);
+  return aeron.addCounter(details.typeId, details);
+}
+
+function writeHeader({ config }: BackupPlan, markFile: MarkFile, archiveStreamId: number): void {
+  writeClusterMarkFile(markFile, 'BACKUP', {
+    archiveStreamId,
+    serviceStreamId: NULL_VALUE,
+    consensusModuleStreamId: NULL_VALUE,
+    ingressStreamId: NULL_VALUE,
+    memberId: NULL_VALUE,
+    serviceId: NULL_VALUE,
+    errorBufferLength: config.errorBufferLength,
+    clusterId: config.clusterId,
+    aeronDirectory: config.aeronDirectoryName,
+    controlChannel: '',
+    ingressChannel: '',
+    serviceName: '',
+    authenticator: '',
+    servicesClusterDir: '',
+  });
+}
+
+// The agent of a backup: one round after the other, with a cool-down in between.
+//
+// @source aeron-cluster/ClusterBackupAgent
+
+const HEARTBEAT_INTERVAL_NS = 1_000_000_000;
+
+class BackupAgent implements Agent {
+  readonly roleName = 'cluster-backup';
+  readonly #dependencies: BackupDependencies;
+  readonly #archive: ArchiveSession;
+  readonly #heartbeat: () => void;
+  #round: BackupRound | undefined;
+  #roundCount = 0;
+  #roundAtNs = 0;
+  #heartbeatAtNs = 0;
+
+  constructor(dependencies: BackupDependencies, archive: ArchiveSession, heartbeat: () => void) {
+    this.#dependencies = dependencies;
+    this.#archive = archive;
+    this.#heartbeat = heartbeat;
+  }
+
+  doWork(): number {
+    const { aeron, platform } = this.#dependencies;
+    const nowNs = platform.clock.nanoTime();
+    const workCount = (aeron.conductorAgentInvoker?.invoke() ?? 0) + this.#archive.poll();
+    if (aeron.isClosed || this.#archive.state !== 'CONNECTED') {
+      throw new AgentTerminationError(`the ${aeron.isClosed ? 'media driver' : 'archive'} of the backup is gone`);
+    }
+    if (nowNs >= this.#heartbeatAtNs) {
+      this.#heartbeatAtNs = nowNs + HEARTBEAT_INTERVAL_NS;
+      this.#heartbeat();
+    }
+    try {
+      if (nowNs >= this.#roundAtNs) {
+        this.#round ??= new BackupRound(this.#dependencies, this.#archive, this.#nextEndpoints());
+        this.#round.poll();
+      }
+    } catch (error) {
+      this.#reset(toError(error), nowNs);
+    }
+    return workCount;
+  }
+
+  onClose(): void {
+    this.#dependencies.enter('CLOSED');
+    this.#round?.close();
+    this.#archive.close();
+  }
+
+  /** Each round begins with another member, so that one which answers but can't deliver does not block the backup. */
+  #nextEndpoints(): string[] {
+    const endpoints = this.#dependencies.config.clusterConsensusEndpoints;
+    const first = this.#roundCount++ % endpoints.length;
+    return [...endpoints.slice(first), ...endpoints.slice(0, first)];
+  }
+
+  #reset(error: Error, nowNs: number): void {
+    const { config, emit, enter, onError } = this.#dependencies;
+    if (isDiskFailure(error)) {
+      throw new AgentTerminationError(`the backup can't write: ${error.message}`, { cause: error });
+    }
+    const round = this.#round;
+    this.#round = undefined;
+    this.#roundAtNs = nowNs + config.coolDownIntervalNs;
+    onError(error);
+    round?.close();
+    enter('RESET_BACKUP');
+    emit('possibleFailure', error);
+  }
+}
+
+function isDiskFailure(error: Error): boolean {
+  return error instanceof ArchiveError
+    ? error.errorCode === 'STORAGE_SPACE'
+    : isAeronError(error) && ['STORAGE_SPACE', 'FILE_ACCESS'].includes(error.code);
 }

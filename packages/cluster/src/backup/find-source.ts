@@ -1,12 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds a member to copy from. */
 
-import type { BackupResponseFields } from '@aeron/codecs/cluster';
-import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
+import {
+  type Aeron,
+  type CredentialsSupplier,
+  FragmentAssembler,
+  NULL_CREDENTIALS,
+  type Publication,
+  type Subscription,
+} from '@aeron/client';
+import { addPublication } from '@aeron/client/internal';
+import { type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, NS_PER_MS, type Task, toError, until, within } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import { MessageWriter } from '../protocol/message-writer.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
-import { queryBackup } from './query-backup.ts';
 
 export interface BackupSource {
   /** The endpoint as it is written in the settings. */
@@ -55,4 +66,95 @@ function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSo
   }
   dependencies.emit('response', memberId, leaderMemberId, clusterMembers);
   return { endpoint, member, response };
+}
+
+// Asks one member for its log, its last leadership term and a set of snapshots.
+
+const FRAGMENT_LIMIT = 10;
+
+export interface BackupQuery {
+  readonly aeron: Aeron;
+  /** The channel to the member's consensus endpoint. */
+  readonly channel: string;
+  readonly streamId: number;
+  /** Receives the answer. The query polls it, and drops all other messages. */
+  readonly subscription: Subscription;
+  /** The channel on which the member reaches `subscription`. */
+  readonly responseChannel: string;
+  readonly timeoutNs: number;
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+  /** Asks for the newest snapshots up to this position. By default for the newest of all. */
+  readonly logPosition?: number | undefined;
+}
+
+/** @throws AeronError TIMEOUT if the member is down or in an election; CLUSTER if it refuses. */
+function* queryBackup(query: BackupQuery): Task<BackupResponseFields> {
+  const { aeron, channel, streamId, timeoutNs } = query;
+  const { clock } = aeron.platform;
+  const pending = addPublication(aeron, channel, streamId);
+  const problem = `the member did not answer the backup query: channel=${channel}`;
+  try {
+    const publication = yield* until('ADD_PUBLICATION', () => pending.poll(clock.nanoTime()));
+    return yield* within(clock, timeoutNs, problem, exchange(query, publication));
+  } finally {
+    pending.cancel();
+  }
+}
+
+function* exchange(query: BackupQuery, publication: Publication): Task<BackupResponseFields> {
+  const { aeron, subscription, responseChannel, credentialsSupplier = NULL_CREDENTIALS } = query;
+  const writer = new MessageWriter();
+  let correlationId = aeron.nextCorrelationId();
+  const fields = {
+    correlationId,
+    responseChannel,
+    responseStreamId: subscription.streamId,
+    version: CLUSTER_PROTOCOL_VERSION,
+    logPosition: query.logPosition ?? Number.MAX_SAFE_INTEGER,
+    encodedCredentials: credentialsSupplier.encodedCredentials(),
+  };
+  yield* until('SEND_QUERY', () => writer.send(publication, 'BackupQuery', fields) || undefined);
+  for (;;) {
+    const answer = yield* nextAnswer(query, correlationId);
+    if (!('encodedChallenge' in answer)) {
+      return answer;
+    }
+    correlationId = aeron.nextCorrelationId();
+    const encodedCredentials = credentialsSupplier.onChallenge(answer.encodedChallenge);
+    const response = { correlationId, clusterSessionId: answer.clusterSessionId, encodedCredentials };
+    yield* until('ANSWER_CHALLENGE', () => writer.send(publication, 'ChallengeResponse', response) || undefined);
+  }
+}
+
+type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
+
+function* nextAnswer({ channel, subscription }: BackupQuery, correlationId: number): Task<Answer> {
+  let answer: Answer | Error | undefined;
+  const take = (message: { readonly correlationId: number | bigint; toObject(): Answer }): void => {
+    answer = message.correlationId === correlationId ? message.toObject() : answer;
+  };
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
+    BackupResponse: take,
+    Challenge: take,
+    SessionEvent: (event) => {
+      if (event.correlationId === correlationId) {
+        answer = new AeronError('CLUSTER', `the member refused the backup query: channel=${channel}: ${event.detail}`);
+      }
+    },
+  });
+  const assembler = new FragmentAssembler((buffer, offset, length) => {
+    try {
+      router.route(buffer, offset, length, undefined);
+    } catch (error) {
+      answer ??= toError(error);
+    }
+  });
+  const result = yield* until('AWAIT_ANSWER', () => {
+    subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
+    return answer;
+  });
+  if (result instanceof Error) {
+    throw result;
+  }
+  return result;
 }

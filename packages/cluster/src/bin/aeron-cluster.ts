@@ -11,13 +11,13 @@ import { fileURLToPath } from 'node:url';
 import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
 import { formatClusterMembers } from '../config/cluster-members.ts';
-import { consoleText } from '../console-text.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
-import { answerProbes } from '../launcher/health/answer-probes.ts';
+import { answerProbes } from '../launcher/health-server.ts';
 import { limitHeapGrowth } from '../launcher/heap-growth.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
+import { consoleText } from '../protocol/console-text.ts';
 
 const settings = settingsTable({
   parts: list({

@@ -4,12 +4,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { runProgram } from '@aeron/core/program';
-import { clusterBackupSettings } from '../backup/backup-settings.ts';
+import { clusterBackupSettings } from '../backup/backup-options.ts';
 import { parentOutput, runInChild } from '../launcher/separate-output.ts';
 import { ClusterTool, usageText } from '../tools/cluster-tool.ts';
 import { commandHelp } from '../tools/commands.ts';
-import { FAILURE } from '../tools/tool-call.ts';
-import { clusterToolSettings, TOOL_OPTIONS } from '../tools/tool-settings.ts';
+import { clusterToolSettings, FAILURE, TOOL_OPTIONS } from '../tools/tool-call.ts';
 
 /** They run the user's handlers, which may log to standard output. */
 const REPLAYING_COMMANDS = ['inspect', 'compare'];

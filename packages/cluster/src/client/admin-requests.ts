@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The requests of a client to the leader itself: for a snapshot, and about the members. */
 import { AeronError, type Clock } from '@aeron/core/internal';
-import type { MemberReport, MemberRequest } from '../member-request.ts';
+import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
-import type { ClusterAdminResponse } from './egress/egress-listener.ts';
+import type { ClusterAdminResponse } from './egress-stream.ts';
 
 /** A change takes one or two elections, and may wait for another change. */
 const MEMBERS_TIMEOUT_MS = 30_000;

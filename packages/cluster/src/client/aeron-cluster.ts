@@ -32,20 +32,20 @@ import {
   SessionKeepAliveFlyweight,
 } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
-import { checkLength, type MemberRequest, memberRequestFields } from '../member-request.ts';
-import { MessageWriter } from '../message-writer.ts';
-import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
+import { MessageWriter } from '../protocol/message-writer.ts';
+import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
   resolveClusterClientOptions,
-} from './config/cluster-client-options.ts';
-import { parseEndpoints } from './config/ingress-endpoints.ts';
-import { AsyncConnect, type OpenedSession } from './connect/async-connect.ts';
-import { IngressMembers, withEndpoints } from './connect/ingress-members.ts';
-import { MemberIngress } from './connect/member-ingress.ts';
-import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress/egress-listener.ts';
-import { EgressStream } from './egress/egress-stream.ts';
+} from './cluster-client-options.ts';
+import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress-stream.ts';
+import { EgressStream } from './egress-stream.ts';
+import { parseEndpoints } from './ingress-endpoints.ts';
+import { IngressMembers, withEndpoints } from './ingress-members.ts';
+import { MemberIngress } from './member-ingress.ts';
 
 const STATES = {
   CONNECTED: ['AWAIT_NEW_LEADER', 'AWAIT_NEW_LEADER_CONNECTION', 'CLOSED'],

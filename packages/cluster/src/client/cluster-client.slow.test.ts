@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { ScriptedMember } from '../testing/scripted-member.ts';
+import { ScriptedMember } from '../testing/scripted-peers.ts';
 import { ClusterClient, type ClusterConnectOptions } from './cluster-client.ts';
 
 describe('a ClusterClient', () => {

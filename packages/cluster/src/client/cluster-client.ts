@@ -18,20 +18,20 @@ import {
 } from '@aeron/client';
 import { OfferQueue, ownAeronOptions, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
 import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { ClusterMemberInfo, MemberRequest } from '../member-request.ts';
+import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
-import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
   resolveClusterClientOptions,
-} from './config/cluster-client-options.ts';
-import { type ConnectTurn, connectTurnsOf } from './connect/connect-turns.ts';
-import { ClusterMessage } from './egress/egress-stream.ts';
+} from './cluster-client-options.ts';
+import type { SessionLossCause } from './cluster-link.ts';
+import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
+import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
+import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
-import { type Envelope, PendingRequests, type RequestLimits } from './requests/pending-requests.ts';
-import type { RequestKey } from './requests/request-list.ts';
-import type { SessionLossCause } from './session-loss.ts';
+import type { RequestKey } from './pending-requests.ts';
+import { type Envelope, PendingRequests, type RequestLimits } from './pending-requests.ts';
 
 /** A session with the leader of a cluster. */
 export interface ClusterSessionFacts {

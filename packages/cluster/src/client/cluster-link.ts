@@ -3,17 +3,15 @@
  * Keeps a session with a cluster open: sends keep-alives, and opens a new session when it is lost. It works only while
  * `poll` is called.
  */
-
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
-import type { SessionName } from '../state/replaced-session.ts';
+import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
-import type { ClusterClientConfig } from './config/cluster-client-options.ts';
-import { AsyncConnect, type OpenedSession } from './connect/async-connect.ts';
-import type { ConnectTurn } from './connect/connect-turns.ts';
-import { withEndpoints } from './connect/ingress-members.ts';
-import type { EgressListener } from './egress/egress-listener.ts';
-import { inferLossCause, type SessionLossCause } from './session-loss.ts';
+import { AsyncConnect, type OpenedSession } from './async-connect.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import type { ConnectTurn } from './connect-turns.ts';
+import type { EgressListener } from './egress-stream.ts';
+import { withEndpoints } from './ingress-members.ts';
 
 /** Pause after a service has closed the session. It doubles as long as sessions last less than the longest pause. */
 const FIRST_BACK_OFF_NS = 200_000_000;
@@ -207,4 +205,32 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#session = new AeronCluster(this.aeron, this.#config, this.#listener, opened);
     this.#listener.onConnected(cause);
   }
+}
+
+// The cause of a lost session. While the cluster is silent all causes look the same, so only the next session tells
+// them apart.
+
+/**
+ * The reason why the last session was lost.
+ *
+ * - `CLUSTER_RESTARTED`: the leader has started since then. A leader of the reference does not tell that, and gives
+ *   `LEADER_CHANGED`.
+ * - `LEADER_CHANGED`: there was an election, and the new leader did not reach the client in time.
+ * - `CONNECTION_LOST`: the leader is the same. The network has failed, or this process was silent for too long.
+ * - `CLOSED_BY_SERVICE`: a service has closed the session.
+ * - `DRIVER_LOST`: the client has lost its own media driver.
+ */
+export type SessionLossCause =
+  | 'CLUSTER_RESTARTED'
+  | 'LEADER_CHANGED'
+  | 'CONNECTION_LOST'
+  | 'CLOSED_BY_SERVICE'
+  | 'DRIVER_LOST';
+
+/** @param lastTermId the last term that the lost session knew. */
+function inferLossCause(lastTermId: number, { detail, leadershipTermId }: OpenedSession): SessionLossCause {
+  if (firstTermIdOf(detail) > lastTermId || leadershipTermId < lastTermId) {
+    return 'CLUSTER_RESTARTED';
+  }
+  return leadershipTermId === lastTermId ? 'CONNECTION_LOST' : 'LEADER_CHANGED';
 }

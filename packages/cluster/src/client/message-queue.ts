@@ -3,7 +3,7 @@
  * Messages for one `for await` loop. It holds a few of them. While it is full the client reads no further, so that flow
  * control reaches the cluster.
  */
-import type { ClusterMessage } from './egress/egress-stream.ts';
+import type { ClusterMessage } from './egress-stream.ts';
 
 const CAPACITY = 64;
 const READ_AHEAD_COUNT = 8192;

@@ -18,14 +18,12 @@ import {
   type SettingsRule,
   type SettingsSources,
 } from '@aeron/core/internal';
-import type { AppVersionValidator } from './app-version.ts';
 import { channelSettings } from './channel-settings.ts';
 import { type ClusterMember, endpointProblem, formatEndpoints, parseClusterMembers } from './cluster-members.ts';
 import { directorySettings } from './directory-settings.ts';
-import { electionSettings } from './election-settings.ts';
-import { operatingSettings } from './operating-settings.ts';
+import { electionSettings, operatingSettings, standbySettings } from './member-settings.ts';
 import { sessionSettings } from './session-settings.ts';
-import { standbySettings } from './standby-settings.ts';
+import type { AppVersionValidator } from './versions.ts';
 
 /** Every setting of the consensus module, in the order of the documentation. */
 export const consensusModuleSettings = joinSettings(

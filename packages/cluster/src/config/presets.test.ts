@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { archiveSettings } from '@aeron/archive/internal';
 import { parseProperties, resolveSettings, type SettingsTable } from '@aeron/core/internal';
 import { driverSettings } from '@aeron/driver/internal';
-import { containerSettings } from '../service/config/container-settings.ts';
+import { containerSettings } from '../service/container-settings.ts';
 import { consensusModuleSettings } from './consensus-module-config.ts';
 
 const TABLES: readonly SettingsTable[] = [driverSettings, archiveSettings, consensusModuleSettings, containerSettings];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DiskRace } from './leader-fitness.ts';
+import { DiskRace } from './roles.ts';
 
 const BURST_LENGTH = 1000;
 const OWN_MS = 2000;

@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The state of one member, and its pending effects. The rules of each state change it through its methods. `votes` and
- * `log` guard what safety depends on; invariants.ts checks the whole after each step.
+ * `log` guard what safety depends on; consensus-rules.ts checks the whole after each step.
  */
-
 import { assert, fail } from '@aeron/core/internal';
-import { MEMBER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { Backoff } from './backoff.ts';
+import type { ConflictingSuffix } from './compare-with-leader.ts';
 import { type Configuration, foundingConfiguration, type Voters, votersOf } from './configuration.ts';
 import type { Effect } from './effects.ts';
-import { electionStates } from './election/transitions.ts';
 import { FailureDetector } from './failure-detector.ts';
 import type { LocalStatus } from './inputs.ts';
-import { LogState } from './log-state.ts';
-import type { LogTerm } from './log-terms.ts';
+import { type LogTerm, LogTerms, type ReadonlyLogTerms } from './log-terms.ts';
 import type { ConsensusSettings, RecoveredState } from './member-setup.ts';
 import { type CanvassPosition, type LeadershipTransfer, type MemberMessage, NULL_VALUE } from './messages.ts';
 import { ModuleStatus } from './module-status.ts';
 import { Peers } from './peers.ts';
+import type { LogEnd } from './quorum.ts';
 import { Elector, type Follower, Leader, Progress } from './roles.ts';
-import type { ElectionState } from './states.ts';
-import { Votes } from './votes.ts';
+import { type ElectionState, electionStates } from './states.ts';
 
 export class Member {
   readonly settings: ConsensusSettings;
@@ -292,5 +290,142 @@ export class Member {
       ids.filter((id) => id !== memberId),
       this.#voters.ids,
     );
+  }
+}
+
+// The terms in which a member has voted, and what those votes promise. None of the terms ever falls.
+
+export class Votes {
+  readonly #effects: Effect[];
+  #termId: number;
+  #memberId = NULL_VALUE;
+  #promisedTermId: number;
+  #latestTermId: number;
+
+  /** The disk does not say who got the last vote, so after a start it counts as a promise. */
+  constructor(termId: number, effects: Effect[]) {
+    this.#effects = effects;
+    this.#termId = termId;
+    this.#promisedTermId = termId;
+    this.#latestTermId = termId;
+  }
+
+  /** Last term in which this member voted or campaigned. It is on disk. */
+  get termId(): number {
+    return this.#termId;
+  }
+
+  /** The member that got that vote; -1 after a restart. */
+  get memberId(): number {
+    return this.#memberId;
+  }
+
+  /** The member follows no leader of an earlier term. */
+  get promisedTermId(): number {
+    return this.#promisedTermId;
+  }
+
+  /** Latest term that anybody has mentioned. */
+  get latestTermId(): number {
+    return this.#latestTermId;
+  }
+
+  observe(termId: number): void {
+    this.#latestTermId = Math.max(this.#latestTermId, termId);
+  }
+
+  /** Stores the vote before any later effect. A vote that is not on disk could be given twice. */
+  cast(candidateTermId: number, candidateMemberId: number, logPosition: number): void {
+    assert(candidateTermId > this.#termId, `second vote in a term: candidateTermId=${candidateTermId}`);
+    this.#termId = candidateTermId;
+    this.#memberId = candidateMemberId;
+    this.observe(candidateTermId);
+    this.#effects.push({ type: 'storeCandidateTerm', candidateTermId, logPosition });
+  }
+
+  /**
+   * Makes the last vote binding, because it may have elected a leader. Only a vote for its own lost candidacy is not
+   * binding.
+   */
+  promise(): void {
+    this.#promisedTermId = this.#termId;
+  }
+}
+
+// The terms and positions of a member's log. Only `close` shortens it.
+//
+//     commitPosition ≤ quorumPosition ≤ appendPosition
+
+/** Its owner holds it as `Readonly`, so only these methods change it. */
+class LogState {
+  readonly terms: ReadonlyLogTerms;
+  /** The position up to which the log is recorded. */
+  appendPosition: number;
+  /** The member knows that its log is committed up to here. Never falls. */
+  quorumPosition: number;
+  /** The module has applied the log up to here, and the services may. Never falls. */
+  commitPosition: number;
+  /** A `closeLog` is running, so the end of the log is not known. */
+  isClosing = false;
+  readonly #effects: Effect[];
+  readonly #terms: LogTerms;
+
+  constructor({ appendPosition, commitPosition, quorumPosition = 0, terms }: RecoveredState, effects: Effect[]) {
+    this.#effects = effects;
+    this.terms = this.#terms = new LogTerms(terms);
+    this.appendPosition = appendPosition;
+    this.quorumPosition = Math.max(commitPosition, quorumPosition);
+    this.commitPosition = commitPosition;
+  }
+
+  get end(): LogEnd {
+    return { logLeadershipTermId: this.#terms.lastTermId, logPosition: this.appendPosition };
+  }
+
+  /** @returns whether the log has grown. */
+  recordTo(position: number): boolean {
+    const hasGrown = position > this.appendPosition;
+    this.appendPosition = Math.max(this.appendPosition, position);
+    return hasGrown;
+  }
+
+  /** A quorum has the leader's log up to `position`. This log must be a prefix of that one. */
+  confirmTo(position: number): void {
+    this.quorumPosition = Math.max(this.quorumPosition, Math.min(position, this.appendPosition));
+  }
+
+  commitTo(position: number): void {
+    this.commitPosition = Math.max(this.commitPosition, position);
+  }
+
+  /** Stores the term before any later effect. */
+  storeTerm(term: LogTerm, configuration?: Configuration): void {
+    assert(term.termBaseLogPosition === this.appendPosition, 'a term must begin at the end of the log');
+    this.#terms.add(term);
+    this.#effects.push({ type: 'storeTerm', ...term, ...(configuration && { configuration }) });
+  }
+
+  close(suffix?: ConflictingSuffix): void {
+    if (suffix !== undefined) {
+      assert(suffix.position >= this.quorumPosition, `committed entries must stay: position=${suffix.position}`);
+      this.#terms.removeAfter(suffix.leadershipTermId);
+      this.appendPosition = suffix.position;
+    }
+    this.isClosing = true;
+    this.#effects.push({
+      type: 'closeLog',
+      commitPosition: this.commitPosition,
+      truncatePosition: suffix?.position ?? NULL_VALUE,
+      truncateTermId: suffix?.leadershipTermId ?? NULL_VALUE,
+    });
+  }
+
+  onClosed(appendPosition: number): void {
+    assert(
+      appendPosition >= this.appendPosition,
+      `the archive has lost recorded entries: stopPosition=${appendPosition} recorded=${this.appendPosition}`,
+    );
+    this.isClosing = false;
+    this.appendPosition = appendPosition;
   }
 }

@@ -9,7 +9,7 @@ export class Peer {
   log: LogEnd | undefined;
   /** End of its log, as last reported in any election since this member started. */
   lastLog: LogEnd | undefined;
-  /** Whether it is known to run the reference implementation. See election/reference-peers.ts. */
+  /** Whether it is known to run the reference implementation. See consensus/reference-peers.ts. */
   isReference = false;
   /** Its answer to this member's candidacy. */
   vote: boolean | undefined;

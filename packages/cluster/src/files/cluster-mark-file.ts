@@ -27,7 +27,7 @@ import {
   SCHEMA_ID_OFFSET,
   updateMarkFileLink,
 } from '@aeron/core/internal';
-import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 
 /** The kind of component that owns a mark file. */
 export type ClusterComponent = 'CONSENSUS_MODULE' | 'CONTAINER' | 'BACKUP';

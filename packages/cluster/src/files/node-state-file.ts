@@ -14,7 +14,7 @@ import {
 } from '@aeron/codecs/cluster';
 import { majorVersion } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
-import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 
 export const NODE_STATE_FILE_NAME = 'node-state.dat';
 export const NODE_STATE_FILE_LENGTH = 1024 * 1024;

@@ -6,15 +6,20 @@
  *
  * @source aeron-cluster/ClusteredMediaDriver
  */
-
 import { Archive } from '@aeron/archive';
 import { archiveSettings } from '@aeron/archive/internal';
-import { ConfigurationError, type ErrorHandler } from '@aeron/core';
+import { type Agent, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
+  type AgentInvoker,
   createIdleStrategy,
+  type Duty,
+  type FileMapper,
+  type MappedFile,
   nodePlatform,
   resolveSettings,
   runAgent,
+  Schedule,
+  type ScheduleDependencies,
   type ThreadPlatform,
   threadPlatform,
 } from '@aeron/core/internal';
@@ -22,12 +27,9 @@ import { MediaDriver, platformOptions, resolveDriverConfig } from '@aeron/driver
 import { resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { directorySettings } from '../config/directory-settings.ts';
 import { ConsensusModule } from '../module/consensus-module.ts';
-import { NodeAgent } from './node-agent.ts';
 import { type NodeSources, SNAPSHOT_DEFAULTS, withDefaults, withNodeDefaults } from './node-defaults.ts';
-import { endingOnlyByFailure, startRestartable } from './restartable.ts';
 import { startServiceThread } from './service-thread.ts';
-import { sharedLogMapper } from './shared-log-mapper.ts';
-import { closeInReverse, type Part, startParts } from './start-parts.ts';
+import { closeInReverse, endingOnlyByFailure, type Part, startParts, startRestartable } from './start-parts.ts';
 
 export const NODE_PARTS = ['driver', 'archive', 'module', 'service'] as const;
 
@@ -203,4 +205,85 @@ class NodeLauncher {
     }
     return this.#has('module') ? endingOnlyByFailure(thread) : thread;
   }
+}
+
+// Runs the parts of a node in one thread, as stages of one schedule. So a message goes from the socket to the log, to
+// the disk and into a report without a context switch, and a part without work is not visited.
+
+const STAGES = { driver: 0, archive: 1, module: 2 };
+/**
+ * The module works off a backlog before the others get their turn. Their system calls cost about the same for a short
+ * batch and a long one.
+ */
+const MODULE_CYCLES = 16;
+const BACKLOG_WORK_COUNT = 10;
+
+export class NodeAgent implements Agent {
+  readonly roleName = 'cluster-node';
+  readonly schedule: Schedule;
+  /** The parts await promises while they start. */
+  needsEventLoop = true;
+
+  constructor(ports: ScheduleDependencies) {
+    this.schedule = new Schedule(ports);
+  }
+
+  /** The part runs until its agent closes. The module comes last, and can be added again after that. */
+  add(part: keyof typeof STAGES, invoker: AgentInvoker): void {
+    const cycles = part === 'module' ? MODULE_CYCLES : 1;
+    const doWork = (): number => {
+      let total = 0;
+      for (let i = 0, count = BACKLOG_WORK_COUNT; i < cycles && count >= BACKLOG_WORK_COUNT; i++) {
+        count = invoker.invoke();
+        total += count;
+      }
+      if (total === 0 && invoker.isClosed) {
+        duty.close();
+      }
+      return total;
+    };
+    const duty: Duty = this.schedule.add({ doWork }, { stage: STAGES[part], inner: invoker.agent.schedule });
+    this.needsEventLoop &&= part !== 'module';
+  }
+
+  doWork(): number {
+    return this.schedule.doWork();
+  }
+}
+
+// Driver, archive and module of a node run in one thread, and map the same log buffers. With one mapping for all, each
+// page is faulted in and counted as resident once. A path names one log as long as the node's own driver lives.
+
+export function sharedLogMapper(mapper: FileMapper): FileMapper {
+  const logs = new Map<string, { readonly file: MappedFile; readonly users: Set<MappedFile> }>();
+  return {
+    name: mapper.name,
+    create: (path, length, options) => mapper.create(path, length, options),
+    map(path, options) {
+      if (!path.endsWith('.logbuffer') || options.offset !== undefined || options.length !== undefined) {
+        return mapper.map(path, options);
+      }
+      const log = logs.get(path) ?? { file: mapper.map(path, { access: 'read-write' }), users: new Set() };
+      const { file, users } = log;
+      const user: MappedFile = {
+        path,
+        length: file.length,
+        memoryOffset: file.memoryOffset,
+        get memory() {
+          return file.memory;
+        },
+        sync: () => file.sync(),
+        discard: (offset, length) => file.discard(offset, length),
+        unmap() {
+          if (users.delete(user) && users.size === 0) {
+            logs.delete(path);
+            file.unmap();
+          }
+        },
+      };
+      logs.set(path, log);
+      users.add(user);
+      return user;
+    },
+  };
 }

@@ -13,7 +13,7 @@ import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/client/service-client.ts';
 import type { Shape } from '../typed/definition/shape.ts';
 import type { Definition } from '../typed/service-definition.ts';
-import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
+import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
 const EVENT_BATCH_LENGTH = 64 * 1024;

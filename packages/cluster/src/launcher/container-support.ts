@@ -3,7 +3,7 @@
 
 import { ConfigurationError, nodePlatform } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall } from '@aeron/core/program';
-import { examineConfig, formatFinding } from './doctor/config-doctor.ts';
+import { examineConfig, formatFinding } from './config-doctor.ts';
 
 type Call = Pick<ProgramCall, 'arguments' | 'sources'>;
 

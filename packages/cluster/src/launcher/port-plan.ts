@@ -4,7 +4,9 @@
  *
  * @source aeron-samples/ClusterConfig
  */
-import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
+
+import { ConfigurationError } from '@aeron/core';
+import { boundEndpoints, type ClusterMember, memberAt, PORT_COUNT } from '../config/cluster-members.ts';
 
 export const DEFAULT_BASE_PORT = 9000;
 
@@ -13,4 +15,24 @@ const PORTS_PER_MEMBER = 100;
 /** @param hosts name or address of each member, by its id. They may be the same. */
 export function planMembers(hosts: readonly string[], basePort = DEFAULT_BASE_PORT): readonly ClusterMember[] {
   return hosts.map((host, id) => memberAt(id, `${host}:${basePort + PORTS_PER_MEMBER * id}`));
+}
+
+// The members of a typed service, from one address each.
+
+export const DEFAULT_ADDRESS = `localhost:${DEFAULT_BASE_PORT}`;
+
+/**
+ * @param peers `host:port` of each member, by its id. It uses the five ports above that one.
+ * @throws ConfigurationError.
+ */
+export function membersOf(peers: readonly string[]): ClusterMember[] {
+  if (!Array.isArray(peers) || peers.length === 0) {
+    throw new ConfigurationError(`peers must be an array with the address of each member: peers=${peers}`);
+  }
+  const members = peers.map((peer, id) => memberAt(id, String(peer)));
+  const endpoints = members.flatMap(boundEndpoints);
+  if (new Set(endpoints).size < endpoints.length) {
+    throw new ConfigurationError(`each member needs the ${PORT_COUNT} ports above its own: peers=${peers.join()}`);
+  }
+  return members;
 }

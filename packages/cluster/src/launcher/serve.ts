@@ -11,8 +11,8 @@ import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform } from '@aeron/core/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
-import { consoleText } from '../console-text.ts';
 import { readCopies } from '../files/member-record.ts';
+import { consoleText } from '../protocol/console-text.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import type { ServiceClient } from '../typed/client/service-client.ts';
 import type { Shape } from '../typed/definition/shape.ts';
@@ -20,14 +20,13 @@ import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
-import { answerProbes } from './health/answer-probes.ts';
+import { answerProbes } from './health-server.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { SNAPSHOT_DEFAULTS } from './node-defaults.ts';
 import { startNodeThread } from './node-thread.ts';
-import { DEFAULT_ADDRESS, membersOf } from './peers.ts';
-import { startRestartable } from './restartable.ts';
-import { closeInReverse, type Part } from './start-parts.ts';
+import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
+import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
 
 const DEFAULTS = {
   // The log waits while the terms of a snapshot are allocated. Its pieces are short.

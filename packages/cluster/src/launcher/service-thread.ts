@@ -12,9 +12,9 @@ import {
   threadPlatform,
 } from '@aeron/core/internal';
 import { assembleContainer } from '../service/assemble-container.ts';
-import type { ContainerSettingsOptions } from '../service/config/container-config.ts';
-import { containerSettings } from '../service/config/container-settings.ts';
 import { planContainer } from '../service/container-options.ts';
+import type { ContainerSettingsOptions } from '../service/container-settings.ts';
+import { containerSettings } from '../service/container-settings.ts';
 import type { NodeSources } from './node-defaults.ts';
 
 export interface ServiceThreadData {

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { nodePlatform } from '@aeron/core/internal';
-import { sharedLogMapper } from './shared-log-mapper.ts';
+import { sharedLogMapper } from './cluster-node.ts';
 
 it('maps a log once, and unmaps it with its last user', () => {
   const directory = mkdtempSync(`${tmpdir()}/shared-log-`);

@@ -13,7 +13,7 @@ import { clusterEvents, findEvents, ServedDirectory } from '@aeron/codecs/intern
 import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWithMarkFile } from '@aeron/core/internal';
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
-import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
   candidateTermOfMarkFile,
@@ -22,23 +22,22 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { checkOwner, planMembership, type StoredMembership } from '../files/member-configuration.ts';
+import { checkNotRemoved, checkOwner, planMembership, type StoredMembership } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
-import { checkNotRemoved } from '../files/removal-file.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
-import { addModuleCounters, awaitFreeClusterId } from '../status/module-counters.ts';
+import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';
 import { Readiness } from '../status/readiness.ts';
+import type { ConsensusModulePlan } from './base/consensus-module-options.ts';
+import { ExtensionHost } from './base/extension-host.ts';
+import { Roster } from './base/roster.ts';
+import { ServiceAcks } from './base/service-acks.ts';
+import { ServiceLink } from './base/service-link.ts';
 import { ConsensusModuleAgent } from './consensus-module-agent.ts';
-import type { ConsensusModulePlan } from './consensus-module-options.ts';
-import { ExtensionHost } from './extension/extension-host.ts';
-import { joinCluster } from './members/join-cluster.ts';
-import { MemberInbox } from './members/member-inbox.ts';
-import { Roster } from './members/roster.ts';
-import { ServiceAcks } from './services/service-acks.ts';
-import { ServiceLink } from './services/service-link.ts';
-import { MemberProgresses } from './services/service-requests.ts';
+import { MemberProgresses } from './log/service-requests.ts';
+import { joinCluster } from './peers/join-cluster.ts';
+import { MemberInbox } from './peers/member-inbox.ts';
 
 /** Offset of the module's response stream among those of a cluster. */
 const RESPONSE_STREAM_BASE = 120;

@@ -19,10 +19,10 @@ import {
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { ActiveMember, type MemberDependencies } from './active-member.ts';
+import { serviceRequestHandlers } from './log/service-requests.ts';
+import { pauseAfterDivergence } from './operating/divergence-guard.ts';
 import { Operator } from './operating/maintenance.ts';
 import { type StartedMember, startMember } from './recovery/start-member.ts';
-import { pauseAfterDivergence } from './services/divergence-guard.ts';
-import { serviceRequestHandlers } from './services/service-requests.ts';
 
 const SLOW_WORK_INTERVAL_NS = 10_000_000;
 const MARK_FILE_INTERVAL_NS = 1_000_000_000;

@@ -19,7 +19,7 @@ import {
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { type ConsensusModuleConfig, consensusModuleSettings } from '../config/consensus-module-config.ts';
 import { assembleModule } from './assemble-module.ts';
-import { type ConsensusModuleOptions, planConsensusModule } from './consensus-module-options.ts';
+import { type ConsensusModuleOptions, planConsensusModule } from './base/consensus-module-options.ts';
 import type { Operator } from './operating/maintenance.ts';
 import type { PurgeOptions, PurgeResult } from './operating/purge.ts';
 

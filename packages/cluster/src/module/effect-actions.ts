@@ -17,19 +17,19 @@ import { termTimestamp } from '../consensus/log-terms.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
 import type { MemberConfiguration } from '../files/member-configuration.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
-import type { ControlToggle } from './control-toggle.ts';
+import type { ControlToggle } from './base/control-toggle.ts';
 import { catchupDestination, liveDestination } from './log/log-channels.ts';
 import type { LogDependencies } from './log/log-dependencies.ts';
 import { LogOperations } from './log/log-operations.ts';
-import type { MemberLinks } from './members/member-links.ts';
-import { AwakeClock } from './members/time-keeper.ts';
+import { repairServiceMessages } from './log/service-requests.ts';
+import type { DivergenceGuard } from './operating/divergence-guard.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
-import type { DivergenceGuard } from './services/divergence-guard.ts';
-import { repairServiceMessages } from './services/service-requests.ts';
+import type { StatusDisplay } from './operating/status-display.ts';
+import { takeSnapshotSet } from './operating/take-snapshot.ts';
+import type { MemberLinks } from './peers/member-links.ts';
+import { AwakeClock } from './peers/time-keeper.ts';
 import type { ClientSide } from './sessions/client-side.ts';
-import { takeSnapshotSet } from './snapshots/take-snapshot.ts';
-import type { StatusDisplay } from './status-display.ts';
 
 const REFUSAL_ADVICE = 'its directories may hold the last copy. To give those entries up, move the directories away';
 /** A longer time between two duty cycles is a stall. */

@@ -6,7 +6,7 @@ import { listDamage, protectRecordings, settled } from '@aeron/archive/internal'
 import { type ArchiveSession, AsyncConnect, RecordingPos } from '@aeron/archive/low-level';
 import { type Aeron, NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
 import { polling, type Task, toError, until, watchProgress } from '@aeron/core/internal';
-import { restartRequest } from '../restart-request.ts';
+import { restartRequest } from '../protocol/restart-request.ts';
 
 const SYNC_QUERY_INTERVAL_NS = 2_000_000;
 const SYNC_TIMEOUT_NS = 60_000_000_000;

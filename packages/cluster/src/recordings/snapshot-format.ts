@@ -29,7 +29,7 @@ import { addPublication } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../message-writer.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
 import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './read-recording.ts';
 import { type Recording, recordPublication } from './recording.ts';

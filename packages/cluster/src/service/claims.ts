@@ -6,7 +6,7 @@
 import { BufferClaim, type Publication } from '@aeron/client';
 import type { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 
 /**
  * Writes a message into `buffer`, from `offset` on. The claimed bytes are zero at first. It must touch no others, and

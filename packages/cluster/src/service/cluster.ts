@@ -3,19 +3,19 @@
 import { type Aeron, type MessageBytes, type MessageParts, NULL_COUNTER_ID } from '@aeron/client';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicCounter, type ErrorHandler } from '@aeron/core/internal';
-import { viewOf } from '../copy-of.ts';
 import { readCopies } from '../files/member-record.ts';
-import { ControlToggle } from '../module/control-toggle.ts';
-import { findClusterCounter } from '../status/find-cluster-counter.ts';
+import { ControlToggle } from '../module/base/control-toggle.ts';
+import { viewOf } from '../protocol/copy-of.ts';
+import type { ClusterRole, ClusterTimeUnitName, GreetedMembers, LogState } from '../state/service-log-state.ts';
+import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClaimWriter } from './claims.ts';
+import type { ClientSession } from './client-session.ts';
+import type { ClientSessions } from './client-sessions.ts';
 import { ClusterRandom } from './cluster-random.ts';
-import type { ContainerConfig } from './config/container-config.ts';
-import type { ClusterRole, ClusterTimeUnitName, GreetedMembers, LogState } from './log-state.ts';
+import type { ContainerConfig } from './container-settings.ts';
 import type { ModuleLink } from './module-link.ts';
-import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
-import type { ClientSession } from './sessions/client-session.ts';
-import type { ClientSessions } from './sessions/client-sessions.ts';
+import type { ServiceTap } from './service-tap.ts';
 
 /**
  * The settings with which the service's container was launched. They differ between the members, so the replicated

@@ -2,9 +2,9 @@
 /** The interface that an application implements to be replicated. */
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
+import type { ClusterRole, ClusterTimeUnitName, SessionCloseReason } from '../state/service-log-state.ts';
+import type { ClientSession } from './client-session.ts';
 import type { Cluster } from './cluster.ts';
-import type { ClusterRole, ClusterTimeUnitName, SessionCloseReason } from './log-state.ts';
-import type { ClientSession } from './sessions/client-session.ts';
 
 /** A leadership term that begins. */
 export interface LeadershipTerm {

@@ -3,17 +3,13 @@
 import type { ClientDependencies } from '@aeron/client';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
-import { type AppVersionValidator, withAppVersionValidator } from '../config/app-version.ts';
-import { consoleText } from '../console-text.ts';
+import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';
+import { consoleText } from '../protocol/console-text.ts';
 import type { ServiceContext } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
-import {
-  type ContainerConfig,
-  type ContainerSettingsOptions,
-  resolveContainerConfig,
-} from './config/container-config.ts';
+import { type ContainerConfig, type ContainerSettingsOptions, resolveContainerConfig } from './container-settings.ts';
 import { importService } from './import-service.ts';
-import type { ServiceObserver } from './observe/service-observer.ts';
+import type { ServiceObserver } from './service-observer.ts';
 
 /** The options that are code, not data. */
 export interface ContainerDependencies extends ServerDependencies {

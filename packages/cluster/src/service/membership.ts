@@ -4,7 +4,7 @@
  */
 import { AeronError, ConfigurationError } from '@aeron/core';
 import { resolveSettings } from '@aeron/core/internal';
-import type { ClusterClientOptions } from '../client/config/cluster-client-options.ts';
+import type { ClusterClientOptions } from '../client/cluster-client-options.ts';
 import { formatIngressEndpoints, memberWith, parseClusterMembers } from '../config/cluster-members.ts';
 import { consensusModuleSettings } from '../config/consensus-module-config.ts';
 import type { Cluster } from './cluster.ts';

@@ -15,10 +15,10 @@ import {
 } from '@aeron/codecs/cluster';
 import type { SbeFlyweight } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
-import { copyOf } from '../copy-of.ts';
 import { AnswerHold } from '../divergence/answer-hold.ts';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
-import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../session-header.ts';
+import { copyOf } from '../protocol/copy-of.ts';
+import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 
 /** Holds every message of this stream that has no variable-length fields. */

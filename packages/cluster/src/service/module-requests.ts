@@ -9,7 +9,7 @@ import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
-import { LONGEST_POLL_NS } from './log/log-entries.ts';
+import { LONGEST_POLL_NS } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import { answerQuery, type QueryDependencies } from './service-queries.ts';
 import type { StandbyReaders } from './standby-readers.ts';

@@ -4,11 +4,10 @@
  * because only those run alike on all members.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
-import { type CallbackName, HANDLES_ENTRY } from './callback-names.ts';
-import type { EntryProgress } from './entry-progress.ts';
-import type { LogState } from './log-state.ts';
-import type { ServiceTap } from './observe/service-tap.ts';
-import type { ServiceFailures } from './service-failures.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import type { EntryProgress, ServiceFailures } from './service-failures.ts';
+import { type CallbackName, HANDLES_ENTRY } from './service-observer.ts';
+import type { ServiceTap } from './service-tap.ts';
 
 const ALLOWED_PLACES = Object.entries(HANDLES_ENTRY)
   .filter(([, handlesEntry]) => handlesEntry)

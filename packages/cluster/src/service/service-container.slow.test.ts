@@ -2,13 +2,13 @@
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { FragmentAssembler, type Header } from '@aeron/client';
 import { AgentTerminationError, type AtomicBuffer } from '@aeron/core';
-import { SESSION_HEADER_LENGTH } from '../session-header.ts';
-import { findClusterCounter } from '../status/find-cluster-counter.ts';
-import { ScriptedModule } from '../testing/scripted-module.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { findClusterCounter } from '../status/cluster-counter-details.ts';
+import { ScriptedModule } from '../testing/scripted-peers.ts';
+import type { ClientSession } from './client-session.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService, SnapshotMessages } from './clustered-service.ts';
 import { ClusteredServiceContainer } from './service-container.ts';
-import type { ClientSession } from './sessions/client-session.ts';
 
 /** Keeps what it was told, and does what the messages say. */
 class ListService implements ClusteredService {

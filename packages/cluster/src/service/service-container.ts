@@ -14,9 +14,9 @@ import {
   threadPlatform,
 } from '@aeron/core/internal';
 import { assembleContainer } from './assemble-container.ts';
-import type { ContainerConfig } from './config/container-config.ts';
-import { containerSettings } from './config/container-settings.ts';
 import { type ContainerOptions, planContainer } from './container-options.ts';
+import type { ContainerConfig } from './container-settings.ts';
+import { containerSettings } from './container-settings.ts';
 
 /** A service that this process has launched. */
 export class ClusteredServiceContainer implements AsyncDisposable {

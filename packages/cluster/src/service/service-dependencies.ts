@@ -3,17 +3,17 @@
 import type { ArchiveClientConfig } from '@aeron/archive';
 import type { Aeron } from '@aeron/client';
 import type { Clock, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
+import type { LogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
+import type { ClientSessions } from './client-sessions.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
-import type { ContainerConfig } from './config/container-config.ts';
-import type { LogEntries, LogReader } from './log/log-entries.ts';
-import type { LogState } from './log-state.ts';
+import type { ContainerConfig } from './container-settings.ts';
+import type { LogEntries, LogReader } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ModuleRequests } from './module-requests.ts';
-import type { ServiceTap } from './observe/service-tap.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
-import type { ClientSessions } from './sessions/client-sessions.ts';
+import type { ServiceTap } from './service-tap.ts';
 import type { StandbyReaders } from './standby-readers.ts';
 
 export interface ServiceDependencies {

@@ -22,14 +22,13 @@ import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
 import { AeronError, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
+import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryFacts } from '../status/cluster-counter-details.ts';
-import { findClusterCounter, readRecoveryFacts } from '../status/find-cluster-counter.ts';
+import { findClusterCounter, readRecoveryFacts } from '../status/cluster-counter-details.ts';
 import type { SnapshotMessages } from './clustered-service.ts';
-import { CLUSTER_ROLES, type ClusterRole } from './log-state.ts';
 import type { JoinRequest } from './module-requests.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
-import { loadSnapshot } from './snapshot/load-snapshot.ts';
-import { ServiceSnapshots } from './snapshot/service-snapshots.ts';
+import { loadSnapshot, ServiceSnapshots } from './service-snapshots.ts';
 
 const STANDBY_SNAPSHOT_FLAG = 1;
 const RETRY_DELAY_NS = 250_000_000;

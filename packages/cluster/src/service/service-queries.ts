@@ -4,7 +4,7 @@
  * answers.
  */
 import type { SessionQueryFlyweight } from '@aeron/codecs/cluster';
-import type { LogEntriesDependencies } from './log/log-entries.ts';
+import type { LogEntriesDependencies } from './log-entries.ts';
 
 export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'sessions' | 'state'>;
 

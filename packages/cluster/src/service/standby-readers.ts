@@ -6,9 +6,9 @@
  */
 import type { ReaderQueryFlyweight, SessionOpenEventFlyweight } from '@aeron/codecs/cluster';
 import type { Clock } from '@aeron/core/internal';
-import { LONGEST_POLL_NS } from './log/log-entries.ts';
+import type { ClientSession } from './client-session.ts';
+import { LONGEST_POLL_NS } from './log-entries.ts';
 import type { QueryDependencies } from './service-queries.ts';
-import type { ClientSession } from './sessions/client-session.ts';
 
 /** A service that is further behind than this many marks leaves out the newer ones. */
 const MAX_MARK_COUNT = 256;

@@ -5,9 +5,9 @@
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { ClusterTimers } from './cluster-timers.ts';
 import { PendingServiceMessages } from './pending-service-messages.ts';
 import { type SessionRecord, SessionTable } from './session-table.ts';
-import { ClusterTimers } from './timers/cluster-timers.ts';
 
 export class ReplicatedState {
   readonly sessions: SessionTable;

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the reference
- * have.
- *
- * - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
- *   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
- * - The leader writes the identity of the client into the response channel. With keys that is a proof, too.
+ * What the fields of a session say about its client: who owns it, whether it is a reader, and which session it
+ * replaces.
  */
 import { ChannelUri, type Identity, keyNameOf, parseIdentity } from '@aeron/codecs/internal';
+import { NULL_VALUE } from '../consensus/messages.ts';
+import type { SessionIdentity } from './session-table.ts';
+
+// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the reference
+// have.
+//
+// - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
+//   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
+// - The leader writes the identity of the client into the response channel. With keys that is a proof, too.
 
 const FIRST_SECRET = 2 ** 52;
 const LOW_RANGE = 2 ** 32;
@@ -66,4 +71,70 @@ export function mayContinue(
   return (
     mayBeOwner(session, identity) && (!isSessionSecret(session.correlationId) || shownSecret === session.correlationId)
   );
+}
+
+// A reader is a client that has its session with a standby. That session is not in the log. See ADR 208.
+//
+// The client asks for it in the free text of its connect request. The id of the session shows that it has got one.
+
+/** The ids of the log count from 1, and never get here. */
+const FIRST_READER_ID = 2 ** 52;
+const ID_SPACING = 2 ** 19;
+const PREFIX = 'reader ';
+
+export function asReader(clientInfo: string): string {
+  return PREFIX + clientInfo;
+}
+
+export function isReaderInfo(clientInfo: string): boolean {
+  return clientInfo.startsWith(PREFIX);
+}
+
+export function isReaderId(clusterSessionId: number): boolean {
+  return clusterSessionId >= FIRST_READER_ID;
+}
+
+/** It is random, because readers of several standbys, or of one before and after a restart, may share an egress stream. */
+export function firstReaderId(host: { randomInt32(): number }): number {
+  return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
+}
+
+// The information that client and leader exchange when a client reconnects. Both use free text that the reference only
+// displays.
+//
+// The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
+// they time out. The leader names the first term since its start. From that the client learns whether the cluster was
+// restarted.
+
+/** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
+export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
+
+const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
+const FIRST_TERM = /^firstTermId=(\d{1,15})$/;
+
+/** @returns the client information of a connect request, with the name of the old session. */
+export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
+  return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
+}
+
+/** @returns the open session that the client information names with its secret. Other correlation ids are easy to guess. */
+export function replacedSession(
+  clientInfo: string,
+  sessions: { get(clusterSessionId: number): SessionIdentity | undefined },
+): SessionIdentity | undefined {
+  const [, id = NULL_VALUE, correlationId] = REPLACES.exec(clientInfo) ?? [];
+  const session = sessions.get(Number(id));
+  return isSessionSecret(session?.correlationId) && String(session.correlationId) === correlationId
+    ? session
+    : undefined;
+}
+
+/** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */
+export function openEventDetail(clientInfo: string, firstTermId: number): string {
+  return REPLACES.test(clientInfo) ? `firstTermId=${firstTermId}` : '';
+}
+
+/** @returns the first term since the start of the leader; -1 if the detail does not tell it. */
+export function firstTermIdOf(detail: string): number {
+  return Number(FIRST_TERM.exec(detail)?.[1] ?? NULL_VALUE);
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { replacedSession, withReplacedSession } from './replaced-session.ts';
-import { newSessionSecret } from './session-owner.ts';
+import { newSessionSecret, replacedSession, withReplacedSession } from './session-owner.ts';
 import { type SessionIdentity, SessionTable } from './session-table.ts';
 
 const LIMITS = { maxConcurrentSessions: 2, sessionTimeoutMs: 1000 };

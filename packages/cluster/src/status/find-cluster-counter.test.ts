@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { Aeron } from '@aeron/client';
-import { clusterCounter } from './cluster-counter-details.ts';
-import { findClusterCounter } from './find-cluster-counter.ts';
+import { clusterCounter, findClusterCounter } from './cluster-counter-details.ts';
 
 it('finds the counter of a restarted backup while that of its predecessor still exists', async () => {
   const stage = await ArchiveStage.open();

@@ -6,8 +6,7 @@ import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { COMMANDS, commandHelp } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
-import { type ClusterToolCall, fail } from './tool-call.ts';
-import { clusterToolSettings } from './tool-settings.ts';
+import { type ClusterToolCall, clusterToolSettings, fail } from './tool-call.ts';
 
 /** The options of a {@link ClusterTool} that are code, not data. */
 export interface ClusterToolDependencies {

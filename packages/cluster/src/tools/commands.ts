@@ -4,29 +4,27 @@
  *
  * @source aeron-cluster/ClusterTool
  */
-import { restore } from './backup/restore.ts';
-import { takeBackup } from './backup/take-backup.ts';
-import { verifyBackup } from './backup/verify-backup.ts';
-import { backupQuery } from './backup-query.ts';
-import { describe, printErrors } from './describe.ts';
-import { describeSnapshot } from './describe-snapshot.ts';
+
+import { compare } from './compare.ts';
+import { describe, describeSnapshot, printErrors } from './describe.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
-import { compare } from './history/compare.ts';
-import { inspect } from './history/inspect.ts';
+import { inspect } from './inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, printMembers, readableLines, referenceLines } from './members.ts';
-import { addMember, changeMembers, purge, transferLeadership } from './operator-commands.ts';
-import { reconfigure } from './reconfigure.ts';
+import { addMember, backupQuery, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import {
   invalidateLatestSnapshot,
   printRecordingLog,
   printRecoveryPlan,
+  reconfigure,
   seedRecordingLog,
   sortRecordingLog,
 } from './recording-log-commands.ts';
+import { restore, takeBackup } from './take-and-restore.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
 import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';
+import { verifyBackup } from './verify-backup.ts';
 
 const NOT_LEADER = 1;
 

@@ -3,9 +3,9 @@
 import { votersOf } from '../consensus/configuration.ts';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import type { StoredMembership } from '../files/member-configuration.ts';
+import { forgetRemoval } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { type MemberRecord, randomId, readCopies } from '../files/member-record.ts';
-import { forgetRemoval } from '../files/removal-file.ts';
 import { whileStopped } from './mark-files.ts';
 import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
 

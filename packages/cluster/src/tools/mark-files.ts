@@ -4,7 +4,7 @@
 import { CLUSTER_MARK_SCHEMA, type MarkFileHeaderFields, MarkFileHeaderFlyweight } from '@aeron/codecs/cluster';
 import { markHeaderProblem, wrapMarkHeader } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, findMarkDirectory, lockUnusedMarkFile } from '@aeron/core/internal';
-import { CLUSTER_PROTOCOL_VERSION } from '../config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { type ClusterComponent, clusterMarkFileName, existingLayout } from '../files/cluster-mark-file.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
 

@@ -2,10 +2,8 @@
 /** `members`, `list-members` and `is-leader`. */
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
-import { askModule } from './ask-module.ts';
-import { fieldsText } from './fields-text.ts';
-import { type LiveNode, nodeCounter, withNode } from './live-node.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import { askModule, type LiveNode, nodeCounter, withNode } from './live-node.ts';
+import { type ClusterToolCall, fail, fieldsText, SUCCESS } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
 

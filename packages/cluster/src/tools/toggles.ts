@@ -5,9 +5,9 @@
  * @source aeron-cluster/ClusterToolOperator, aeron-cluster/ClusterControl, aeron-cluster/NodeControl
  */
 import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
-import { enumNames } from '../enum-names.ts';
-import { CLUSTER_TOGGLE } from '../module/control-toggle.ts';
+import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
+import { enumNames } from '../protocol/enum-names.ts';
 import { type LiveNode, nodeCounter, nodeVersion, withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, limitMs, SUCCESS, waitFor } from './tool-call.ts';

@@ -14,14 +14,15 @@ import {
   withHandler,
   withPermission,
 } from './definition/rules.ts';
-import type { OutputOf, Schema } from './definition/schema.ts';
 import type {
   CallerContext,
   Context,
   Merged,
   None,
+  OutputOf,
   QueryContext,
   ReadonlyTables,
+  Schema,
   Schemas,
   Shape,
   TableDeclaration,

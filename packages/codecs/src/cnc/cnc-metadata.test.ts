@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, isAeronError } from '@aeron/core/internal';
-import { composeVersion } from '../semantic-version.ts';
+import { composeVersion } from '../base/semantic-version.ts';
 import {
   CNC_VERSION,
   type CncMetadata,

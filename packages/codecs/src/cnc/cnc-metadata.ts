@@ -11,8 +11,8 @@ import {
   isPowerOfTwo,
   RING_BUFFER_TRAILER_LENGTH,
 } from '@aeron/core/internal';
+import { composeVersion, formatVersion, majorVersion, minorVersion } from '../base/semantic-version.ts';
 import { isPageSize } from '../logbuffer/log-buffer-descriptor.ts';
-import { composeVersion, formatVersion, majorVersion, minorVersion } from '../semantic-version.ts';
 import {
   CNC_BLOCK_LENGTH,
   CNC_CLIENT_LIVENESS_TIMEOUT_NS_OFFSET,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
-import { COMMANDS, CommandId, commandById } from './commands.ts';
-import { CONTROL_PROTOCOL_VERSION, suppliesSessionIds } from './control-protocol-version.ts';
+import { COMMANDS, CONTROL_PROTOCOL_VERSION, CommandId, commandById, suppliesSessionIds } from './commands.ts';
 import { ErrorCode, errorCodeName } from './error-code.ts';
 import { EVENTS, EventId, eventById } from './events.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The events from the driver to its clients, one row each. */
-import type { MessageLayout } from '../flyweight.ts';
+import type { MessageLayout } from '../base/flyweight.ts';
 import { ON_AVAILABLE_IMAGE_LAYOUT } from './generated/on-available-image.ts';
 import { ON_CLIENT_TIMEOUT_LAYOUT } from './generated/on-client-timeout.ts';
 import { ON_COUNTER_LAYOUT } from './generated/on-counter.ts';
@@ -52,4 +52,15 @@ const BY_ID: ReadonlyMap<number, Rows> = new Map(EVENTS.map((row) => [row.id, ro
 /** The event with this message type id; undefined if this version does not know it. */
 export function eventById(id: number): Rows | undefined {
   return BY_ID.get(id);
+}
+
+// Flyweights for the events from the driver to its clients, derived from their table.
+
+export type EventFlyweights = {
+  readonly [Row in (typeof EVENTS)[number] as Row['name']]: InstanceType<Row['layout']['Flyweight']>;
+};
+
+/** Creates one flyweight for each event. */
+export function eventFlyweights(): EventFlyweights {
+  return Object.fromEntries(EVENTS.map(({ name, layout }) => [name, new layout.Flyweight()])) as EventFlyweights;
 }

@@ -15,10 +15,8 @@ import { checkedPartsLength } from './message-parts.ts';
 import { ProducerPosition } from './producer-position.ts';
 import { PublicationLog } from './publication-log.ts';
 import { initialiseTails, tailOffset } from './tail.ts';
-import { scanTermBlock } from './term-block-scanner.ts';
-import { TermGapScanner } from './term-gap-scanner.ts';
 import { insertPacket } from './term-rebuilder.ts';
-import { TermScanner } from './term-scanner.ts';
+import { scanTermBlock, TermGapScanner, TermScanner } from './term-scanners.ts';
 
 const CALLS = 200_000;
 /** Below this it is bookkeeping of the measurement. */

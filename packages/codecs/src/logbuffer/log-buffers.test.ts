@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { AeronError, type AtomicBuffer, INT64_MAX_AS_NUMBER, isAeronError } from '@aeron/core/internal';
-import { createLog } from '../testing/log-files.ts';
-import { MemoryMapper, testParameters } from '../testing/test-log.ts';
+import { createLog, MemoryMapper, testParameters } from '../testing/test-log.ts';
 import {
   LOG_METADATA_ACTIVE_TERM_COUNT_OFFSET,
   LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET,

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as any other batch:
- * see message-batch.ts. Types and ranges are checked once, not per message.
+ * see packed-messages.ts. Types and ranges are checked once, not per message.
  *
  * @hot
  */
-import { type AtomicBuffer, copyLongs, storeInt32Release } from '@aeron/core/internal';
+import { AtomicBuffer, copyLongs, storeInt32Release } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { handleEndOfTerm } from './concurrent-append.ts';
 import { alignFrame } from './frame-descriptor.ts';
-import { MAX_BATCH_LENGTH } from './message-batch.ts';
+import type { MessagePart } from './message-parts.ts';
+import { copyPayload } from './payload-copy.ts';
 import type { PublicationLog } from './publication-log.ts';
 import { TRY_OTHERWISE } from './short-message.ts';
 import { isLimitSame } from './window.ts';
@@ -108,4 +109,181 @@ function writePacked(
     frameLength = length + DATA_HEADER_LENGTH;
     sourceOffset += length;
   }
+}
+
+// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it was offered alone.
+//
+// All frames but the first are complete when the first one is committed. Readers go from frame to frame, so they see all of them at
+// that moment. If the process dies before, no reader sees a part of the batch: the first frame has the negative length of all of them, so
+// the driver replaces them by padding.
+//
+// A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return TRY_OTHERWISE before
+// anything has changed, and the caller offers the first message alone. A batch ends before an element that is not a valid `BatchMessage`.
+//
+// The loops keep what they need in local variables, and check the type of a buffer only when it changes.
+
+/** A message of a batch: a range of bytes, or a whole array. */
+type BatchMessage = MessagePart | Uint8Array;
+
+/** Readers wait for a whole batch, so a batch is not longer than this, in bytes. */
+const MAX_BATCH_LENGTH = 64 * 1024;
+const NO_SOURCE = AtomicBuffer.allocate(0);
+
+/**
+ * Appends messages from index `from` on to a log with several writers.
+ *
+ * @returns the number of appended messages, TRY_OTHERWISE, or a negative result.
+ */
+export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[], from: number): number {
+  const words = log.metadataWords;
+  const { tailWord } = log;
+  const tail = words[tailWord] as number;
+  if (tail < 0 || tail >= log.windowOffset || words[tailWord + 1] !== log.windowTermId || !isLimitSame(log)) {
+    return TRY_OTHERWISE;
+  }
+  const claimLength = fittingLength(log, messages, from, tail);
+  if (claimLength === 0) {
+    return TRY_OTHERWISE;
+  }
+  const frameOffset = Atomics.add(words, tailWord, claimLength) | 0;
+  const termId = words[tailWord + 1] as number; // not before the addition, which is a full barrier
+  if (frameOffset < 0 || frameOffset > log.termLength - claimLength) {
+    return handleEndOfTerm(log, frameOffset >>> 0, termId, claimLength);
+  }
+  const count = writeBatch(
+    log,
+    messages as readonly BatchMessage[],
+    from,
+    termId,
+    frameOffset,
+    frameOffset + claimLength,
+  );
+  commitFirst(log.termBuffer, frameOffset, messages[from] as BatchMessage);
+  return count;
+}
+
+/**
+ * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only when all frames
+ * are written.
+ *
+ * @returns the number of appended messages, or TRY_OTHERWISE.
+ */
+export function tryAppendBatchExclusive(log: PublicationLog, messages: readonly unknown[], from: number): number {
+  const { termBuffer, termId, termOffset: startOffset } = log;
+  const length = isLimitSame(log) ? fittingLength(log, messages, from, startOffset) : 0;
+  if (length === 0) {
+    return TRY_OTHERWISE;
+  }
+  let count = 0;
+  try {
+    count = writeBatch(log, messages as readonly BatchMessage[], from, termId, startOffset, startOffset + length);
+  } finally {
+    if (count === 0) {
+      termBuffer.setMemory(startOffset, length, 0); // or readers would find these frames behind the next message
+    }
+  }
+  log.metadataWords[log.tailWord] = startOffset + length;
+  log.termOffset = startOffset + length;
+  commitFirst(termBuffer, startOffset, messages[from] as BatchMessage);
+  return count;
+}
+
+/** Bytes that the next messages occupy, as far as they may be appended at `startOffset` as one batch. */
+function fittingLength(log: PublicationLog, messages: readonly unknown[], from: number, startOffset: number): number {
+  const { termLength, maxPayloadLength } = log;
+  const limitOffset = Math.min(log.windowOffset, startOffset + MAX_BATCH_LENGTH);
+  let source: unknown = NO_SOURCE;
+  let capacity = 0;
+  let endOffset = startOffset;
+  for (let i = from; i < messages.length && endOffset < limitOffset; i++) {
+    const message = (messages[i] ?? NO_SOURCE) as MessagePart;
+    const { length } = message;
+    if (!isArray(message)) {
+      const { buffer, offset } = message;
+      if (buffer !== source) {
+        source = buffer;
+        capacity = capacityOf(buffer);
+      }
+      if (!isRange(offset, length, capacity)) {
+        break;
+      }
+    }
+    const nextOffset = endOffset + alignFrame(length + DATA_HEADER_LENGTH);
+    if (length > maxPayloadLength || nextOffset > termLength) {
+      break;
+    }
+    endOffset = nextOffset;
+  }
+  return endOffset - startOffset;
+}
+
+/** Writes the batch, except for the length of its first frame. @returns the number of messages. */
+function writeBatch(
+  log: PublicationLog,
+  messages: readonly BatchMessage[],
+  from: number,
+  termId: number,
+  startOffset: number,
+  endOffset: number,
+): number {
+  const { termBuffer, versionFlagsType, sessionId, streamId, maxShortLength } = log;
+  const words = termBuffer.int32;
+  let source = NO_SOURCE;
+  let index = from;
+  let frameOffset = startOffset;
+  do {
+    const message = messages[index] as BatchMessage;
+    const { length } = message;
+    const word = frameOffset >> 2;
+    const payloadOffset = frameOffset + DATA_HEADER_LENGTH;
+    words[word] = index > from ? length + DATA_HEADER_LENGTH : startOffset - endOffset;
+    words[word + 1] = versionFlagsType;
+    words[word + 2] = frameOffset;
+    words[word + 3] = sessionId;
+    words[word + 4] = streamId;
+    words[word + 5] = termId;
+    if (ArrayBuffer.isView(message)) {
+      termBuffer.bytes.set(message, payloadOffset);
+    } else {
+      const { buffer, offset } = message;
+      if (buffer !== source && hasWords(buffer)) {
+        source = buffer;
+      }
+      if (buffer === source && length <= maxShortLength && (offset & 7) === 0) {
+        copyLongs(termBuffer, payloadOffset, source, offset, length);
+      } else {
+        copyPayload(termBuffer, payloadOffset, buffer, offset, length);
+      }
+    }
+    frameOffset = alignFrame(payloadOffset + length);
+    index++;
+  } while (frameOffset < endOffset);
+  log.endOffset = endOffset;
+  log.endTermId = termId;
+  return index - from;
+}
+
+function isArray(message: unknown): boolean {
+  return ArrayBuffer.isView(message) && message instanceof Uint8Array; // the first test is the faster way to say no
+}
+
+function isRange(offset: number, length: number, capacity: number): boolean {
+  return (offset | 0) === offset && (length | 0) === length && (offset | length) >= 0 && length <= capacity - offset;
+}
+
+/** @returns -1 for what can't hold a message. */
+function capacityOf(buffer: unknown): number {
+  if (buffer instanceof AtomicBuffer) {
+    return buffer.capacity;
+  }
+  return buffer instanceof Uint8Array ? buffer.length : -1;
+}
+
+function hasWords(buffer: unknown): buffer is AtomicBuffer {
+  return buffer instanceof AtomicBuffer && buffer.wordCapacity > 0;
+}
+
+/** Makes the whole batch visible. */
+function commitFirst(termBuffer: AtomicBuffer, startOffset: number, { length }: BatchMessage): void {
+  storeInt32Release(termBuffer.int32, startOffset >> 2, length + DATA_HEADER_LENGTH);
 }

@@ -5,11 +5,9 @@ import fc from 'fast-check';
 import { readableFrameLength, TermReader } from '../testing/term-reader.ts';
 import { framesOf, newTestLog, putTestFrame, TEST_TERM_LENGTH } from '../testing/test-log.ts';
 import type { PayloadSource } from './payload-copy.ts';
-import { scanTermBlock } from './term-block-scanner.ts';
-import { tryFillGap } from './term-gap-filler.ts';
-import { TermGapScanner } from './term-gap-scanner.ts';
 import { insertPacket } from './term-rebuilder.ts';
-import { TermScanner } from './term-scanner.ts';
+import { scanTermBlock, TermGapScanner, TermScanner } from './term-scanners.ts';
+import { tryFillGap } from './term-unblocker.ts';
 
 const TERM_LENGTH = 1024;
 

@@ -18,8 +18,13 @@
  * @source aeron-client/TermUnblocker, aeron-client/LogBufferUnblocker
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
-import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
-import { FRAME_ALIGNMENT, frameLengthVolatile } from './frame-descriptor.ts';
+import {
+  DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH,
+  DATA_HEADER_TERM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+} from '../protocol/generated/data-header.ts';
+import { FRAME_ALIGNMENT, frameLengthVolatile, PADDING_FRAME_TYPE, putFrameType } from './frame-descriptor.ts';
+import { applyDefaultHeader } from './log-parameters.ts';
 import { activeTermCount, initialTermId } from './metadata.ts';
 import {
   computeMaxPossiblePosition,
@@ -28,7 +33,6 @@ import {
   indexByTermCount,
 } from './position.ts';
 import { RawTail, rotateLog } from './tail.ts';
-import { putPadding } from './term-gap-filler.ts';
 
 /** Results of `unblockTerm`. */
 const UnblockStatus = { NO_ACTION: 0, UNBLOCKED: 1, UNBLOCKED_TO_END: 2 } as const;
@@ -177,4 +181,45 @@ function rotateFrom(metadata: AtomicBuffer, termCount: number, termId: number): 
   if (termCount < MAX_TERM_COUNT) {
     rotateLog(metadata, termCount, termId);
   }
+}
+
+// Fills gaps and abandoned claims with a padding frame, so that subscribers can continue. For drivers.
+//
+// @source aeron-client/TermGapFiller
+
+/**
+ * Fills a gap in an unreliable stream, which has no retransmission.
+ *
+ * @param gapLength a multiple of 32.
+ * @returns false if part of the gap was received in the meantime. Then nothing has changed.
+ */
+export function tryFillGap(
+  metadata: AtomicBuffer,
+  termBuffer: AtomicBuffer,
+  termId: number,
+  gapOffset: number,
+  gapLength: number,
+): boolean {
+  for (let offset = gapOffset + gapLength - FRAME_ALIGNMENT; offset >= gapOffset; offset -= FRAME_ALIGNMENT) {
+    if (termBuffer.getInt32(offset) !== 0) {
+      return false;
+    }
+  }
+  putPadding(metadata, termBuffer, termId, gapOffset, gapLength);
+  return true;
+}
+
+/** Writes a padding frame with the log's default header. The length is stored last. */
+function putPadding(
+  metadata: AtomicBuffer,
+  termBuffer: AtomicBuffer,
+  termId: number,
+  offset: number,
+  frameLength: number,
+): void {
+  applyDefaultHeader(metadata, termBuffer, offset);
+  putFrameType(termBuffer, offset, PADDING_FRAME_TYPE);
+  termBuffer.putInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET, offset);
+  termBuffer.putInt32(offset + DATA_HEADER_TERM_ID_OFFSET, termId);
+  termBuffer.putInt32Release(offset, frameLength);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types of UDP frames, their layouts, and the limits of the wire protocol. */
-import type { MessageLayout } from '../flyweight.ts';
+import type { MessageLayout } from '../base/flyweight.ts';
 import { DATA_HEADER_LAYOUT } from './generated/data-header.ts';
 import { ERROR_FRAME_LAYOUT } from './generated/error-frame.ts';
 import { FRAME_HEADER_LAYOUT } from './generated/frame-header.ts';

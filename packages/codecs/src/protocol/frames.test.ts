@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer } from '@aeron/core/internal';
 import fc from 'fast-check';
-import { isErrorFrameValid, isGroupTagValid, isNakValid, isSetupValid, isStatusMessageValid } from './frame-rules.ts';
+import {
+  isErrorFrameValid,
+  isFrameValid,
+  isGroupTagValid,
+  isNakValid,
+  isSetupValid,
+  isStatusMessageValid,
+} from '../logbuffer/frame-rules.ts';
 import { FRAMES, FrameType, frameByType } from './frame-type.ts';
-import { isFrameValid } from './frame-validity.ts';
 import { ErrorFrameFlyweight } from './generated/error-frame.ts';
 import { FrameHeaderFlyweight } from './generated/frame-header.ts';
 import { NakFlyweight } from './generated/nak.ts';

@@ -4,9 +4,9 @@
  * message by wrapping again.
  */
 import type { AtomicBuffer } from '@aeron/core/portable';
-import { toHex } from '../flyweight.ts';
+import { toHex } from '../base/flyweight.ts';
 
-export { NO_BUFFER, tooShort, tooShortFor } from '../flyweight.ts';
+export { NO_BUFFER, tooShort, tooShortFor } from '../base/flyweight.ts';
 export * from './data.ts';
 export * from './values.ts';
 

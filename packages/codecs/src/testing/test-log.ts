@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: logs in memory, which threads can share, and simple functions to read them. */
 import { AtomicBuffer, type FileMapper, type MappedFile } from '@aeron/core/internal';
-import { LOG_META_DATA_LENGTH, LogBufferType, PARTITION_COUNT } from '../logbuffer/log-buffer-descriptor.ts';
+import {
+  computeLogLength,
+  LOG_META_DATA_LENGTH,
+  LogBufferType,
+  PARTITION_COUNT,
+} from '../logbuffer/log-buffer-descriptor.ts';
+import { LogBuffers, wrapMetadata } from '../logbuffer/log-buffers.ts';
 import { initialiseLog, type LogParameters } from '../logbuffer/log-parameters.ts';
 import type { LogMemory } from '../logbuffer/publication-log.ts';
 
@@ -184,4 +190,27 @@ export function checkMessage(message: Uint8Array, expectedSequences: number[]): 
   }
   expectedSequences[producer] = sequence + 1;
   return producer;
+}
+
+// For tests: creates log files. Drivers create a file and initialise it in different agents.
+
+/**
+ * Creates the file of a new log and initialises its metadata.
+ *
+ * @throws what the mapper throws. Then no file stays mapped.
+ */
+export function createLog(mapper: FileMapper, path: string, parameters: LogParameters): LogBuffers {
+  const length = computeLogLength(parameters.termLength, parameters.pageSize);
+  const file = mapper.create(path, length, { sparse: parameters.sparse ?? false });
+  try {
+    initialiseLog(wrapMetadata(file), parameters);
+    const log = new LogBuffers(file);
+    if (!parameters.sparse) {
+      log.preTouch();
+    }
+    return log;
+  } catch (error) {
+    file.unmap();
+    throw error;
+  }
 }

@@ -2,9 +2,14 @@
 import { isAeronError } from '@aeron/core/internal';
 import fc from 'fast-check';
 import { ChannelUri } from './channel-uri.ts';
-import { type ChannelUriOptions, ChannelUriStringBuilder, channelUri } from './channel-uri-builder.ts';
+import {
+  type ChannelUriOptions,
+  ChannelUriStringBuilder,
+  channelUri,
+  parseParams,
+  uriParameter,
+} from './channel-uri-builder.ts';
 import { URI_PARAMETER_KEYS, URI_PARAMETERS, type UriParameterKey } from './uri-parameters.ts';
-import { parseParams, uriParameter } from './uri-values.ts';
 
 /** A value of each parameter as a program has it, and as it is written. */
 const EXAMPLES: { [K in UriParameterKey]: readonly [value: unknown, text: string] } = {

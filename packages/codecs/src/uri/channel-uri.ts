@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parses and changes channel URIs. Parameters are texts here; uri-values.ts converts them.
+ * Parses and changes channel URIs. Parameters are texts here; channel-uri-builder.ts converts them.
  *
  * ```
  *   [aeron-spy:]aeron:<media>[?<key>=<value>(|<key>=<value>)*]
@@ -10,7 +10,7 @@
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { isTermLength } from '../logbuffer/log-buffer-descriptor.ts';
 import { computeTermIdFromPosition, computeTermOffsetFromPosition } from '../logbuffer/position.ts';
-import { invalidUri } from './uri-error.ts';
+import { invalidUri } from './parameter-kinds.ts';
 
 /** Maximum length of a URI in characters. */
 export const MAX_URI_LENGTH = 4095;

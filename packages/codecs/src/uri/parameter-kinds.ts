@@ -2,7 +2,7 @@
 /**
  * The kinds of values that channel parameters have. A kind parses text, accepts values from a program, checks bounds, and formats values.
  */
-import { formatDurationNs, formatSize, INT32_MAX, parseDurationNs, parseSize } from '@aeron/core/internal';
+import { AeronError, formatDurationNs, formatSize, INT32_MAX, parseDurationNs, parseSize } from '@aeron/core/internal';
 
 /** Describes an invalid value. The text follows the value: `must be at least 1`. */
 export class ParameterProblem {
@@ -213,4 +213,15 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
 function wholeNumber(given: string): number {
   const value = WHOLE_NUMBER.test(given) ? Number(given) : Number.NaN;
   return value === 0 ? 0 : value; // not -0
+}
+
+// The error for a channel URI that can't be used.
+
+/** Longest part of a URI that an error message repeats. */
+const MAX_QUOTED_LENGTH = 256;
+
+/** An INVALID_URI error: the problem, then the URI. Long URIs are truncated. */
+export function invalidUri(uri: string, problem: string, cause?: unknown): AeronError {
+  const quoted = uri.length > MAX_QUOTED_LENGTH ? `${uri.slice(0, MAX_QUOTED_LENGTH)}…` : uri;
+  return new AeronError('INVALID_URI', `${problem}: channel=${quoted}`, cause === undefined ? {} : { cause });
 }

@@ -5,8 +5,7 @@
  *
  * @source agrona/AgentInvoker
  */
-import { isAeronError } from '../errors/aeron-error.ts';
-import { toError } from '../errors/to-error.ts';
+import { isAeronError, toError } from '../base/aeron-error.ts';
 import type { Agent, ErrorHandler } from './agent.ts';
 
 export interface AgentInvokerOptions {

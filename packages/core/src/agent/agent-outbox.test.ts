@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AgentOutbox } from './agent-outbox.ts';
-import { ThreadLocalQueue } from './agent-queue.ts';
+import { AgentOutbox, ThreadLocalQueue } from './agent-queue.ts';
 import { REST_POLLING, Schedule } from './schedule.ts';
 
 it('an outbox makes its duty poll until the waiting commands have found room', () => {

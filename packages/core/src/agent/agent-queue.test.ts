@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ThreadLocalQueue } from './agent-queue.ts';
-import { createQueueMemory, RingQueueInbox, RingQueueProxy } from './ring-queue.ts';
+import { createQueueMemory, RingQueueInbox, RingQueueProxy } from './agent-queues.ts';
 
 interface Example {
   readonly kind: string;

@@ -5,8 +5,7 @@
  *
  * @source agrona/AgentRunner
  */
-import { assert } from '../errors/assert.ts';
-import { toError } from '../errors/to-error.ts';
+import { assert, toError } from '../base/aeron-error.ts';
 import type { Scheduler } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 import type { Agent } from './agent.ts';

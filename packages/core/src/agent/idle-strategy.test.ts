@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { createIdleStrategy, IDLE_STRATEGY_ALIASES, idleStrategyAlias } from '../config/idle-strategy-settings.ts';
 import { BackoffIdleStrategy, ControllableIdle, ControllableIdleStrategy, IDLE_CONTINUE } from './idle-strategy.ts';
-import { createIdleStrategy, IDLE_STRATEGY_ALIASES, idleStrategyAlias } from './idle-strategy-names.ts';
 
 function answers(strategy: { idle(workCount: number): number }, count: number): number[] {
   return Array.from({ length: count }, () => strategy.idle(0));

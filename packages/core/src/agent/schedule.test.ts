@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { createIdleStrategy } from '../config/idle-strategy-settings.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { runAgent, threadPlatform } from '../threads/run-agent.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { namedTopic, WakeFile } from '../wake/wake-file.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
-import { createIdleStrategy } from './idle-strategy-names.ts';
 import {
   type Duty,
   type DutyOptions,

@@ -13,7 +13,7 @@
  */
 import type { Clock, Doorbells, Lag, Threads } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
-import { ASLEEP, type Topic } from '../wake/topic.ts';
+import { ASLEEP, type Topic } from '../wake/wait-queue.ts';
 import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
 import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';

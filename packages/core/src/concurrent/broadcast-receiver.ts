@@ -5,9 +5,10 @@
  *
  * @hot
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { fullFence } from '../buffer/fence.ts';
-import { AeronError } from '../errors/aeron-error.ts';
+import { fullFence } from '../buffer/memory-order.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,

@@ -6,7 +6,7 @@
  * @hot
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { fenceAfterRelease } from '../buffer/fence.ts';
+import { fenceAfterRelease } from '../buffer/memory-order.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
+import { isAeronError } from '../base/aeron-error.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { isAeronError } from '../errors/aeron-error.ts';
 import { BROADCAST_TRAILER_LENGTH } from './broadcast-descriptor.ts';
 import { BroadcastReceiver } from './broadcast-receiver.ts';
 import { BroadcastTransmitter } from './broadcast-transmitter.ts';

@@ -5,10 +5,11 @@
  *
  * @source agrona/CopyBroadcastReceiver
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 import type { BroadcastReceiver } from './broadcast-receiver.ts';
-import type { MessageHandler } from './message-handler.ts';
+import type { MessageHandler } from './ring-buffer-descriptor.ts';
 
 const INITIAL_SCRATCH_LENGTH = 4096;
 

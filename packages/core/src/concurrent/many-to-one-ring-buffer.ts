@@ -7,10 +7,11 @@
  *
  * @hot
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { fenceAfterRelease } from '../buffer/fence.ts';
-import { AeronError } from '../errors/aeron-error.ts';
-import type { MessageHandler } from './message-handler.ts';
+import { fenceAfterRelease } from '../buffer/memory-order.ts';
+import type { MessageHandler } from './ring-buffer-descriptor.ts';
 import {
   alignRecord,
   CONSUMER_HEARTBEAT_OFFSET,

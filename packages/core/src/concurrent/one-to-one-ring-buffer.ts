@@ -7,7 +7,7 @@
  * @hot
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import type { MessageHandler } from './message-handler.ts';
+import type { MessageHandler } from './ring-buffer-descriptor.ts';
 import {
   alignRecord,
   checkMessage,

@@ -8,8 +8,9 @@
  *
  * @source agrona/RingBufferDescriptor, agrona/RecordDescriptor
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 
 export const RECORD_HEADER_LENGTH = 8;
 export const RECORD_ALIGNMENT = 8;
@@ -67,3 +68,14 @@ export function checkMessage(typeId: number, length: number, maxMessageLength: n
     );
   }
 }
+
+// The callback of ring buffers and broadcast buffers.
+
+/**
+ * Handles one message.
+ *
+ * @param offset of the message body in `buffer`, valid during the call only.
+ * @param length of the message body in bytes.
+ * @source agrona/MessageHandler
+ */
+export type MessageHandler = (typeId: number, buffer: AtomicBuffer, offset: number, length: number) => void;

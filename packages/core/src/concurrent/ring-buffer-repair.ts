@@ -3,8 +3,9 @@
  * Repairs a ring buffer after a producer has died or written an invalid record. Only the consumer may call these functions. The ring can be
  * consumed afterwards in every case.
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 import {
   PADDING_TYPE_ID,
   RECORD_ALIGNMENT,

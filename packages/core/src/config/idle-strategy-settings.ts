@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The two settings for the idle strategy of a thread, used by every component with threads. */
-import { IDLE_STRATEGY_ALIASES, idleStrategyAlias } from '../agent/idle-strategy-names.ts';
+
+import {
+  BackoffIdleStrategy,
+  ControllableIdle,
+  ControllableIdleStrategy,
+  DEFAULT_BACKOFF,
+  FixedIdleStrategy,
+  IDLE_CONTINUE,
+  IDLE_YIELD,
+  type IdleStrategy,
+} from '../agent/idle-strategy.ts';
+import { ConfigurationError } from '../base/aeron-error.ts';
+import { parseDurationNs } from '../base/quantities.ts';
 import { text } from './setting-kinds.ts';
 import type { Setting } from './settings.ts';
 
@@ -31,4 +43,136 @@ export function idleStrategyArgsSetting(property: string): Setting<string | unde
     property: `${property}.init.args`,
     doc: 'Arguments of that strategy: spins-yields-minPark-maxPark for backoff (10-20-1us-1ms), one duration for the sleeping ones.',
   });
+}
+
+// Creates idle strategies by the names used in settings: the aliases and class names of the Java implementation, and the names and init
+// arguments of the C implementation.
+//
+// @source agrona/IdleStrategy, aeron-driver/Configuration.agentIdleStrategy, aeron_agent.c
+
+/** What some strategies need besides their name. */
+export interface IdleStrategyDependencies {
+  /** A duration for `sleep-ns` and `sleep-ms`, `spins-yields-minPark-maxPark` for `backoff`. */
+  readonly initArgs?: string | undefined;
+  /** The counter that `controllable` follows. */
+  readonly controllableStatus?:
+    | {
+        /** One of ControllableIdle. */
+        get(): number;
+        /** Called once, with PARK. */
+        set(value: number): void;
+      }
+    | undefined;
+}
+
+interface Row {
+  readonly otherNames: readonly string[];
+  create(alias: string, dependencies: IdleStrategyDependencies): IdleStrategy;
+}
+
+const DEFAULT_SLEEP_NS = 1_000;
+const DEFAULT_SLEEP_MS_IN_NS = 1_000_000;
+
+const STRATEGIES: Readonly<Record<string, Row>> = {
+  noop: {
+    otherNames: ['org.agrona.concurrent.NoOpIdleStrategy', 'aeron_idle_strategy_noop'],
+    create: (alias) => new FixedIdleStrategy(alias, IDLE_CONTINUE),
+  },
+  spin: {
+    otherNames: ['org.agrona.concurrent.BusySpinIdleStrategy', 'aeron_idle_strategy_busy_spinning'],
+    create: (alias) => new FixedIdleStrategy(alias, IDLE_CONTINUE),
+  },
+  yield: {
+    otherNames: ['org.agrona.concurrent.YieldingIdleStrategy', 'aeron_idle_strategy_yielding'],
+    create: (alias) => new FixedIdleStrategy(alias, IDLE_YIELD),
+  },
+  'sleep-ns': {
+    otherNames: ['org.agrona.concurrent.SleepingIdleStrategy', 'aeron_idle_strategy_sleeping', 'sleeping'],
+    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_SLEEP_NS)),
+  },
+  'sleep-ms': {
+    otherNames: ['org.agrona.concurrent.SleepingMillisIdleStrategy'],
+    create: (alias, dependencies) => new FixedIdleStrategy(alias, sleepNs(alias, dependencies, DEFAULT_SLEEP_MS_IN_NS)),
+  },
+  backoff: {
+    otherNames: ['org.agrona.concurrent.BackoffIdleStrategy', 'aeron_idle_strategy_backoff'],
+    create: (_alias, dependencies) => createBackoff(dependencies.initArgs),
+  },
+  // The runner of a thread does the sleeping: see threads/wake-idle.ts. Arguments ask for the plain backoff.
+  wake: {
+    otherNames: [],
+    create: (alias, { initArgs }) =>
+      initArgs ? createBackoff(initArgs) : new BackoffIdleStrategy(DEFAULT_BACKOFF, alias),
+  },
+  controllable: {
+    otherNames: ['org.agrona.concurrent.ControllableIdleStrategy'],
+    create: (_alias, dependencies) => createControllable(dependencies),
+  },
+};
+
+/** The short names that settings accept, such as `backoff`. */
+export const IDLE_STRATEGY_ALIASES: readonly string[] = Object.keys(STRATEGIES);
+
+/** Returns the alias of a strategy for any of its names, or undefined. */
+export function idleStrategyAlias(name: string): string | undefined {
+  return IDLE_STRATEGY_ALIASES.find((alias) => alias === name || STRATEGIES[alias]?.otherNames.includes(name));
+}
+
+/** @throws ConfigurationError for an unknown name or malformed init arguments. */
+export function createIdleStrategy(name: string, dependencies: IdleStrategyDependencies = {}): IdleStrategy {
+  const alias = idleStrategyAlias(name);
+  const row = alias === undefined ? undefined : STRATEGIES[alias];
+  if (alias === undefined || row === undefined) {
+    throw new ConfigurationError(
+      `unknown idle strategy: name=${name} (expected one of ${IDLE_STRATEGY_ALIASES.join(', ')})`,
+    );
+  }
+  return row.create(alias, dependencies);
+}
+
+function sleepNs(alias: string, dependencies: IdleStrategyDependencies, defaultNs: number): number {
+  const { initArgs } = dependencies;
+  return initArgs === undefined || initArgs === '' ? defaultNs : Math.max(1, durationNs(alias, initArgs));
+}
+
+function createBackoff(initArgs: string | undefined): IdleStrategy {
+  if (initArgs === undefined || initArgs === '') {
+    return new BackoffIdleStrategy();
+  }
+  const match = /^(\d+)-(\d+)-(\w+)-(\w+)$/.exec(initArgs);
+  const [, spins, yields, minPark, maxPark] = match ?? [];
+  if (spins === undefined || yields === undefined || minPark === undefined || maxPark === undefined) {
+    throw new ConfigurationError(
+      `malformed init arguments of backoff: initArgs=${initArgs} (expected spins-yields-minPark-maxPark)`,
+    );
+  }
+  const minParkPeriodNs = durationNs('backoff', minPark);
+  const maxParkPeriodNs = durationNs('backoff', maxPark);
+  if (!(minParkPeriodNs >= 1 && minParkPeriodNs <= maxParkPeriodNs)) {
+    throw new ConfigurationError(
+      `idle strategy backoff needs 1 ns <= minPark <= maxPark: minParkPeriodNs=${minParkPeriodNs} maxParkPeriodNs=${maxParkPeriodNs}`,
+    );
+  }
+  return new BackoffIdleStrategy({
+    maxSpins: Number(spins),
+    maxYields: Number(yields),
+    minParkPeriodNs,
+    maxParkPeriodNs,
+  });
+}
+
+function createControllable(dependencies: IdleStrategyDependencies): IdleStrategy {
+  if (dependencies.controllableStatus === undefined) {
+    throw new ConfigurationError('idle strategy controllable needs a status counter');
+  }
+  dependencies.controllableStatus.set(ControllableIdle.PARK);
+  return new ControllableIdleStrategy(dependencies.controllableStatus);
+}
+
+function durationNs(alias: string, text: string): number {
+  const value = parseDurationNs(text);
+  if (value === undefined) {
+    throw new ConfigurationError(`malformed duration in the init arguments of ${alias}: initArgs=${text}`);
+  }
+  return value;
 }

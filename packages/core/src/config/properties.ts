@@ -2,7 +2,7 @@
 /**
  * Parses properties files as the reference's drivers do.
  */
-import { ConfigurationError } from '../errors/aeron-error.ts';
+import { ConfigurationError } from '../base/aeron-error.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 

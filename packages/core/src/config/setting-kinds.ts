@@ -3,7 +3,7 @@
  * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates a `Setting` from its
  * facts. It throws if the default is invalid, so a mistake shows as soon as the module is loaded.
  */
-import { formatDurationNs, formatSize, parseDurationNs, parseSize } from './quantities.ts';
+import { formatDurationNs, formatSize, parseDurationNs, parseSize } from '../base/quantities.ts';
 import type { Parsed, Setting, SettingFacts } from './settings.ts';
 
 interface Facts<D> extends SettingFacts {

@@ -5,9 +5,10 @@
  *
  * @source agrona/CountersManager
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,

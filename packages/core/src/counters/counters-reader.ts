@@ -5,8 +5,9 @@
  *
  * @source agrona/CountersReader
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 import {
   COUNTER_FREE_FOR_REUSE_DEADLINE_OFFSET,
   COUNTER_KEY_OFFSET,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import fc from 'fast-check';
+import { isAeronError } from '../base/aeron-error.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER, Int64Cell } from '../buffer/int64.ts';
-import { isAeronError } from '../errors/aeron-error.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import { CounterState, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from './counters-descriptor.ts';
 import { CountersManager, type CountersManagerOptions } from './counters-manager.ts';

@@ -4,8 +4,9 @@
  *
  * @source aeron-client/ReadableCounter
  */
+
+import { AeronError } from '../base/aeron-error.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { AeronError } from '../errors/aeron-error.ts';
 import { CounterState, counterOffset } from './counters-descriptor.ts';
 import type { CountersReader } from './counters-reader.ts';
 

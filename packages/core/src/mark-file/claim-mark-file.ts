@@ -11,14 +11,15 @@
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
 
+import { AeronError, toError } from '../base/aeron-error.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { alignErrorRecord, formatErrorLog, saveErrorText } from '../counters/distinct-error-log.ts';
 import { asFileError } from '../platform/map-range.ts';
 import type { MappedFile, OpenFile, Platform } from '../platform/ports.ts';
+import { NS_PER_MS } from '../platform/time-units.ts';
 import { replaceIfUnreadable } from '../platform/unreadable-files.ts';
-import { awaitClaim, lockFile } from './last-owner.ts';
 import { deleteUnfinished, MarkFile } from './mark-file.ts';
 import { MarkFileHeader, type MarkFileLayout, MESSAGE_HEADER_LENGTH } from './mark-file-header.ts';
-import { type SaveErrorsOptions, saveOldErrors } from './old-errors.ts';
 
 const DEFAULT_LIVENESS_TIMEOUT_MS = 10_000;
 /** Errors are recorded in memory of the process if there is less room than this in the file. */
@@ -186,4 +187,151 @@ function onFile<T>(action: string, path: string, work: () => T): T {
   } catch (error) {
     throw asFileError(error, action, path);
   }
+}
+
+// Finds out whether the last owner of a mark file lives, and claims the file if not.
+
+const POLL_MS = 100;
+
+/** @returns whether we have the lock. @throws AeronError ACTIVE_MARK_FILE if another process has it. */
+export function lockFile(file: OpenFile): boolean {
+  const result = file.tryLock();
+  if (result === 'busy') {
+    throw activeError(file.path, 'another process has locked it');
+  }
+  return result === 'locked';
+}
+
+export interface LastOwnerOptions {
+  /** In the layout of the last owner. */
+  readonly header: MarkFileHeader;
+  readonly path: string;
+  readonly isLocked: boolean;
+  readonly livenessTimeoutMs: number;
+  readonly notice: (text: string) => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Resolves when the file was claimed. @throws AeronError ACTIVE_MARK_FILE if the owner lives; the signal's reason. */
+export async function awaitClaim(
+  { clock, host, scheduler }: Pick<Platform, 'clock' | 'host' | 'scheduler'>,
+  options: LastOwnerOptions,
+): Promise<void> {
+  const { header, path, isLocked, livenessTimeoutMs, notice, signal } = options;
+  const seenMs = header.activityTimestampMs;
+  const hasCrashed = isLocked && header.isLockMarked(host.bootId);
+  const endNs = clock.nanoTime() + livenessTimeoutMs * NS_PER_MS;
+  if (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs)) {
+    notice(`waiting to see whether the last owner is alive: path=${path} pid=${header.pid}`);
+  }
+  while (!hasCrashed && !header.isFree(clock.epochMs(), livenessTimeoutMs) && clock.nanoTime() < endNs) {
+    signal?.throwIfAborted();
+    const activityMs = header.activityTimestampMs;
+    if (activityMs !== seenMs && activityMs > 0) {
+      throw activeError(path, `its owner is alive: pid=${header.pid}`);
+    }
+    await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve, true));
+  }
+  // The reference gives no sign of life while it starts, so here only its process id can tell.
+  if (header.isStartingElsewhere && header.pid !== host.pid && host.isProcessAlive(header.pid)) {
+    throw activeError(path, `another process is starting: pid=${header.pid}`);
+  }
+  const lastMs = header.activityTimestampMs;
+  const isUnchanged = lastMs === seenMs || header.isFree(clock.epochMs(), livenessTimeoutMs);
+  if (!isUnchanged || !header.tryClaim(lastMs, clock.epochMs())) {
+    throw activeError(path, `another process has just claimed it: pid=${header.pid}`);
+  }
+}
+
+function activeError(path: string, reason: string): AeronError {
+  return new AeronError(
+    'ACTIVE_MARK_FILE',
+    `active mark file detected: ${reason}: path=${path}: stop it, or use another directory`,
+  );
+}
+
+// The errors of the last owner of a mark file, which are moved to a text file.
+
+export interface SaveErrorsOptions {
+  /** Start of the path of the text file. Date and time follow. */
+  readonly pathPrefix: string;
+  /** Takes messages for the operator. */
+  readonly notice: (text: string) => void;
+}
+
+/**
+ * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in the log, and the next
+ * start tries again.
+ *
+ * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
+ */
+export function saveOldErrors(
+  ports: Pick<Platform, 'files' | 'clock'>,
+  errorLog: AtomicBuffer,
+  { pathPrefix, notice }: SaveErrorsOptions,
+): number {
+  const usedLength = usedErrorLogLength(errorLog);
+  if (usedLength === 0) {
+    return 0;
+  }
+  let path: string;
+  try {
+    path = saveErrorText(ports, pathPrefix, formatErrorLog(errorLog).text);
+  } catch (error) {
+    notice(`WARNING: could not save the errors of the last run, they stay in the mark file: ${toError(error).message}`);
+    return usedLength;
+  }
+  errorLog.setMemory(0, usedLength, 0);
+  notice(`WARNING: errors of the last run saved to: ${path}`);
+  return 0;
+}
+
+/** Where the next error would be recorded. */
+function usedErrorLogLength(errorLog: AtomicBuffer): number {
+  let offset = 0;
+  while (offset + 4 <= errorLog.capacity) {
+    const length = errorLog.getInt32Volatile(offset);
+    if (length <= 0) {
+      return offset;
+    }
+    if (length > errorLog.capacity - offset) {
+      break; // corrupt
+    }
+    offset += alignErrorRecord(length);
+  }
+  return errorLog.capacity;
+}
+
+const LIVENESS_TIMEOUT_MS = 10_000;
+
+/**
+ * For tools: keeps the owner of a mark file from starting, without changing the file.
+ *
+ * @returns what unlocks it again; undefined if the owner is running.
+ */
+export function lockUnusedMarkFile(
+  ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>,
+  path: string,
+  layoutOf: (content: AtomicBuffer) => MarkFileLayout,
+): (() => void) | undefined {
+  const { files, mapper, clock, host } = ports;
+  if (files.kind(path) !== 'file') {
+    return () => undefined;
+  }
+  const file = files.open(path, 'read-write');
+  let isRunning = true;
+  try {
+    const lock = file.tryLock();
+    const mapped = mapper.map(path, { access: 'read-only' });
+    const content = new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length);
+    const header = new MarkFileHeader(content, layoutOf(content));
+    const hasCrashed = lock === 'locked' && header.isLockMarked(host.bootId);
+    isRunning = lock === 'busy' || !(hasCrashed || header.isFree(clock.epochMs(), LIVENESS_TIMEOUT_MS));
+    mapped.unmap();
+  } finally {
+    if (isRunning) {
+      file.close();
+    }
+  }
+  return isRunning ? undefined : () => file.close();
 }

@@ -5,8 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { DistinctErrorLog } from '../errors/distinct-error-log.ts';
-import { readErrorLog } from '../errors/distinct-error-log-reader.ts';
+import { DistinctErrorLog, readErrorLog } from '../counters/distinct-error-log.ts';
 import { codeOf } from '../platform/conformance/subjects.ts';
 import { nodePlatform } from '../platform/node/node-platform.ts';
 import type { Platform } from '../platform/ports.ts';
@@ -14,8 +13,8 @@ import type { SimulatedPlatform } from '../platform/sim/simulated-platform.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { claimMarkFile, type MarkFileOptions, startWithMarkFile } from './claim-mark-file.ts';
 import type { MarkFile } from './mark-file.ts';
+import { findMarkDirectory, updateMarkFileLink } from './mark-file.ts';
 import { MarkFileHeader, type MarkFileLayout } from './mark-file-header.ts';
-import { findMarkDirectory, updateMarkFileLink } from './mark-file-link.ts';
 
 /** The layout of an archive's mark file. */
 const LAYOUT: MarkFileLayout = {

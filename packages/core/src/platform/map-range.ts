@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Rules for mapped ranges, the same for all providers. Access to mapped memory beyond the end of the file would crash the process. */
-import { AeronError } from '../errors/aeron-error.ts';
+import { AeronError } from '../base/aeron-error.ts';
 import type { MapOptions } from './ports.ts';
 
 /** A range inside of its file. */

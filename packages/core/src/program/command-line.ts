@@ -6,13 +6,13 @@
  *     backlog-stat --timeout 500        backlog-stat -Daeron.example.timeout=500        AERON_EXAMPLE_TIMEOUT=500 backlog-stat
  */
 import { Argument, Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { COMMIT, VERSION } from '../base/version.ts';
 import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';
 import type { Setting, SettingsConfig, SettingsOptions, SettingsTable } from '../config/settings.ts';
 import { helpText } from '../config/settings-text.ts';
-import { COMMIT, VERSION } from '../version.ts';
+import { usageErrorText } from './program-process.ts';
 import { type ProgramSettings, setProperty } from './program-settings.ts';
-import { usageErrorText } from './usage-error.ts';
 
 export interface ArgumentRow {
   /** `<name>` is required, `[name]` is optional, `[name...]` takes any number. */

@@ -9,9 +9,9 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ConfigurationError } from '../base/aeron-error.ts';
 import { parseProperties } from '../config/properties.ts';
 import { environmentNameOf } from '../config/settings.ts';
-import { ConfigurationError } from '../errors/aeron-error.ts';
 
 const HTTP_TIMEOUT_MS = 10_000;
 const REDIRECTS = 1;

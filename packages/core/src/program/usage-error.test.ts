@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { usageErrorText } from './usage-error.ts';
+import { usageErrorText } from './program-process.ts';
 
 describe('usageErrorText', () => {
   it('names the program and the problem in one line, and advice in the next', () => {

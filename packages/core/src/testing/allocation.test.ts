@@ -4,7 +4,7 @@
  * the compiler would optimise them differently.
  */
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
-import { fenceAfterRelease, fullFence } from '../buffer/fence.ts';
+import { fenceAfterRelease, fullFence } from '../buffer/memory-order.ts';
 import { AtomicCounter } from '../counters/atomic-counter.ts';
 import { allocationPerCall } from './allocation.ts';
 

@@ -4,8 +4,7 @@
  * `failed` resolves, and the owner closes the other threads and itself.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { isAeronError } from '../errors/aeron-error.ts';
-import { toError } from '../errors/to-error.ts';
+import { isAeronError, toError } from '../base/aeron-error.ts';
 import type { Platform } from '../platform/ports.ts';
 import { ThreadedServer, type ThreadPlan } from './threaded-server.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DatagramOptions, DatagramSocket, NameLookup, Platform } from '../platform/ports.ts';
-import { EventLoopUse } from './event-loop-use.ts';
+import { EventLoopUse } from './run-agent.ts';
 
 type State = DatagramSocket['state'];
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A server that runs in the calling thread, with further threads for some of its agents if it has any. */
-import { isAeronError } from '../errors/aeron-error.ts';
-import { toError } from '../errors/to-error.ts';
+import { isAeronError, toError } from '../base/aeron-error.ts';
 import { type RunningAgent, runAgent, type ThreadPlatform, type ThreadUse } from './run-agent.ts';
 import type { RunningServer, Server } from './server.ts';
 

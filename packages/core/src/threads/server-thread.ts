@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the protocol. */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { AeronError, isAeronError } from '../errors/aeron-error.ts';
-import { errorFromData, errorToData } from '../errors/error-data.ts';
+import { AeronError, isAeronError } from '../base/aeron-error.ts';
+import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadContext } from '../platform/ports.ts';
 import type { LocalServer } from './local-server.ts';
 import type { RunningAgent } from './run-agent.ts';

@@ -8,7 +8,7 @@
  *
  * Any other exit is a crash.
  */
-import type { ErrorData } from '../errors/error-data.ts';
+import type { ErrorData } from '../base/error-data.ts';
 
 /** From the thread that runs agents. It ends after `failed` and `closed`. */
 export type FromThread =

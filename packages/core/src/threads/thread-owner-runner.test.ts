@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
-import { AgentTerminationError } from '../errors/aeron-error.ts';
+import { AgentTerminationError } from '../base/aeron-error.ts';
 import type { Doorbells, WaitResult } from '../platform/ports.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';

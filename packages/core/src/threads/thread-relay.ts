@@ -8,9 +8,8 @@
  *       RelayedThreads ──requests──▶ ThreadRelay ──spawn──▶ threads of agents
  *                      ◀──events───
  */
-import { AeronError } from '../errors/aeron-error.ts';
-import { errorFromData, errorToData } from '../errors/error-data.ts';
-import { toError } from '../errors/to-error.ts';
+import { AeronError, toError } from '../base/aeron-error.ts';
+import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle, Threads } from '../platform/ports.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type ThreadEvent, type ThreadRequest } from './thread-messages.ts';
 

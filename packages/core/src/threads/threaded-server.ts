@@ -5,8 +5,8 @@
  * files.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
-import { AeronError } from '../errors/aeron-error.ts';
-import { errorFromData, errorToData } from '../errors/error-data.ts';
+import { AeronError } from '../base/aeron-error.ts';
+import { errorFromData, errorToData } from '../base/error-data.ts';
 import type { Platform, ThreadHandle } from '../platform/ports.ts';
 import { CLOSE, CLOSE_TIMEOUT_MS, type FromThread, type ThreadRole, type ToThread } from './thread-messages.ts';
 import { ThreadRelay } from './thread-relay.ts';

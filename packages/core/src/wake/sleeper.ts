@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The owner of one doorbell: the thread of an agent, or the schedule of a client. It passes signals on to its watches. */
 import type { Doorbell } from '../platform/ports.ts';
-import { AWAKE, type Berth, type TopicFile } from './topic.ts';
+import { AWAKE, type Berth, type TopicFile } from './wait-queue.ts';
 
 const KEYS_PER_FALLBACK_INTERVAL = 200;
 const MAX_FALLBACK_FACTOR = 5;

@@ -5,8 +5,9 @@
  *
  *     version │ named topics │ topics of counters │ ids of clients that signal │ per sleeper: state, signalled keys
  */
+
+import { isAeronError } from '../base/aeron-error.ts';
 import type { CountersReader } from '../counters/counters-reader.ts';
-import { isAeronError } from '../errors/aeron-error.ts';
 import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';
 import {
   ASLEEP,
@@ -19,7 +20,7 @@ import {
   TOPIC_LENGTH,
   Topic,
   type TopicFile,
-} from './topic.ts';
+} from './wait-queue.ts';
 
 export const WAKE_DIRECTORY = 'wake';
 

@@ -3,7 +3,7 @@ import { REST_UNSIGNALLED, Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
 import { Spin } from './spin.ts';
-import { SLEEPER_COUNT } from './topic.ts';
+import { SLEEPER_COUNT } from './wait-queue.ts';
 import { namedTopic, WakeFile } from './wake-file.ts';
 import { WatchSet } from './watch-set.ts';
 

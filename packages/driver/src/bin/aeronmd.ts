@@ -9,7 +9,7 @@
 import { COMMIT, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
 import { EXIT_FAILURE, runProgram } from '@aeron/core/program';
 import { driverSettings } from '../config/driver-config.ts';
-import { MediaDriver } from '../media-driver.ts';
+import { MediaDriver } from '../launch/media-driver.ts';
 
 const [major, minor, patch] = VERSION_PARTS;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Module of the worker threads for sender, receiver and native resources in the modes DEDICATED and SHARED_NETWORK. */
 import { nodePlatform, nodeThreadContext, serveAgentThread } from '@aeron/core/internal';
-import { platformOptions } from '../config/platform-options.ts';
-import { loadSuppliers } from '../driver-suppliers.ts';
-import { type AgentThreadData, startThreadAgents } from '../threads/agent-thread.ts';
+import { platformOptions } from '../config/driver-config.ts';
+import { type AgentThreadData, startThreadAgents } from '../launch/agent-thread.ts';
+import { loadSuppliers } from '../shared/driver-suppliers.ts';
 
 void serveAgentThread<AgentThreadData>(nodeThreadContext(), async (data, onError, notice) => {
   const suppliers = await loadSuppliers(data.config);

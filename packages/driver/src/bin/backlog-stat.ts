@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program backlog-stat. Implementation: tools/backlog-stat/backlog-stat.ts. */
-import { backlogStat } from '../tools/backlog-stat/backlog-stat.ts';
-import { backlogStatSettings } from '../tools/tool-settings.ts';
+/** The program backlog-stat. Implementation: tools/backlog-stat.ts. */
+import { backlogStat } from '../tools/backlog-stat.ts';
+import { backlogStatSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

@@ -4,11 +4,11 @@
  * mode, otherwise only the conductor.
  */
 import { nodePlatform, nodeThreadContext, serveServerThread } from '@aeron/core/internal';
-import { platformOptions } from '../config/platform-options.ts';
+import { platformOptions } from '../config/driver-config.ts';
 import { isTerminationAllowed } from '../config/termination.ts';
-import type { DriverHooks } from '../driver-hooks.ts';
-import { loadSuppliers } from '../driver-suppliers.ts';
-import { type DriverThreadData, type DriverThreadMessage, startInCallingThread } from '../threads/start-driver.ts';
+import { type DriverThreadData, type DriverThreadMessage, startInCallingThread } from '../launch/start-driver.ts';
+import type { DriverHooks } from '../shared/driver-suppliers.ts';
+import { loadSuppliers } from '../shared/driver-suppliers.ts';
 
 void serveServerThread<DriverThreadData, DriverThreadMessage>(nodeThreadContext(), async (thread) => {
   const { config, socketBufferLimits } = thread.data;

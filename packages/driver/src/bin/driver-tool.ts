@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program driver-tool. Implementation: tools/driver-tool/driver-tool.ts. */
+/** The program driver-tool. Implementation: tools/driver-tool.ts. */
 import type { SettingsConfig } from '@aeron/core/internal';
-import { type DriverToolTask, driverTool } from '../tools/driver-tool/driver-tool.ts';
-import { driverToolSettings } from '../tools/tool-settings.ts';
+import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
+import { driverToolSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

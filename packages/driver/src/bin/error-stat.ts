@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program error-stat. Implementation: tools/error-stat/error-stat.ts. */
-import { errorStat } from '../tools/error-stat/error-stat.ts';
-import { errorStatSettings } from '../tools/tool-settings.ts';
+/** The program error-stat. Implementation: tools/error-stat.ts. */
+import { errorStat } from '../tools/error-stat.ts';
+import { errorStatSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program log-inspector. Implementation: tools/log-inspector/log-inspector.ts. */
+/** The program log-inspector. Implementation: tools/log-inspector.ts. */
 import { AeronError } from '@aeron/core/internal';
-import { inspectLog } from '../tools/log-inspector/log-inspector.ts';
-import { logInspectorSettings } from '../tools/tool-settings.ts';
+import { inspectLog } from '../tools/log-inspector.ts';
+import { logInspectorSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

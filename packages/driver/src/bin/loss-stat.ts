@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program loss-stat. Implementation: tools/loss-stat/loss-stat.ts. */
-import { lossStat } from '../tools/loss-stat/loss-stat.ts';
+/** The program loss-stat. Implementation: tools/loss-stat.ts. */
+import { lossStat } from '../tools/loss-stat.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

@@ -1,11 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program set-controllable-idle-strategy. Implementation: tools/controllable-idle/controllable-idle.ts. */
-import {
-  IDLE_STATUS_NAMES,
-  parseIdleStatus,
-  setControllableIdle,
-} from '../tools/controllable-idle/controllable-idle.ts';
+/** The program set-controllable-idle-strategy. Implementation: tools/controllable-idle.ts. */
+import { IDLE_STATUS_NAMES, parseIdleStatus, setControllableIdle } from '../tools/controllable-idle.ts';
 import { runToolProgram } from './tool-program.ts';
 
 const names = [...IDLE_STATUS_NAMES].map(([name, status]) => `${status} ${name}`).join(', ');

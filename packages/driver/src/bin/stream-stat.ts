@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
-/** The program stream-stat; what it does is in tools/stream-stat/stream-stat.ts. */
-import { streamStat } from '../tools/stream-stat/stream-stat.ts';
+/** The program stream-stat; what it does is in tools/stream-stat.ts. */
+import { streamStat } from '../tools/stream-stat.ts';
 import { runToolProgram } from './tool-program.ts';
 
 void runToolProgram({

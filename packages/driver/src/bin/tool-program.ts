@@ -12,8 +12,7 @@ import {
 } from '@aeron/core/internal';
 import { type ArgumentRow, type ProgramText, runProgram } from '@aeron/core/program';
 import type { ToolCall } from '../tools/tool-call.ts';
-import { failureLines } from '../tools/tool-failure.ts';
-import { toolSettings } from '../tools/tool-settings.ts';
+import { failureLines, toolSettings } from '../tools/tool-call.ts';
 
 const commonSettings = joinSettings(
   toolSettings,

@@ -3,16 +3,20 @@
 
 import type { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import type { AddPublicationRequest } from './commands/requests.ts';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import {
+  type PublicationParams,
+  publicationParams,
+  type SharedPublication,
+  sharedPublicationMismatch,
+} from '../rules/publication-params.ts';
+import type { StreamPosition } from '../rules/stream-position.ts';
+import { PublicationLink } from './client-links.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
-import { refuseChannel } from './control-protocol-error.ts';
-import { PublicationLink } from './registry/publication-link.ts';
-import { type PublicationParams, publicationParams, type SharedPublication } from './rules/publication-params.ts';
-import { sharedPublicationMismatch } from './rules/shared-publication.ts';
-import type { StreamPosition } from './rules/stream-position.ts';
-import type { LogGrant } from './streams/peer-budgets.ts';
-import type { Publication } from './streams/publication.ts';
-import type { StreamList } from './streams/stream-list.ts';
+import type { LogGrant } from './peer-budgets.ts';
+import type { Publication } from './publication.ts';
+import type { AddPublicationRequest } from './steps.ts';
+import type { StreamList } from './stream-dependencies.ts';
 
 /**
  * Parameters of the URI, checked against the existing publications.

@@ -17,19 +17,19 @@ import {
   Schedule,
   toError,
 } from '@aeron/core/internal';
-import type { ReceiverCommand, SenderCommand } from '../agents/agent-commands.ts';
-import type { DriverQueues } from '../agents/driver-queues.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
-import { timerSlackNs } from '../config/idle-strategies.ts';
-import type { DriverResources } from '../driver-resources.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
+import { timerSlackNs } from '../config/thread-settings.ts';
 import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
 import { ExposureGuard } from '../security/exposure.ts';
-import { StateSlots } from '../shared-state/state-table.ts';
-import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
+import type { ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+import { StateSlots } from '../shared/state-table.ts';
+import { type StreamWakes, streamWakes } from '../shared/stream-wakes.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
 import { ClientProxy } from './client-proxy.ts';
-import { LogMemories } from './streams/log-memory.ts';
-import { PeerBudgets } from './streams/peer-budgets.ts';
+import { LogMemories } from './log-memory.ts';
+import { PeerBudgets } from './peer-budgets.ts';
 
 const MIN_TICK_INTERVAL_NS = 1_000_000;
 

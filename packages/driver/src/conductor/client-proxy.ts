@@ -13,8 +13,8 @@ import {
   IPV4_ADDRESS_LENGTH,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type BroadcastTransmitter, NO_TOPIC, type Topic } from '@aeron/core/internal';
-import { logClientMessage } from '../events/command-events.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import { logClientMessage } from '../status/driver-events.ts';
 
 /** Longer texts are truncated. Enough for a message with two URIs of 4095 characters. */
 const TEXT_MAX_LENGTH = 12 * 1024;

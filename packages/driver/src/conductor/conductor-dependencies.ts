@@ -5,20 +5,19 @@
  * Conductor only.
  */
 import { type DutyWork, ManagedResources } from '@aeron/core/internal';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import type { DriverResources } from '../driver-resources.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+import { Clients } from './aeron-client.ts';
 import { BaseDependencies } from './base-dependencies.ts';
-import type { IpcPublication } from './ipc/ipc-publication.ts';
-import type { NetworkPublication } from './network/network-publication.ts';
-import type { PublicationImage } from './network/publication-image.ts';
-import { ReceiveEndpointRegistry } from './network/receive-endpoint-registry.ts';
-import { SendEndpointRegistry } from './network/send-endpoint-registry.ts';
-import { Clients } from './registry/clients.ts';
-import type { CounterLink } from './registry/counter-link.ts';
-import type { PublicationLink } from './registry/publication-link.ts';
-import { SessionIds } from './registry/session-ids.ts';
-import type { SubscriptionLink } from './registry/subscription-link.ts';
-import { StreamList } from './streams/stream-list.ts';
+import type { CounterLink, PublicationLink } from './client-links.ts';
+import type { IpcPublication } from './ipc-publication.ts';
+import type { NetworkPublication } from './network-publication.ts';
+import type { PublicationImage } from './publication-image.ts';
+import { ReceiveEndpointRegistry } from './receive-endpoint-registry.ts';
+import { SendEndpointRegistry } from './send-endpoint-registry.ts';
+import { SessionIds } from './session-ids.ts';
+import { StreamList } from './stream-dependencies.ts';
+import type { SubscriptionLink } from './subscription-link.ts';
 
 export class ConductorDependencies extends BaseDependencies {
   readonly clients: Clients;

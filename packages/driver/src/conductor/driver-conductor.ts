@@ -10,16 +10,16 @@ import {
   AgentTerminationError,
   type Clock,
   type CycleTime,
+  type ManyToOneRingBuffer,
   NS_PER_MS,
   namedTopic,
   type Schedule,
 } from '@aeron/core/internal';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import type { DriverResources } from '../driver-resources.ts';
-import { BlockedCommandsCheck } from './blocked-commands-check.ts';
-import { CommandRunner } from './commands/command-runner.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+import { AgentEvents } from './agent-events.ts';
+import { CommandRunner } from './command-runner.ts';
 import { ConductorDependencies } from './conductor-dependencies.ts';
-import { AgentEvents } from './network/agent-events.ts';
 
 const EPOCH_UPDATE_INTERVAL_NS = 1_000_000;
 /** A killed subscriber blocks its publishers until the conductor notices. Looking for a thread takes about 1 us. */
@@ -215,5 +215,35 @@ export class DriverConductor implements Agent {
     if (!this.#dependencies.isClientPaused(nowNs) && this.#blockedCommands.unblockIfStuck(nowNs)) {
       this.#dependencies.increment('UNBLOCKED_COMMANDS');
     }
+  }
+}
+
+// A client that dies while it writes a command blocks all commands behind it. This check finds and skips such a command. Conductor only, at
+// each timer tick.
+
+/** @source aeron-driver/DriverConductor (checkForBlockedToDriverCommands) */
+class BlockedCommandsCheck {
+  readonly #ring: ManyToOneRingBuffer;
+  readonly #timeoutNs: number;
+  #lastPosition: number;
+  #timeOfLastMoveNs: number;
+
+  /** @param timeoutNs the client liveness timeout; no living client takes as long to write a command. */
+  constructor(ring: ManyToOneRingBuffer, timeoutNs: number, nowNs: number) {
+    this.#ring = ring;
+    this.#timeoutNs = timeoutNs;
+    this.#lastPosition = ring.consumerPosition;
+    this.#timeOfLastMoveNs = nowNs;
+  }
+
+  /** @returns whether a command was skipped. */
+  unblockIfStuck(nowNs: number): boolean {
+    const position = this.#ring.consumerPosition;
+    if (position !== this.#lastPosition || this.#ring.producerPosition <= position) {
+      this.#timeOfLastMoveNs = nowNs;
+      this.#lastPosition = position;
+      return false;
+    }
+    return this.#timeOfLastMoveNs + this.#timeoutNs - nowNs < 0 && this.#ring.unblock();
   }
 }

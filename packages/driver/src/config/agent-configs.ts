@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The settings of sender and receiver. The settings tables describe them. Pure. */
 
-import { parsePortRange } from '../media/wildcard-port-manager.ts';
+import { parsePortRange } from '../channels/wildcard-port-manager.ts';
 import type { DriverConfig } from './driver-config.ts';
-import { timerSlackNs } from './idle-strategies.ts';
 import { flowControlGroupTag, multicastFlowControlStrategy, receiverGroupTag } from './network-rules.ts';
+import { timerSlackNs } from './thread-settings.ts';
 
 export type SenderConfig = Readonly<ReturnType<typeof senderConfig>>;
 export type ReceiverConfig = Readonly<ReturnType<typeof receiverConfig>>;

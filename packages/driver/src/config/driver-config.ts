@@ -4,8 +4,12 @@
  *
  * @source aeron-driver/MediaDriver.Context
  */
-
-import { type CncBufferLengths, computeCncFileLength, defaultAeronDirectory } from '@aeron/codecs/internal';
+import {
+  type CncBufferLengths,
+  computeCncFileLength,
+  defaultAeronDirectory,
+  fittingTermLength,
+} from '@aeron/codecs/internal';
 import {
   type Files,
   formatDurationNs,
@@ -13,27 +17,23 @@ import {
   type Host,
   INT32_MAX,
   joinSettings,
+  type NodePlatformOptions,
   resolveSettings,
   type SettingsConfig,
   type SettingsOptions,
   type SettingsRule,
   type SettingsSources,
 } from '@aeron/core/internal';
-import { lossProblem } from '../loss/endpoint-loss.ts';
-import { cncSettings } from './cnc-settings.ts';
-import { directorySettings } from './directory-settings.ts';
-import { IDLE_STRATEGY_RULES } from './idle-strategies.ts';
-import { lossSettings } from './loss-settings.ts';
+import { cncSettings, directorySettings } from './directory-settings.ts';
+import { lossProblem, lossSettings } from './loss-settings.ts';
 import { namingSettings } from './naming-settings.ts';
 import { NETWORK_RULES } from './network-rules.ts';
-import { peerSettings } from './peer-settings.ts';
 import { publicationSettings } from './publication-settings.ts';
-import { keyFilesProblem, publishedPortsProblem, securitySettings } from './security-settings.ts';
-import { fittedDefaults, valueText } from './small-space.ts';
+import { keyFilesProblem, peerSettings, publishedPortsProblem, securitySettings } from './security-settings.ts';
 import { socketSettings } from './socket-settings.ts';
 import { strategySettings } from './strategy-settings.ts';
 import { subscriptionSettings } from './subscription-settings.ts';
-import { threadSettings } from './thread-settings.ts';
+import { IDLE_STRATEGY_RULES, threadSettings } from './thread-settings.ts';
 
 /** In the order of the documentation. */
 export const driverSettings = joinSettings(
@@ -167,3 +167,61 @@ function fitsInt32(length: number): string | undefined {
 function settingName(key: keyof Resolved): string {
   return driverSettings.rows[key].property ?? key;
 }
+
+// The defaults on a small file system, such as the 64 MiB of `/dev/shm` in a container. Pure.
+
+/** One setting, with its default for the space. */
+export interface FittedDefault {
+  readonly key:
+    | 'publicationTermBufferLength'
+    | 'ipcTermBufferLength'
+    | 'termBufferSparseFile'
+    | 'counterValuesBufferLength'
+    | 'lowStorageWarningThreshold';
+  readonly value: number | boolean;
+}
+
+/** For 8,192 counters. The CnC file then takes 11 MiB instead of 46. */
+const COUNTER_VALUES_LENGTH = 2 ** 20;
+/** The driver warns when no more than two logs fit. */
+const WARNING_TERM_COUNT = 6;
+
+/** @returns nothing if the file system of `totalSpace` bytes is not small. */
+function fittedDefaults(totalSpace: number): readonly FittedDefault[] {
+  const termLength = fittingTermLength(totalSpace);
+  if (termLength === undefined) {
+    return [];
+  }
+  return [
+    { key: 'publicationTermBufferLength', value: termLength },
+    { key: 'ipcTermBufferLength', value: termLength },
+    // A process that writes to a sparse log dies of SIGBUS when the file system is full.
+    { key: 'termBufferSparseFile', value: false },
+    { key: 'counterValuesBufferLength', value: COUNTER_VALUES_LENGTH },
+    { key: 'lowStorageWarningThreshold', value: WARNING_TERM_COUNT * termLength },
+  ];
+}
+
+/** The value as a user would write it. */
+function valueText({ value }: FittedDefault): string {
+  return typeof value === 'number' ? formatSize(value) : String(value);
+}
+
+// Options of the platform that depend on the settings. Pure.
+
+/** For a thread of the driver, and for INVOKER mode. */
+export function platformOptions({
+  mappingProvider,
+  datagramTransport,
+  fileAccess,
+}: PlatformConfig): NodePlatformOptions {
+  return { mapping: { provider: mappingProvider }, datagrams: { transport: datagramTransport }, fileAccess };
+}
+
+/** For agents in the event loop of the application. Only the transport `dgram` uses the event loop, so that datagrams wake them. */
+export function guestPlatformOptions(config: PlatformConfig): NodePlatformOptions {
+  const { datagramTransport } = config;
+  return platformOptions({ ...config, datagramTransport: datagramTransport === 'auto' ? 'dgram' : datagramTransport });
+}
+
+type PlatformConfig = Pick<DriverConfig, 'mappingProvider' | 'datagramTransport' | 'fileAccess'>;

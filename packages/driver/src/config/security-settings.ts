@@ -1,7 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings for transport security. They name files, so that printed settings contain no key. */
-import { boolean, choice, list, PORT_MAX, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+/** Settings for who may talk to the driver, and for what a peer can make it spend. */
+import {
+  boolean,
+  choice,
+  integer,
+  list,
+  PORT_MAX,
+  type SettingsConfig,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
 import { PRIVATE_KEY_PREFIX } from '../security/key-text.ts';
+
+// Settings for transport security. They name files, so that printed settings contain no key.
 
 export const securitySettings = settingsTable(
   {
@@ -51,3 +63,37 @@ export function publishedPortsProblem({
     ? undefined
     : `expected two ports as outside:inside: aeron.security.published.ports=${wrong}`;
 }
+
+// Settings for what peers can make the driver spend. `LIMITS` says what happens at each limit.
+
+export const peerSettings = settingsTable(
+  {
+    peerMaxTermLength: size({
+      property: 'aeron.driver.peer.max.term.length',
+      default: '128m',
+      min: '64k',
+      max: '1g',
+      doc: 'Longest term of an image, and of a publication that a peer has asked for. The default allows the longest messages.',
+    }),
+    peerMaxMemory: size({
+      property: 'aeron.driver.peer.max.memory',
+      min: '1m',
+      doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system.',
+    }),
+    peerMaxStreams: integer({
+      property: 'aeron.driver.peer.max.streams',
+      min: 1,
+      doc: 'Images of one peer, together with the publications that it has asked for. Default: one for each 16 counters, which is 4096.',
+    }),
+    allPeersMaxStreams: integer({
+      property: 'aeron.driver.all.peers.max.streams',
+      min: 1,
+      doc: 'The same for all peers together. Default: twice the limit for one peer.',
+    }),
+    peerSparseFile: boolean({
+      property: 'aeron.driver.peer.sparse.file',
+      doc: 'Whether the logs of these streams are sparse. Default: as `termBufferSparseFile`, but a small file system does not change it.',
+    }),
+  },
+  'Limits for peers',
+);

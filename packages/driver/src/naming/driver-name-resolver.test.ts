@@ -4,9 +4,8 @@ import { AgentTerminationError, AtomicBuffer } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
 import fc from 'fast-check';
 import { GOSSIP_PORT, GossipWorld } from '../testing/gossip-harness.ts';
-import { MAX_NEIGHBORS } from './neighbor-table.ts';
-import { readResolutionFrame, writeResolutionFrames } from './resolution-frames.ts';
-import { MAX_CACHE_ENTRIES } from './resolver-cache.ts';
+import { MAX_CACHE_ENTRIES, MAX_NEIGHBORS } from './driver-name-resolver.ts';
+import { readResolutionFrame, writeResolutionFrames } from './gossip-socket.ts';
 
 const S = 1e9;
 const INVALID_PACKETS = 14;

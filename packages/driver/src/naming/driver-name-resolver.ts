@@ -8,28 +8,28 @@
  *     every 2 s    all names ────▶ neighbors
  *     every 10 s   resolve the names of silent bootstrap neighbors again
  */
-
 import {
+  formatAddressAndPort,
   formatIpAddress,
   IPV4_ADDRESS_LENGTH,
   IPV6_ADDRESS_LENGTH,
   parseIpAddress,
   type ResolutionEntry,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
-import { isMulticastAddress, isWildcardAddress } from '../media/ip-addresses.ts';
-import { BootstrapNeighbor } from './bootstrap-neighbor.ts';
-import { GossipSocket } from './gossip-socket.ts';
+import { AeronError, type AtomicBuffer, NS_PER_MS, type SocketAddress, toError } from '@aeron/core/internal';
+import { AddressResolution } from '../channels/address-resolution.ts';
+import { isMulticastAddress, isSameSocketAddress, isWildcardAddress } from '../channels/ip-addresses.ts';
 import {
   type NameParameter,
   type NameResolution,
+  type NameResolver,
   type NameResolverAgent,
   type ResolvedAddress,
   settledResolution,
-} from './name-resolver.ts';
-import { NeighborTable } from './neighbor-table.ts';
-import { readResolutionFrame, writeResolutionFrames } from './resolution-frames.ts';
-import { ResolverCache } from './resolver-cache.ts';
+  unresolvedProblem,
+} from '../channels/name-resolver.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import { GossipSocket, readResolutionFrame, writeResolutionFrames } from './gossip-socket.ts';
 import type { DriverNameResolverConfig, DriverNameResolverDependencies } from './resolver-dependencies.ts';
 
 const WORK_INTERVAL_NS = 10_000_000;
@@ -241,4 +241,195 @@ export class DriverNameResolver implements NameResolverAgent {
 function resolvedAddress(bytes: Uint8Array): ResolvedAddress {
   const isIpv4 = bytes.length === IPV4_ADDRESS_LENGTH;
   return { family: isIpv4 ? 'IPv4' : 'IPv6', address: formatIpAddress(bytes) };
+}
+
+// A driver to contact first. Its name is in the settings. It is resolved at start, and again while the driver is silent.
+
+class BootstrapNeighbor {
+  /** `host:port`, from the settings. */
+  readonly text: string;
+  /** Undefined until the name is resolved. */
+  address: SocketAddress | undefined;
+  readonly #resolver: NameResolver;
+  #resolution: AddressResolution | undefined;
+
+  constructor(text: string, resolver: NameResolver) {
+    this.text = text;
+    this.#resolver = resolver;
+  }
+
+  /** Starts to resolve the name, if that is not in progress. */
+  resolve(onError: (error: Error) => void): void {
+    try {
+      const request = { text: this.text, parameter: 'endpoint', isReResolution: false } as const;
+      this.#resolution ??= new AddressResolution(request, this.#resolver);
+    } catch (error) {
+      this.address = undefined;
+      onError(toError(error));
+    }
+  }
+
+  /** @returns whether a resolution is complete. */
+  poll(onError: (error: Error) => void): boolean {
+    const found = this.#resolution?.step() ?? undefined;
+    if (this.#resolution === undefined || found === 'pending') {
+      return false;
+    }
+    this.#resolution = undefined;
+    this.address = found;
+    if (found === undefined) {
+      const problem = unresolvedProblem('endpoint', this.text, this.#resolver);
+      onError(new AeronError('AERON', problem, { category: 'WARN' }));
+    }
+    return true;
+  }
+
+  isAt(address: SocketAddress): boolean {
+    return this.address !== undefined && isSameSocketAddress(this.address, address);
+  }
+}
+
+// The drivers with which this one exchanges names. Limited, because any host can send names. Native-resource agent.
+
+/** Each neighbor gets all known names every few seconds. */
+export const MAX_NEIGHBORS = 256;
+
+interface Neighbor {
+  readonly address: SocketAddress;
+  /** When it last sent its own name, or was first mentioned by another driver. */
+  timeOfLastActivityNs: number;
+}
+
+/** @source aeron-driver/DriverNameResolver (neighborList) */
+export class NeighborTable {
+  readonly #neighbors = new Map<string, Neighbor>();
+  readonly #timeoutNs: number;
+  readonly #events: DriverEvents;
+
+  constructor(timeoutNs: number, events: DriverEvents) {
+    this.#timeoutNs = timeoutNs;
+    this.#events = events;
+  }
+
+  get size(): number {
+    return this.#neighbors.size;
+  }
+
+  get addresses(): SocketAddress[] {
+    return Array.from(this.#neighbors.values(), ({ address }) => address);
+  }
+
+  has(address: SocketAddress): boolean {
+    return this.#neighbors.has(keyOf(address));
+  }
+
+  /**
+   * Call this for each received name.
+   *
+   * @param isSelf whether the driver sent its own name. Names from other drivers do not keep it in the table.
+   * @returns false if the table is full.
+   */
+  onActivity(address: SocketAddress, isSelf: boolean, timeOfLastActivityNs: number): boolean {
+    const known = this.#neighbors.get(keyOf(address));
+    if (known !== undefined) {
+      known.timeOfLastActivityNs = isSelf ? timeOfLastActivityNs : known.timeOfLastActivityNs;
+      return true;
+    }
+    if (this.size >= MAX_NEIGHBORS) {
+      return false;
+    }
+    this.#neighbors.set(keyOf(address), { address, timeOfLastActivityNs });
+    if (this.#events.isOn.NAME_RESOLUTION_NEIGHBOR_ADDED) {
+      this.#events.log('NAME_RESOLUTION_NEIGHBOR_ADDED', { address: address.address, port: address.port });
+    }
+    return true;
+  }
+
+  /** Removes silent drivers. @returns how many. */
+  expire(nowNs: number): number {
+    const before = this.size;
+    for (const [key, { address, timeOfLastActivityNs }] of this.#neighbors) {
+      if (timeOfLastActivityNs + this.#timeoutNs <= nowNs) {
+        this.#neighbors.delete(key);
+        if (this.#events.isOn.NAME_RESOLUTION_NEIGHBOR_REMOVED) {
+          this.#events.log('NAME_RESOLUTION_NEIGHBOR_REMOVED', { address: address.address, port: address.port });
+        }
+      }
+    }
+    return before - this.size;
+  }
+}
+
+function keyOf({ address, port }: SocketAddress): string {
+  return formatAddressAndPort(address, port);
+}
+
+// The names and addresses of other drivers. The number of entries is limited, because any host can send names. A full cache ignores new names,
+// so that an attacker can't displace known ones. Native-resource agent.
+
+/** A name with an IPv4 and an IPv6 address counts twice. */
+export const MAX_CACHE_ENTRIES = 1024;
+
+export interface CacheEntry {
+  readonly name: string;
+  /** 4 or 16 bytes. */
+  readonly address: Uint8Array;
+  readonly port: number;
+  /** When the driver last sent its own name, also if other drivers forwarded it. */
+  readonly timeOfLastActivityNs: number;
+}
+
+/** @source aeron-driver/DriverNameResolverCache */
+export class ResolverCache {
+  readonly #entries = new Map<string, CacheEntry>();
+  readonly #timeoutNs: number;
+
+  constructor(timeoutNs: number) {
+    this.#timeoutNs = timeoutNs;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get entries(): IterableIterator<CacheEntry> {
+    return this.#entries.values();
+  }
+
+  /** Case-sensitive. @param addressLength 4 for IPv4, 16 for IPv6. */
+  lookup(name: string, addressLength: number): CacheEntry | undefined {
+    return this.#entries.get(cacheKeyOf(name, addressLength));
+  }
+
+  /**
+   * Ignores entries that are older than the known one, because forwarded names can be out of date.
+   *
+   * @returns false if the cache is full.
+   */
+  update(entry: CacheEntry): boolean {
+    const key = cacheKeyOf(entry.name, entry.address.length);
+    const known = this.#entries.get(key);
+    if (known === undefined && this.size >= MAX_CACHE_ENTRIES) {
+      return false;
+    }
+    if (known === undefined || entry.timeOfLastActivityNs >= known.timeOfLastActivityNs) {
+      this.#entries.set(key, entry);
+    }
+    return true;
+  }
+
+  /** Removes old names. @returns how many. */
+  expire(nowNs: number): number {
+    const before = this.size;
+    for (const [key, { timeOfLastActivityNs }] of this.#entries) {
+      if (timeOfLastActivityNs + this.#timeoutNs < nowNs) {
+        this.#entries.delete(key);
+      }
+    }
+    return before - this.size;
+  }
+}
+
+function cacheKeyOf(name: string, addressLength: number): string {
+  return `${addressLength}:${name}`;
 }

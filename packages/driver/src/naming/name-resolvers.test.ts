@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AtomicBuffer, CountersManager, type DatagramSocket } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
-import { NO_DRIVER_EVENTS } from '../events/driver-events.ts';
+import type { NameResolution } from '../channels/name-resolver.ts';
+import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { GOSSIP_DEFAULTS, GossipNode } from '../testing/gossip-harness.ts';
-import { createNameResolver } from './create-name-resolver.ts';
-import { CsvNameResolver, CsvToggle, MAX_CSV_ROWS, parseCsvTable } from './csv-name-resolver.ts';
-import { DefaultNameResolver, NAME_LOOKUP_TIMEOUT_NS, preferredAddress } from './default-name-resolver.ts';
+import { createNameResolver, TimeTrackingNameResolver } from './create-name-resolver.ts';
+import { MAX_NEIGHBORS, NeighborTable, ResolverCache } from './driver-name-resolver.ts';
 import { GossipSocket } from './gossip-socket.ts';
-import type { NameResolution } from './name-resolver.ts';
-import { MAX_NEIGHBORS, NeighborTable } from './neighbor-table.ts';
-import { ResolverCache } from './resolver-cache.ts';
+import {
+  CsvNameResolver,
+  CsvToggle,
+  DefaultNameResolver,
+  MAX_CSV_ROWS,
+  NAME_LOOKUP_TIMEOUT_NS,
+  parseCsvTable,
+  preferredAddress,
+} from './name-resolvers.ts';
 import type { DriverNameResolverDependencies } from './resolver-dependencies.ts';
-import { TimeTrackingNameResolver } from './time-tracking-name-resolver.ts';
 
 const S = 1e9;
 const NAME_RESOLVER_MAX_TIME = 32;

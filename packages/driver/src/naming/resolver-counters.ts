@@ -6,7 +6,7 @@
 import { DRIVER_COUNTERS, formatAddressAndPort, SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter, type CountersManager, type SocketAddress } from '@aeron/core/internal';
 import { nameResolverKind } from '../config/network-rules.ts';
-import { type CsvRow, parseCsvTable } from './csv-name-resolver.ts';
+import { type CsvRow, parseCsvTable } from './name-resolvers.ts';
 
 export type ResolverCounterIds =
   | { readonly kind: 'default' }

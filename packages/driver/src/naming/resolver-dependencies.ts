@@ -2,8 +2,8 @@
 /** What the name resolvers are created with. */
 
 import type { Clock, Datagrams, ErrorHandler, Names } from '@aeron/core/internal';
-import type { DriverEvents } from '../events/driver-events.ts';
-import type { NameResolver } from './name-resolver.ts';
+import type { NameResolver } from '../channels/name-resolver.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
 import type { CounterMemory, ResolverCounters } from './resolver-counters.ts';
 
 export interface NameResolverDependencies {

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Samples one driver's directory. It opens the files anew each time, so it follows restarts and holds on to nothing. */
-
-import { cncFilePath, formatVersion, lossReportPath, readLossReport, SYSTEM_COUNTERS } from '@aeron/codecs/internal';
+import {
+  ARCHIVE_COUNTERS,
+  cncFilePath,
+  formatVersion,
+  lossReportPath,
+  MEMBER_COUNTERS,
+  readLossReport,
+  SYSTEM_COUNTERS,
+} from '@aeron/codecs/internal';
 import { NS_PER_MS, type OpenFile, toError } from '@aeron/core/internal';
-import type { Count, DriverState } from '../findings/driver-state.ts';
+import type { CopiedCounter } from './counter-table.ts';
+import type { AgentState, Count, DriverState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
-import { readAgents } from './read-agents.ts';
 import { readArchives } from './read-archives.ts';
 import { type Clients, readClients } from './read-clients.ts';
 import { copyCounters, copyErrorLog, type ObserverPorts, readCncHeader } from './read-cnc.ts';
@@ -13,7 +20,7 @@ import { readErrors } from './read-errors.ts';
 import type { Mark } from './read-marks.ts';
 import { readMembers } from './read-members.ts';
 import { readImages, readPublications } from './read-streams.ts';
-import type { Sample } from './sample.ts';
+import { type Sample, SERVERS_MAX } from './sample.ts';
 import { Trends } from './trends.ts';
 
 const LOSS_REPORT_LENGTH_MAX = 1024 * 1024;
@@ -106,4 +113,45 @@ function unreadableDriver(id: string, directory: string, problem: string): Drive
     archives: [],
     members: [],
   };
+}
+
+// The duty cycles of all agents that have counters in a driver.
+
+const SERVER_AGENTS = [
+  {
+    longest: ARCHIVE_COUNTERS.MAX_CYCLE_TIME,
+    slow: ARCHIVE_COUNTERS.CYCLE_TIME_THRESHOLD_EXCEEDED,
+    nameOf: ({ label }: CopiedCounter) => `archive ${/recorder|replayer/.exec(label)?.[0] ?? 'conductor'}`,
+  },
+  {
+    longest: MEMBER_COUNTERS.MAX_CYCLE_TIME,
+    slow: MEMBER_COUNTERS.CYCLE_TIME_THRESHOLD_EXCEEDED,
+    nameOf: () => 'consensus module',
+  },
+  {
+    longest: MEMBER_COUNTERS.CONTAINER_MAX_CYCLE_TIME,
+    slow: MEMBER_COUNTERS.CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED,
+    nameOf: (counter: CopiedCounter) => `service ${counter.keyInt32(4)}`,
+  },
+];
+
+function readAgents({ table, trends }: Sample, counters: DriverState['counters']): AgentState[] {
+  const ofDriver = ['CONDUCTOR', 'SENDER', 'RECEIVER'].map((agent) => ({
+    name: agent.toLowerCase(),
+    maxCycleNs: counters[`${agent}_MAX_CYCLE_TIME`]?.value ?? 0,
+    slowCycles: counters[`${agent}_CYCLE_TIME_THRESHOLD_EXCEEDED`] ?? { value: 0, rate: 0, recent: 0 },
+  }));
+  const ofServers = SERVER_AGENTS.flatMap(({ longest, slow, nameOf }) =>
+    table
+      .of(longest)
+      .slice(0, SERVERS_MAX)
+      .map((counter) => {
+        const name = nameOf(counter);
+        const count = table
+          .of(slow)
+          .find((other) => other.keyInt32(0) === counter.keyInt32(0) && nameOf(other) === name);
+        return { name, maxCycleNs: counter.value, slowCycles: trends.count(`cycles ${counter.id}`, count?.value) };
+      }),
+  );
+  return [...ofDriver, ...ofServers];
 }

@@ -19,7 +19,7 @@ import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
 import { nodePlatform } from '@aeron/core/internal';
 import { parseDrivers } from '@aeron/view/snapshot/snapshot-schema';
 import fc from 'fast-check';
-import { explain } from '../findings/explain.ts';
+import { explain } from './explain.ts';
 import { MachineObserver } from './machine-observer.ts';
 
 const { files, host } = nodePlatform();

@@ -8,12 +8,12 @@ import {
 } from '@aeron/codecs/archive';
 import { ARCHIVE_COUNTERS, RECORDING_KEY, readArchiveId, readRecordingCounterKey } from '@aeron/codecs/internal';
 import type { Files, OpenFile } from '@aeron/core/internal';
-import type { ArchiveState, PublicationState, Reading, RecordingState } from '../findings/driver-state.ts';
-import { channelParameter } from '../findings/wording.ts';
 import type { CounterType } from './counter-table.ts';
+import type { ArchiveState, PublicationState, Reading, RecordingState } from './driver-state.ts';
 import { copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
+import { channelParameter } from './wording.ts';
 
 /** Of the catalog, and of each of its entries. */
 const CATALOG_PREFIX_LENGTH = 32;

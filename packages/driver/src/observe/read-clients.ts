@@ -2,8 +2,8 @@
 /** Names the clients of a driver. */
 
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import type { ClientState } from '../findings/driver-state.ts';
 import type { CounterTable } from './counter-table.ts';
+import type { ClientState } from './driver-state.ts';
 import { ifReadable } from './file-copies.ts';
 import type { ObserverPorts } from './read-cnc.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads an error log, and adds advice to each error. */
 import { type AtomicBuffer, readErrorLog } from '@aeron/core/internal';
-import type { LoggedError } from '../findings/driver-state.ts';
+import type { LoggedError } from './driver-state.ts';
 
 export const ERROR_LOG_LENGTH_MAX = 4 * 1024 * 1024;
 const LATEST_ERRORS = 50;

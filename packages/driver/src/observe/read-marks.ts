@@ -5,7 +5,7 @@ import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@ae
 import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/cluster';
 import { wrapMarkHeader } from '@aeron/codecs/internal';
 import type { Files } from '@aeron/core/internal';
-import type { LoggedError } from '../findings/driver-state.ts';
+import type { LoggedError } from './driver-state.ts';
 import { copyRange, copyUsed, ifReadable, withFile } from './file-copies.ts';
 import { ERROR_LOG_LENGTH_MAX, readErrors } from './read-errors.ts';
 

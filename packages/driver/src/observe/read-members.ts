@@ -10,12 +10,12 @@ import {
   RECORDING_KEY,
   ROLE_NAMES,
 } from '@aeron/codecs/internal';
-import type { DriverState, MemberState } from '../findings/driver-state.ts';
-import { channelParameter } from '../findings/wording.ts';
 import type { CounterType } from './counter-table.ts';
+import type { DriverState, MemberState } from './driver-state.ts';
 import { clientOf } from './read-clients.ts';
 import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
+import { channelParameter } from './wording.ts';
 
 type Streams = Pick<DriverState, 'publications' | 'images'>;
 

@@ -7,8 +7,8 @@ import {
   STREAM_COUNTER_KEY_STREAM_ID_OFFSET,
   type StreamLoss,
 } from '@aeron/codecs/internal';
-import type { ImageState, PublicationState, SubscriberState } from '../findings/driver-state.ts';
 import { addTo, type CopiedCounter, type CounterType } from './counter-table.ts';
+import type { ImageState, PublicationState, SubscriberState } from './driver-state.ts';
 import { clientOf } from './read-clients.ts';
 import type { Sample } from './sample.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Remembers one sample until the next, to derive rates and durations. It forgets what a sample does not mention. */
-import type { Count, Reading } from '../findings/driver-state.ts';
-import { RECENT_MS } from '../findings/finding.ts';
+import type { Count, Reading } from './driver-state.ts';
+import { RECENT_MS } from './driver-state.ts';
 
 interface Trace {
   readonly value: number;

@@ -5,10 +5,10 @@
  *
  * @hot
  */
-
 import {
   computePosition,
   indexByTerm,
+  LIMITS,
   putActiveTransportCount,
   RTT_MEASUREMENT_ECHO_TIMESTAMP_NS_OFFSET,
   RTT_MEASUREMENT_RECEPTION_DELTA_NS_OFFSET,
@@ -17,12 +17,11 @@ import {
   tryFillGap,
 } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, type Duty, Int64Cell } from '@aeron/core/internal';
-import { IN_CHANGE, NO_CHANGE } from '../shared-state/shared-image-state.ts';
-import { GAP_RING_CAPACITY } from '../shared-state/state-table.ts';
+import { IN_CHANGE, NO_CHANGE } from '../shared/shared-image-state.ts';
+import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
 import type { ReceivedDatagram } from './received-datagram.ts';
 import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts';
-import { ReplyCredit } from './reply-credit.ts';
 
 /** A deadline that has always passed. */
 const AT_ONCE_NS = -1;
@@ -341,5 +340,31 @@ export class ImageFeedback {
       this.#probeTimestampNs = buffer.getInt64Unaligned(at);
       endpoint.send(rtt, connections);
     }
+  }
+}
+
+// Limits the feedback of an image to an address that has not shown that it receives, as QUIC does. Anybody can send a SETUP in the name
+// of another. An address shows it by a handshake, or by returning a round-trip measurement. Runs in the receiver.
+
+const { each: RATIO } = LIMITS.FEEDBACK;
+/** NAKs leave a part of the credit to status messages. */
+const NAK_RATIO = RATIO - 1;
+
+class ReplyCredit {
+  receivedLength = 0;
+  /** Whether the address has shown that it receives. */
+  isAnswered = false;
+  #sentLength = 0;
+
+  /** @returns whether a frame of this length may be sent. Then it is counted. */
+  take(length: number, isNak: boolean): boolean {
+    if (this.isAnswered) {
+      return true;
+    }
+    if (this.#sentLength + length > (isNak ? NAK_RATIO : RATIO) * this.receivedLength) {
+      return false;
+    }
+    this.#sentLength += length;
+    return true;
   }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The sockets of one receive channel. Incoming frames go to the dispatcher; images send their feedback through it. Runs in the
- * receiver; a packet of a known session allocates nothing. The conductor's half is conductor/network/receive-endpoint-record.ts.
+ * receiver; a packet of a known session allocates nothing. The conductor's half is conductor/receive-endpoint-record.ts.
  *
  * @hot
  */
@@ -18,17 +18,16 @@ import {
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
 import { type CycleTime, type DatagramHandler, type Duty, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
-import type { ImageRefusal } from '../agents/agent-commands.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
-import { type EndpointLoss, NO_LOSS } from '../loss/loss-generator.ts';
-import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import type { ImageRefusal } from '../shared/agent-commands.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import { type EndpointLoss, NO_LOSS } from '../strategies/loss-generator.ts';
 import { ControlFrames } from './control-frames.ts';
 import { DataPacketDispatcher, type DispatcherDependencies } from './data-packet-dispatcher.ts';
 import type { ImageConnections } from './image-connections.ts';
-import { type ReceiveTransport, sendError } from './receive-transport.ts';
+import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTable } from './receive-transport.ts';
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
-import { type OpenEndpointCommand, TransportTable } from './transport-table.ts';
 
 /** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
 const MAX_LENGTH_PER_POLL = 128 * 1024;

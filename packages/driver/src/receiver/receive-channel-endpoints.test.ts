@@ -2,8 +2,8 @@
 
 import { DATA_HEADER_RESERVED_VALUE_OFFSET, endOfStreamPosition, FrameType } from '@aeron/codecs/internal';
 import { REST_DUE } from '@aeron/core/internal';
-import type { UdpChannel } from '../media/udp-channel.ts';
-import { IN_CHANGE, SharedImageState } from '../shared-state/shared-image-state.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { IN_CHANGE, SharedImageState } from '../shared/shared-image-state.ts';
 import {
   dataFrame,
   ENDPOINT_ID,
@@ -20,7 +20,7 @@ import {
   STREAM_ID,
   udpChannel,
 } from '../testing/receiver-harness.ts';
-import { MAX_RECEIVE_DESTINATIONS } from './transport-table.ts';
+import { MAX_RECEIVE_DESTINATIONS } from './receive-transport.ts';
 
 const GROUP = ipv4('224.20.30.39', 24326);
 const CONTROL_GROUP = ipv4('224.20.30.40', 24326);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * All receive channel endpoints: opens and closes their sockets and tells the conductor. Runs in the receiver. The conductor's half
- * is conductor/network/receive-endpoint-registry.ts.
+ * is conductor/receive-endpoint-registry.ts.
  */
 
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';
-import type { ReceiverCommand } from '../agents/agent-commands.ts';
-import { ENDPOINT_ITSELF } from '../agents/agent-commands.ts';
-import type { ReceiverResources } from '../agents/network-resources.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { ReceiverCommand } from '../shared/agent-commands.ts';
+import { ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
+import type { ReceiverResources } from '../shared/network-resources.ts';
 import { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiveTransport } from './receive-transport.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';

@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services shared by the parts of the receiver. */
-
-import type { Ledger } from '@aeron/codecs/internal';
-import type { CachedClock, Clock, Datagrams, Schedule } from '@aeron/core/internal';
-import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
+import { type Ledger, SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
+import {
+  type AtomicBuffer,
+  AtomicCounter,
+  type CachedClock,
+  type Clock,
+  type Datagrams,
+  type Schedule,
+} from '@aeron/core/internal';
+import type { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
-import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
 import type { TransportSecurity } from '../security/transport-security.ts';
-import type { ReceiverCounters } from './receiver-counters.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import { limitCounter } from '../status/system-counters.ts';
 
 export interface ReceiverDependencies {
   /** Time of the current pass. */
@@ -28,3 +34,35 @@ export interface ReceiverDependencies {
 
 /** The stages of the receiver's schedule. */
 export const ReceiverStage = { COMMANDS: 0, SOCKETS: 1, IMAGES: 2 } as const;
+
+// The system counters that the receiver updates. They are accessed by id, so this works in any thread. Counters that other agents update, too
+// (invalid packets, short sends, failed offers, resolution changes), use an atomic add.
+
+export type ReceiverCounters = Readonly<ReturnType<typeof receiverCounters>>;
+
+/** @source aeron-driver/SystemCounters */
+export function receiverCounters(values: AtomicBuffer) {
+  const counter = (name: SystemCounterName): AtomicCounter => new AtomicCounter(values, SystemCounterId[name]);
+  return {
+    /** The images of this receiver. It is not a system counter. */
+    images: { count: 0 },
+    bytesReceived: counter('BYTES_RECEIVED'),
+    naksSent: counter('NAK_MESSAGES_SENT'),
+    statusMessagesSent: counter('STATUS_MESSAGES_SENT'),
+    heartbeatsReceived: counter('HEARTBEATS_RECEIVED'),
+    flowControlUnderRuns: counter('FLOW_CONTROL_UNDER_RUNS'),
+    flowControlOverRuns: counter('FLOW_CONTROL_OVER_RUNS'),
+    possibleTtlAsymmetry: counter('POSSIBLE_TTL_ASYMMETRY'),
+    lossGapFills: counter('LOSS_GAP_FILLS'),
+    errorFramesSent: counter('ERROR_FRAMES_SENT'),
+    publicationImagesRevoked: counter('PUBLICATION_IMAGES_REVOKED'),
+    maxCycleTime: counter('RECEIVER_MAX_CYCLE_TIME'),
+    cycleTimeThresholdExceeded: counter('RECEIVER_CYCLE_TIME_THRESHOLD_EXCEEDED'),
+    invalidPackets: counter('INVALID_PACKETS'),
+    shortSends: counter('SHORT_SENDS'),
+    conductorProxyFails: counter('CONDUCTOR_PROXY_FAILS'),
+    newStreamsIgnored: limitCounter(values, 'NEW_STREAMS'),
+    feedbackWithheld: limitCounter(values, 'FEEDBACK'),
+    resolutionChanges: counter('RESOLUTION_CHANGES'),
+  };
+}

@@ -3,11 +3,11 @@
 
 import { logTopic } from '@aeron/codecs/internal';
 import { AtomicCounter, type Topic } from '@aeron/core/internal';
-import type { ReceiverImageSpec } from '../agents/agent-commands.ts';
-import type { ReceiverResources } from '../agents/network-resources.ts';
 import { MappedLog } from '../resources/mapped-log.ts';
-import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { stateSlot } from '../shared-state/state-table.ts';
+import type { ReceiverImageSpec } from '../shared/agent-commands.ts';
+import type { ReceiverResources } from '../shared/network-resources.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
 import { ImageConnections } from './image-connections.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import type { ReceiverDependencies } from './receiver-dependencies.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The receiver's half of an image: writes packets into the log and tracks the end of the stream and its liveness. It shares the log,
- * counters and one slot of state with the conductor's half, conductor/network/publication-image.ts. Runs in the receiver; a packet
+ * counters and one slot of state with the conductor's half, conductor/publication-image.ts. Runs in the receiver; a packet
  * allocates nothing.
  *
  * ```
@@ -28,8 +28,8 @@ import {
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
 import { type CycleTime, type Duty, Int64Cell, NS_PER_MS } from '@aeron/core/internal';
-import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared-state/shared-image-state.ts';
-import { reportStepLength } from '../shared-state/stream-wakes.ts';
+import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared/shared-image-state.ts';
+import { reportStepLength } from '../shared/stream-wakes.ts';
 import type { ImageConnection } from './image-connections.ts';
 import { ImageFeedback } from './image-feedback.ts';
 import { HEARTBEAT_PACKET, INVALID_PACKET, packetCover } from './packet-validation.ts';

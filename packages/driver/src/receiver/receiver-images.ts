@@ -3,11 +3,11 @@
  * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
  * requests it. The conductor is always told about the removal. Runs in the receiver.
  */
-import type { ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
-import type { ReceiverResources } from '../agents/network-resources.ts';
-import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { stateSlot } from '../shared-state/state-table.ts';
-import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
+import type { ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
+import type { ReceiverResources } from '../shared/network-resources.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
+import { type StreamWakes, streamWakes } from '../shared/stream-wakes.ts';
 import type { ReceiveChannelEndpoint } from './receive-channel-endpoint.ts';
 import { ReceiveTimestamp } from './receive-timestamp.ts';
 import type { ReceiveTransport } from './receive-transport.ts';

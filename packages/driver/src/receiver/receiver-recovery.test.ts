@@ -3,8 +3,8 @@
 import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';
-import { StaticDelayGenerator } from '../loss/feedback-delay.ts';
-import { LossDetector } from '../loss/loss-detector.ts';
+import { StaticDelayGenerator } from '../strategies/feedback-delay.ts';
+import { LossDetector } from '../strategies/loss-detector.ts';
 import {
   dataFrame,
   INITIAL_TERM_ID,

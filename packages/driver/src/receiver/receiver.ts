@@ -4,7 +4,6 @@
  *
  *     stages    a command, sockets that open, timers of endpoints ─▶ sockets ─▶ images: their subscribers and control frames
  */
-
 import { Ledger } from '@aeron/codecs/internal';
 import {
   type Agent,
@@ -15,17 +14,14 @@ import {
   NS_PER_MS,
   Schedule,
 } from '@aeron/core/internal';
-import type { ReceiverCommand } from '../agents/agent-commands.ts';
-import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
-import { ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
-import type { ReceiverResources } from '../agents/network-resources.ts';
-import { NO_DRIVER_EVENTS } from '../events/driver-events.ts';
-import { WildcardPortManager } from '../media/wildcard-port-manager.ts';
+import { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import { TICK_MS } from '../security/limits.ts';
+import { COMMAND_DRAIN_LIMIT, type ReceiverCommand } from '../shared/agent-commands.ts';
+import { ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
+import type { ReceiverResources } from '../shared/network-resources.ts';
+import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { ReceiveChannelEndpoints } from './receive-channel-endpoints.ts';
-import { executeReceiverCommand, receiverCommandHandlers } from './receiver-commands.ts';
-import { receiverCounters } from './receiver-counters.ts';
-import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
+import { type ReceiverDependencies, ReceiverStage, receiverCounters } from './receiver-dependencies.ts';
 import { ReceiverImages } from './receiver-images.ts';
 
 /** How often a sleeping thread looks at the timers of endpoints. They last a second or more. */
@@ -135,4 +131,46 @@ export class Receiver implements Agent {
       this.#dependencies.outbox.onError(error);
     }
   };
+}
+
+// Executes the conductor's commands to the receiver. A command for a closed endpoint or image has no effect.
+
+type Handlers = {
+  readonly [K in ReceiverCommand['kind']]: (command: Extract<ReceiverCommand, { readonly kind: K }>) => void;
+};
+
+/** One row for each command. @source aeron-driver/ReceiverProxy */
+function receiverCommandHandlers(endpoints: ReceiveChannelEndpoints, images: ReceiverImages): Handlers {
+  return {
+    'open-receive-endpoint': (command) => endpoints.open(command),
+    'close-receive-endpoint': (command) => endpoints.close(command),
+    'add-receive-destination': (command) => endpoints.addDestination(command),
+    'remove-receive-destination': (command) => endpoints.removeDestination(command),
+    'receive-endpoint-resolved': (command) => endpoints.onResolved(command),
+    'add-interest': ({ endpointId, streamId, sessionId }) => {
+      const endpoint = endpoints.find(endpointId);
+      endpoint?.dispatcher.addInterest(streamId, sessionId);
+      if (sessionId !== undefined) {
+        endpoint?.requestSessionSetup(streamId, sessionId);
+      }
+    },
+    'remove-interest': ({ endpointId, streamId, sessionId }) =>
+      endpoints.find(endpointId)?.dispatcher.removeInterest(streamId, sessionId),
+    'request-setup': ({ endpointId, streamId, sessionId }) =>
+      endpoints.find(endpointId)?.requestSessionSetup(streamId, sessionId),
+    'image-refused': ({ endpointId, streamId, sessionId, refusal }) =>
+      endpoints.find(endpointId)?.onImageRefused(streamId, sessionId, refusal),
+    'add-image': ({ image }) => images.add(image, endpoints.find(image.endpointId)),
+    'remove-cool-down': (command) => images.removeCoolDown(command, endpoints.find(command.endpointId)),
+    'reject-image': ({ correlationId, reason }) => images.find(correlationId)?.feedback.reject(reason),
+    'discard-pages': ({ correlationId, start, end }) => images.find(correlationId)?.discardAhead(start, end),
+    'response-session': ({ correlationId, responseSessionId }) =>
+      images.find(correlationId)?.feedback.setResponseSession(responseSessionId),
+  };
+}
+
+/** Executes a command with the handler of its row. */
+function executeReceiverCommand(handlers: Handlers, command: ReceiverCommand): void {
+  // The handler fits the command kind, but the compiler can't infer that from the index.
+  (handlers[command.kind] as (command: ReceiverCommand) => void)(command);
 }

@@ -3,15 +3,15 @@
 
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { AgentTerminationError, AtomicCounter, Schedule } from '@aeron/core/internal';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import { securedMtuLength } from '../conductor/rules/channel-security.ts';
-import { timerSlackNs } from '../config/idle-strategies.ts';
-import type { AgentResources } from '../driver-resources.ts';
+import { timerSlackNs } from '../config/thread-settings.ts';
 import { createNameResolver } from '../naming/create-name-resolver.ts';
-import { DefaultNameResolver } from '../naming/default-name-resolver.ts';
-import { createAgentSecurity, keyReloader } from '../security/driver-security.ts';
+import { DefaultNameResolver } from '../naming/name-resolvers.ts';
+import { securedMtuLength } from '../rules/channel-security.ts';
 import { ExposureGuard } from '../security/exposure.ts';
 import type { SocketSource, TransportSecurity } from '../security/transport-security.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { AgentResources } from '../shared/driver-resources.ts';
+import { createAgentSecurity, keyReloader } from './driver-security.ts';
 import { LogFileStore } from './log-file-store.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
 

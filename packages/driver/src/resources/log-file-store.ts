@@ -4,7 +4,7 @@
 import { computeLogLength, fittingTermLength, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, type FileMapper, type Files, type Platform } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
-import type { LogId, LogKind } from './native-resource-commands.ts';
+import type { LogId, LogKind } from '../shared/agent-commands.ts';
 
 const FOLDERS: Readonly<Record<LogKind, string>> = {
   publication: PUBLICATIONS_DIRECTORY,

@@ -16,13 +16,13 @@ import {
   type Schedule,
   toError,
 } from '@aeron/core/internal';
-import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
-import { errorAnswer } from '../conductor/error-answer.ts';
-import { AddressResolution } from '../media/address-resolution.ts';
-import { type UdpChannelDependencies, UdpChannelResolution } from '../media/udp-channel-resolution.ts';
-import type { NameResolverAgent } from '../naming/name-resolver.ts';
+import { AddressResolution } from '../channels/address-resolution.ts';
+import { errorAnswer } from '../channels/control-protocol-error.ts';
+import type { NameResolverAgent } from '../channels/name-resolver.ts';
+import { type UdpChannelDependencies, UdpChannelResolution } from '../channels/udp-channel-resolution.ts';
+import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import type { LogFileStore } from './log-file-store.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './native-resource-commands.ts';
 
 type Command<K extends NativeResourceCommand['kind']> = Extract<NativeResourceCommand, { readonly kind: K }>;
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor only. */
 import { type AgentInbox, AgentOutbox, type Duty, type SocketAddress } from '@aeron/core/internal';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import { ControlProtocolError } from '../conductor/control-protocol-error.ts';
-import type { DriverResources } from '../driver-resources.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
-import type { NameParameter } from '../naming/name-resolver.ts';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import type { NameParameter } from '../channels/name-resolver.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
 import { LogFileStore, logFilePath } from './log-file-store.ts';
 import { MappedLog } from './mapped-log.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './native-resource-commands.ts';
 
 const ANSWER_LIMIT = 16;
 

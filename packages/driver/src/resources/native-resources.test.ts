@@ -10,15 +10,15 @@ import {
   ThreadLocalQueue,
 } from '@aeron/core/internal';
 import { SimulatedWorld } from '@aeron/core/testing';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import { ControlProtocolError } from '../conductor/control-protocol-error.ts';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import { settledResolution } from '../channels/name-resolver.ts';
 import { resolveDriverConfig } from '../config/driver-config.ts';
-import { settledResolution } from '../naming/name-resolver.ts';
+import type { LogId, NativeResourceAnswer, NativeResourceCommand } from '../shared/agent-commands.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
 import { SystemCounters } from '../status/system-counters.ts';
 import { LogFileStore } from './log-file-store.ts';
 import type { MappedLog } from './mapped-log.ts';
 import { NativeResourceAgent } from './native-resource-agent.ts';
-import type { LogId, NativeResourceAnswer, NativeResourceCommand } from './native-resource-commands.ts';
 import { type LogRequest, NativeResourceProxy } from './native-resource-proxy.ts';
 
 const DIRECTORY = '/dev/shm/aeron-test';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Warns of sockets at which strangers can send and receive, or refuses them. See ADR 192. */
-import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../media/ip-addresses.ts';
-import type { ChannelSecurity } from '../media/udp-channel.ts';
+import { isLoopbackAddress, isMulticastAddress, isPrivateAddress } from '../channels/ip-addresses.ts';
+import type { ChannelSecurity } from '../channels/udp-channel.ts';
 
 const KEYS_ADVICE = 'Give the driver keys (aeron.security.key.file, aeron.security.peers.file)';
 

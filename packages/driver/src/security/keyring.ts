@@ -4,7 +4,7 @@ import type { Identity } from '@aeron/codecs/internal';
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
 import type { Keys } from './key-files.ts';
 import { decodeKey, encodeKey, fingerprintOf, type PeerEntry, type Role } from './key-text.ts';
-import { TimestampWindow } from './timestamp-window.ts';
+import { OLD_TIMESTAMP_INTERVAL_MS } from './limits.ts';
 import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
 
 /** Who may be at the other end of a socket: the parameter `security` of its channel. */
@@ -154,5 +154,50 @@ export class Keyring {
       return false;
     }
     return peer.hosts.includes(host) || (peer.hosts.length === 0 && !this.#listedHosts.has(host));
+  }
+}
+
+// Accepts each initiation of one key once. WireGuard keeps only the highest timestamp. Here the sockets of a driver start handshakes at the
+// same time, and these overtake each other. So the highest timestamps are kept, and all below them are too old.
+//
+// An initiation that is too old is a replay, or the clock of its sender was set back. Only a completed handshake tells which. So one of
+// them is answered now and then, and its first data restarts the window.
+
+export const TIMESTAMPS_KEPT = 512;
+
+export class TimestampWindow {
+  /** Ascending. */
+  readonly #seen: number[] = [];
+  #floor = Number.NEGATIVE_INFINITY;
+  #nextOldMs = 0;
+
+  /** @returns whether to answer the initiation. */
+  accept(timestamp: number, nowMs: number): boolean {
+    const seen = this.#seen;
+    if (timestamp <= this.#floor) {
+      const isDue = nowMs >= this.#nextOldMs;
+      this.#nextOldMs = isDue ? nowMs + OLD_TIMESTAMP_INTERVAL_MS : this.#nextOldMs;
+      return isDue;
+    }
+    let at = seen.length;
+    while (at > 0 && (seen[at - 1] as number) > timestamp) {
+      at--;
+    }
+    if (at > 0 && seen[at - 1] === timestamp) {
+      return false;
+    }
+    seen.splice(at, 0, timestamp);
+    if (seen.length > TIMESTAMPS_KEPT) {
+      this.#floor = seen.shift() as number;
+    }
+    return true;
+  }
+
+  /** Call it when the first data proves that the initiation was no replay. */
+  confirm(timestamp: number): void {
+    if (timestamp <= this.#floor) {
+      this.#floor = Number.NEGATIVE_INFINITY;
+      this.#seen.splice(0, this.#seen.length, timestamp);
+    }
   }
 }

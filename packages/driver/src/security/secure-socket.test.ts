@@ -4,10 +4,9 @@ import type { SocketAddress } from '@aeron/core/internal';
 import { type EndOptions, SecureScene, type SeenDatagram } from '../testing/security-harness.ts';
 import { putMac, readCookie } from './handshake-macs.ts';
 import { decodeKey } from './key-text.ts';
-import { Peer } from './keyring.ts';
+import { Peer, TIMESTAMPS_KEPT } from './keyring.ts';
 import { HANDSHAKE_BURST, HANDSHAKE_TIMEOUT_MS, LAST_COUNTER, OPEN_RATE, REKEY_AFTER_DATAGRAMS } from './limits.ts';
 import { Session } from './link.ts';
-import { TIMESTAMPS_KEPT } from './timestamp-window.ts';
 import {
   bytesOf,
   header,

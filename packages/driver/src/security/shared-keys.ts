@@ -6,7 +6,9 @@
  *
  * Nobody waits for the lock. Whoever finds it taken tries again at the next tick.
  */
-import { KEY_FILE_LENGTH_MAX, type Keys } from './key-files.ts';
+
+import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import { KEY_FILE_LENGTH_MAX, type KeyPaths, type Keys } from './key-files.ts';
 import { formatPeer, parsePeers } from './key-text.ts';
 import { bytesOf } from './wire.ts';
 
@@ -83,4 +85,15 @@ function hashOf(text: string): number {
 
 function slotOf(hash: number): number {
   return (hash ^ (hash >>> 16)) & (SLOT_COUNT - 1);
+}
+
+// What the threads of a secured driver share.
+
+export type CounterName = keyof typeof SECURITY_COUNTERS;
+
+/** What the agents of a driver with keys share. It can be sent to a thread. */
+export interface SharedSecurity {
+  readonly paths: KeyPaths;
+  readonly keyMemory: SharedArrayBuffer;
+  readonly counterIds: Readonly<Record<CounterName, number>>;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Transport security for the sockets of one agent. It wraps the datagram port, so the protocol code does not know about it. See ADR 120. */
 import { AeronError, type DatagramOptions, type Datagrams } from '@aeron/core/internal';
-import type { ChannelSecurity } from '../media/udp-channel.ts';
+import type { ChannelSecurity } from '../channels/udp-channel.ts';
 import { TICK_MS } from './limits.ts';
 import { LinkTable } from './link-table.ts';
 import { SecureSocket } from './secure-socket.ts';

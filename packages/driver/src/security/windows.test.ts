@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { SeededRandom } from '@aeron/core/testing';
-import { REPLAY_WINDOW_LENGTH, ReplayWindow } from './replay-window.ts';
-import { TIMESTAMPS_KEPT, TimestampWindow } from './timestamp-window.ts';
+import { TIMESTAMPS_KEPT, TimestampWindow } from './keyring.ts';
+import { REPLAY_WINDOW_LENGTH, ReplayWindow } from './link.ts';
 
 it.each([3, 100, 9000, 40_000])('the replay window agrees with a set, with jumps of up to %i', (jump) => {
   const random = new SeededRandom(jump);

@@ -8,8 +8,8 @@
  */
 import { isTrusted } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime, Int64Cell } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { StreamReceivers } from './receiver-liveness.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamFrames } from './stream-frames.ts';

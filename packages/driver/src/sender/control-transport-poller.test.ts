@@ -7,8 +7,8 @@ import {
   RttMeasurementFlyweight,
 } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/testing';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
-import { FixedLossGenerator, type LossGenerator, RandomLossGenerator } from '../loss/loss-generator.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import { FixedLossGenerator, type LossGenerator, RandomLossGenerator } from '../strategies/loss-generator.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, type ReceiverPeer, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
 import {

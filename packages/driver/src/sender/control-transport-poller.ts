@@ -25,10 +25,10 @@ import {
   TERM_MAX_LENGTH,
 } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CycleTime, DatagramHandler } from '@aeron/core/internal';
-import type { ConductorCommand } from '../agents/agent-commands.ts';
-import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
-import type { ReceiverReport } from '../flow-control/flow-control.ts';
+import type { ConductorCommand } from '../shared/agent-commands.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import type { ReceiverReport } from '../strategies/flow-control.ts';
 import { NO_DESTINATION } from './multi-destination.ts';
 import type { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import type { SenderCounters } from './sender-counters.ts';

@@ -7,8 +7,8 @@
  *     multicast        one socket that joins the control group and receives control frames, and one that sends to the data group
  */
 import type { DatagramOptions, DatagramSocket, SocketAddress } from '@aeron/core/internal';
-import type { UdpChannel } from '../media/udp-channel.ts';
-import type { WildcardPortManager } from '../media/wildcard-port-manager.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import type { SocketSource } from '../security/transport-security.ts';
 
 export interface EndpointSocketOptions {

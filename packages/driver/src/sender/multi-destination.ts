@@ -12,7 +12,7 @@
  */
 
 import type { AtomicBuffer, AtomicCounter, Clock, SocketAddress } from '@aeron/core/internal';
-import { DESTINATION_TIMEOUT_NS } from '../media/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS } from '../channels/udp-channel.ts';
 import type { TermRun } from './term-run.ts';
 
 /** Maximum number of dynamic destinations per endpoint. Further receivers are added when others have left. */

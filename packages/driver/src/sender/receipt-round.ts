@@ -9,8 +9,8 @@
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
-import type { ReceiverReport } from '../flow-control/flow-control.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import type { ReceiverReport } from '../strategies/flow-control.ts';
 import type { MultiDestination } from './multi-destination.ts';
 import type { ReceiverLiveness } from './receiver-liveness.ts';
 import type { Heartbeats } from './stream-frames.ts';

@@ -7,9 +7,9 @@
  * @hot
  */
 import { type AtomicCounter, type CachedClock, type CycleTime, Int64Cell } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
-import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 
 /** Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected anyway. */
 export const MAX_LIVE_RECEIVERS = 4096;

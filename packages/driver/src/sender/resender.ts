@@ -17,12 +17,12 @@ import {
   TermScanner,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
-import type { FlowControl } from '../flow-control/flow-control.ts';
-import { MAX_OPEN_GAPS } from '../loss/open-gaps.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import type { FlowControl } from '../strategies/flow-control.ts';
+import { MAX_OPEN_GAPS } from '../strategies/open-gaps.ts';
 import type { ConnectionSetup } from './connection-setup.ts';
 import type { DataSenderOptions } from './data-sender.ts';
 import type { ReceiverLiveness } from './receiver-liveness.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { WindowFlowControl } from '../flow-control/window-flow-control.ts';
+import { WindowFlowControl } from '../strategies/create-flow-control.ts';
 import { RetransmitHandler, type RetransmitOptions } from './retransmit-handler.ts';
 
 const TERM_LENGTH = 64 * 1024;

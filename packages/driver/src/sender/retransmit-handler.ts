@@ -5,7 +5,7 @@
  * pool. If the pool is full, the NAK is counted and dropped, and the receiver repeats it.
  */
 import type { CycleTime } from '@aeron/core/internal';
-import type { FlowControl } from '../flow-control/flow-control.ts';
+import type { FlowControl } from '../strategies/flow-control.ts';
 
 const INACTIVE = 0;
 const DELAYED = 1;

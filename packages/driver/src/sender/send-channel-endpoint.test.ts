@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_HEADER_BLOCK_LENGTH, FrameType } from '@aeron/codecs/internal';
 import { AtomicBuffer, type SocketAddress } from '@aeron/core/internal';
-import type { UdpChannel } from '../media/udp-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { ipv4, MS, RECEIVER_ADDRESS, type ReceivedFrame, SECOND } from '../testing/receiver-peer.ts';
 import {

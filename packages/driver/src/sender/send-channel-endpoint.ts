@@ -2,7 +2,7 @@
 /**
  * The sockets, destinations and publications of one send channel. Runs in the sender. An error while sending is reported to the
  * conductor and counts as nothing sent; it never ends the duty cycle. The conductor's half is
- * conductor/network/send-endpoint-record.ts.
+ * conductor/send-endpoint-record.ts.
  *
  *     opening ──▶ open ──▶ closed        nothing is sent or read before it is open
  *        └──────────▶ failed
@@ -19,10 +19,10 @@ import {
   type Duty,
   type SocketAddress,
 } from '@aeron/core/internal';
-import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
-import type { LossGenerator } from '../loss/loss-generator.ts';
-import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../media/udp-channel.ts';
+import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
+import { type ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import type { LossGenerator } from '../strategies/loss-generator.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import { type DestinationSocket, type MultiDestination, NO_DESTINATION } from './multi-destination.ts';
 import type { SendTimestamp } from './send-timestamp.ts';

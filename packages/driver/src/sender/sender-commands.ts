@@ -8,20 +8,20 @@
 
 import { ChannelUri, LogBuffers, logTopic } from '@aeron/codecs/internal';
 import { AeronError, AtomicCounter } from '@aeron/core/internal';
+import { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import {
   ENDPOINT_ITSELF,
   NO_COUNTER,
   type SenderCommand,
   type SenderPublicationSpec,
-} from '../agents/agent-commands.ts';
-import type { SenderResources } from '../agents/network-resources.ts';
-import { createFlowControl } from '../flow-control/create-flow-control.ts';
-import type { FlowControl, FlowControlListener } from '../flow-control/flow-control.ts';
-import { NO_LOSS } from '../loss/loss-generator.ts';
-import { WildcardPortManager } from '../media/wildcard-port-manager.ts';
-import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
-import { stateSlot } from '../shared-state/state-table.ts';
-import { streamWakes } from '../shared-state/stream-wakes.ts';
+} from '../shared/agent-commands.ts';
+import type { SenderResources } from '../shared/network-resources.ts';
+import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
+import { streamWakes } from '../shared/stream-wakes.ts';
+import { createFlowControl } from '../strategies/create-flow-control.ts';
+import type { FlowControl, FlowControlListener } from '../strategies/flow-control.ts';
+import { NO_LOSS } from '../strategies/loss-generator.ts';
 import { EndpointSockets } from './endpoint-sockets.ts';
 import { MultiDestination } from './multi-destination.ts';
 import { SendChannelEndpoint } from './send-channel-endpoint.ts';

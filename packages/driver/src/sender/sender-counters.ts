@@ -8,7 +8,7 @@
 
 import { SystemCounterId, type SystemCounterName } from '@aeron/codecs/internal';
 import { type AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import { limitCounter } from '../status/limit-counters.ts';
+import { limitCounter } from '../status/system-counters.ts';
 
 /** @source aeron-driver/SystemCounters */
 export class SenderCounters {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The sender's half of a network publication. It shares the log, counters and one slot of state with the conductor's half,
- * conductor/network/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
+ * conductor/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
  *
  *     each visit   SETUP frame, until a receiver has reported or when one asks for it      ConnectionSetup
  *                  data, up to the sender limit                                            DataSender
@@ -32,11 +32,11 @@ import {
   Int64Cell,
   type Topic,
 } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
-import type { FlowControl, ReceiverReport } from '../flow-control/flow-control.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
-import { reportStepLength, type StreamWakes } from '../shared-state/stream-wakes.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { reportStepLength, type StreamWakes } from '../shared/stream-wakes.ts';
+import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 import { ConnectionSetup } from './connection-setup.ts';
 import { DataSender } from './data-sender.ts';
 import { ReceiptRequests } from './receipt-round.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the parts of the sender share. Sender only. */
 import type { CachedClock, Schedule } from '@aeron/core/internal';
-import type { ConductorOutbox } from '../agents/conductor-outbox.ts';
-import type { DriverEvents } from '../events/driver-events.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
 import type { SenderCounters } from './sender-counters.ts';
 
 /** Services shared by the parts of the sender. */

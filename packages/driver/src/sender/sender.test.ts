@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DATA_HEADER_BLOCK_LENGTH, FrameType } from '@aeron/codecs/internal';
 import { AtomicCounter, REST_DUE } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import { TERM_LENGTH } from '../testing/ipc-log.ts';
 import { INITIAL_TERM_ID, MS, SECOND, SESSION_ID, STREAM_ID } from '../testing/receiver-peer.ts';
 import { MTU_LENGTH, SenderHarness, type SenderHarnessOptions, udpChannel } from '../testing/sender-harness.ts';

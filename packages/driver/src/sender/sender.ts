@@ -19,13 +19,13 @@ import {
   NS_PER_MS,
   Schedule,
 } from '@aeron/core/internal';
-import type { SenderCommand } from '../agents/agent-commands.ts';
-import { COMMAND_DRAIN_LIMIT } from '../agents/agent-commands.ts';
-import { ConductorOutbox, ERROR_INTERVAL_NS } from '../agents/conductor-outbox.ts';
-import type { SenderResources } from '../agents/network-resources.ts';
-import { type DriverEvents, NO_DRIVER_EVENTS } from '../events/driver-events.ts';
 import { TICK_MS } from '../security/limits.ts';
-import { type StreamWakes, streamWakes } from '../shared-state/stream-wakes.ts';
+import type { SenderCommand } from '../shared/agent-commands.ts';
+import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
+import { ConductorOutbox, ERROR_INTERVAL_NS } from '../shared/driver-queues.ts';
+import type { SenderResources } from '../shared/network-resources.ts';
+import { type StreamWakes, streamWakes } from '../shared/stream-wakes.ts';
+import { type DriverEvents, NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { ControlTransportPoller } from './control-transport-poller.ts';
 import type { SendChannelEndpoint } from './send-channel-endpoint.ts';
 import { SenderCommands } from './sender-commands.ts';

@@ -28,8 +28,8 @@ import {
   SetupFlyweight,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type AtomicCounter, type CycleTime } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 

@@ -6,8 +6,8 @@
  * @hot
  */
 import type { AtomicBuffer, SocketAddress } from '@aeron/core/internal';
-import type { SenderPublicationSpec } from '../agents/agent-commands.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { EndpointSockets } from './endpoint-sockets.ts';
 import type { MultiDestination } from './multi-destination.ts';
 import type { TermRun } from './term-run.ts';

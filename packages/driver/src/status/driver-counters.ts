@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Allocates the counters of publications, images, subscribers and clients. The caller must close them. Conductor only. */
+/** Allocates the counters of streams, clients and channel endpoints. The caller must close them. Conductor only. */
 import {
+  BOUND_ADDRESS_LENGTH_KEY_OFFSET,
+  ChannelEndpointStatus,
   type CounterIdentity,
+  channelCounter,
+  checkBoundAddress,
   DRIVER_COUNTERS,
   type DriverCounterRow,
   heartbeatCounter,
+  localSocketAddressCounter,
   type StreamIdentity,
   streamCounter,
 } from '@aeron/codecs/internal';
-import { AtomicCounter, type CountersManager } from '@aeron/core/internal';
+import { AtomicCounter, type CountersManager, type SocketAddress } from '@aeron/core/internal';
+import { hostAddressText } from '../channels/ip-addresses.ts';
+
+// Allocates the counters of publications, images, subscribers and clients. The caller must close them. Conductor only.
 
 /**
  * Allocates a counter of a publication or an image.
@@ -65,7 +73,7 @@ export function newClientHeartbeat(counters: CountersManager, clientId: number, 
 }
 
 /** @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use. */
-export function newOwnedCounter(
+function newOwnedCounter(
   counters: CountersManager,
   { typeId, key, label }: CounterIdentity,
   ownerId: number,
@@ -80,4 +88,59 @@ export function newOwnedCounter(
 /** As in the reference, other characters are replaced with `?`. */
 function asciiBytes(label: string): Uint8Array {
   return Buffer.from(label.replace(/\P{ASCII}/gu, '?'), 'latin1');
+}
+
+// The counters of channel endpoints: status, bound addresses and number of destinations. Conductor only.
+
+/** Clients share these counters, so none of them owns them. */
+const NO_CLIENT = 0;
+const TEXT_OFFSET = BOUND_ADDRESS_LENGTH_KEY_OFFSET + 4;
+
+type ChannelCounterName = 'SEND_CHANNEL_STATUS' | 'RECEIVE_CHANNEL_STATUS' | 'MDC_DESTINATIONS';
+type AddressCounterName = 'SEND_LOCAL_SOCKET_ADDRESS' | 'RECEIVE_LOCAL_SOCKET_ADDRESS';
+
+/**
+ * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
+ * @source aeron-driver/SendChannelStatus, aeron-driver/ReceiveChannelStatus, aeron-driver/MdcDestinations
+ */
+export function newChannelCounter(
+  counters: CountersManager,
+  name: ChannelCounterName,
+  registrationId: number,
+  channel: string,
+): AtomicCounter {
+  return newOwnedCounter(counters, channelCounter(DRIVER_COUNTERS[name], channel), NO_CLIENT, registrationId);
+}
+
+/**
+ * Allocates the counter for the bound address of one socket. Call `showBoundAddress` when it is bound.
+ *
+ * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
+ * @source aeron-driver/SendLocalSocketAddress, aeron-driver/ReceiveLocalSocketAddress
+ */
+export function newLocalSocketAddress(
+  counters: CountersManager,
+  name: AddressCounterName,
+  registrationId: number,
+  channelStatusId: number,
+): AtomicCounter {
+  const identity = localSocketAddressCounter(DRIVER_COUNTERS[name], channelStatusId);
+  return newOwnedCounter(counters, identity, NO_CLIENT, registrationId);
+}
+
+/** The value ACTIVE is written last, because readers wait for it. @source aeron-client/LocalSocketAddressStatus */
+export function showBoundAddress(counters: CountersManager, counter: AtomicCounter, boundAddress: string): void {
+  checkBoundAddress(boundAddress);
+  counters.setCounterKey(counter.id, (key) => {
+    key.putUint8Array(TEXT_OFFSET, new TextEncoder().encode(boundAddress));
+    key.putInt32(BOUND_ADDRESS_LENGTH_KEY_OFFSET, boundAddress.length);
+  });
+  counter.appendToLabel(boundAddress);
+  counter.set(ChannelEndpointStatus.ACTIVE);
+}
+
+/** The format of the reference: `address:port`, with brackets around IPv6 addresses. */
+export function formatSocketAddress({ family, address, port }: SocketAddress): string {
+  const scope = /%(.*)$/.exec(address)?.[1];
+  return family === 'IPv6' ? `[${hostAddressText(address.replace(/%.*$/, ''), scope)}]:${port}` : `${address}:${port}`;
 }

@@ -9,6 +9,10 @@ import {
   CONTROL_PROTOCOL_VERSION,
   composeVersion,
   formatVersionInfo,
+  LIMIT_COUNTER_TYPE_ID,
+  type LimitOf,
+  limitLabel,
+  limitsOf,
   SYSTEM_COUNTER_TYPE_ID,
   SYSTEM_COUNTERS,
   SystemCounterId,
@@ -16,10 +20,12 @@ import {
   systemCounterKey,
 } from '@aeron/codecs/internal';
 import {
-  type AtomicCounter,
+  type AtomicBuffer,
+  AtomicCounter,
   assert,
   COMMIT,
   type CountersManager,
+  DATAGRAM_TRANSPORTS,
   formatDurationNs,
   VERSION,
   VERSION_PARTS,
@@ -80,4 +86,44 @@ function labelSuffixes(config: SystemCounterConfig): Partial<Record<SystemCounte
     RECEIVER_CYCLE_TIME_THRESHOLD_EXCEEDED: `${threshold(config.receiverCycleThresholdNs)} ${mode}`,
     NAME_RESOLVER_TIME_THRESHOLD_EXCEEDED: threshold(config.nameResolverThresholdNs),
   };
+}
+
+// A counter that shows how the driver sends and receives datagrams. The reference has no such counter.
+
+export const DATAGRAM_TRANSPORT_COUNTER = {
+  typeId: 10_001,
+  label: 'Datagram transport',
+  key: 'none',
+  doc: 'How the driver sends and receives datagrams: 0 dgram, 1 batch, 2 offload.',
+} as const;
+
+/** Slowest first. The index is the value of the counter. */
+const BY_SPEED: readonly string[] = [...DATAGRAM_TRANSPORTS].reverse();
+
+export function allocateDatagramTransportCounter(counters: CountersManager, transport: string): void {
+  const { typeId, label } = DATAGRAM_TRANSPORT_COUNTER;
+  const counter = counters.newCounter(`${label}: ${transport}`, typeId);
+  counters.setCounterOwnerId(counter.id, NO_OWNER);
+  counter.set(Math.max(0, BY_SPEED.indexOf(transport)));
+}
+
+// The counters of the driver's limits. Their ids are fixed, so that each thread finds them.
+
+const NAMES = limitsOf('driver');
+/** They follow the system counters and the counter of the datagram transport. */
+const FIRST_ID = SYSTEM_COUNTERS.length + 1;
+
+export type LimitCounters = (name: LimitOf<'driver'>) => { increment(): unknown };
+
+export function allocateLimitCounters(counters: CountersManager): LimitCounters {
+  for (const [index, name] of NAMES.entries()) {
+    const { id } = counters.newCounter(limitLabel(name), LIMIT_COUNTER_TYPE_ID);
+    assert(id === FIRST_ID + index, `the counter of a limit has the wrong id: name=${name} counterId=${id}`);
+    counters.setCounterOwnerId(id, NO_OWNER);
+  }
+  return (name) => limitCounter(counters.valuesBuffer, name);
+}
+
+export function limitCounter(values: AtomicBuffer, name: LimitOf<'driver'>): AtomicCounter {
+  return new AtomicCounter(values, FIRST_ID + NAMES.indexOf(name));
 }

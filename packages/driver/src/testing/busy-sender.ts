@@ -9,7 +9,7 @@ import {
   SystemCounterId,
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter, type DatagramSocket, UNBOUNDED_BURST } from '@aeron/core/internal';
-import type { UdpChannel } from '../media/udp-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
 import { REST_CHECK_INTERVAL_NS } from '../sender/sender-publication.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 import { INITIAL_TERM_ID, ipv4, RECEIVER_ADDRESS, SESSION_ID, STREAM_ID } from './receiver-peer.ts';

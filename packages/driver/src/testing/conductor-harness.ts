@@ -29,17 +29,17 @@ import {
   ThreadLocalQueues,
 } from '@aeron/core/internal';
 import { type SimulatedHost, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import type { QueueContents } from '../agents/driver-queues.ts';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { type DriverConfig, type DriverOptions, resolveDriverConfig } from '../config/driver-config.ts';
-import type { DriverResources } from '../driver-resources.ts';
-import type { TerminationValidator } from '../driver-suppliers.ts';
-import { findDriverEvents } from '../events/driver-events.ts';
 import { allocateResolverCounters } from '../naming/resolver-counters.ts';
-import { createLossReportFile, LossReport } from '../reports/loss-report.ts';
 import { createNativeResourceAgent } from '../resources/create-native-resource-agent.ts';
 import type { NativeResourceAgent } from '../resources/native-resource-agent.ts';
-import { createStateMemory } from '../shared-state/state-table.ts';
+import type { QueueContents } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+import type { TerminationValidator } from '../shared/driver-suppliers.ts';
+import { createStateMemory } from '../shared/state-table.ts';
+import { findDriverEvents } from '../status/driver-events.ts';
+import { createLossReportFile, LossReport } from '../status/loss-report.ts';
 import { SystemCounters } from '../status/system-counters.ts';
 import { HandDrivenAgents } from './hand-driven-agents.ts';
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The flow of each kind of stream, with its log and its counters but without a conductor. */
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import { IpcFlow } from '../conductor/ipc/ipc-flow.ts';
-import { ImageFlow } from '../conductor/network/image-flow.ts';
-import { PublicationFlow } from '../conductor/network/publication-flow.ts';
-import { type CongestionControl, StaticWindowCongestionControl } from '../congestion/congestion-control.ts';
-import { StaticDelayGenerator } from '../loss/feedback-delay.ts';
-import { LossDetector } from '../loss/loss-detector.ts';
-import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
-import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
+import { ImageFlow } from '../conductor/image-flow.ts';
+import { IpcFlow } from '../conductor/ipc-flow.ts';
+import { PublicationFlow } from '../conductor/publication-flow.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { createStateMemory, stateSlot } from '../shared/state-table.ts';
+import { type CongestionControl, StaticWindowCongestionControl } from '../strategies/congestion-control.ts';
+import { StaticDelayGenerator } from '../strategies/feedback-delay.ts';
+import { LossDetector } from '../strategies/loss-detector.ts';
 import { IpcLog, TERM_LENGTH } from './ipc-log.ts';
 
 export const WINDOW = TERM_LENGTH / 2;

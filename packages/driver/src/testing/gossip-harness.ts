@@ -2,10 +2,10 @@
 /** Name resolvers of several drivers in a simulated network, with real counters. For tests. */
 import { AtomicBuffer, CountersManager } from '@aeron/core/internal';
 import type { SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import { NO_DRIVER_EVENTS } from '../events/driver-events.ts';
+import type { NameResolverAgent } from '../channels/name-resolver.ts';
 import { createNameResolver, type NameResolverConfig } from '../naming/create-name-resolver.ts';
-import type { NameResolverAgent } from '../naming/name-resolver.ts';
 import { allocateResolverCounters, type ResolverCounterIds } from '../naming/resolver-counters.ts';
+import { NO_DRIVER_EVENTS } from '../status/driver-events.ts';
 import { SystemCounters } from '../status/system-counters.ts';
 
 export const GOSSIP_PORT = 8050;

@@ -4,11 +4,11 @@
  * unless disabled, and sends any command of the test to the conductor. For tests.
  */
 import type { SocketAddress } from '@aeron/core/internal';
-import type { ConductorCommand, ReceiverCommand, SenderCommand } from '../agents/agent-commands.ts';
-import type { DriverQueues } from '../agents/driver-queues.ts';
-import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
-import { stateSlot } from '../shared-state/state-table.ts';
+import type { ConductorCommand, ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
 
 type Command = SenderCommand | ReceiverCommand;
 type Kind = Command['kind'];

@@ -4,15 +4,14 @@
  * The simulated platform interleaves them, as it does in each driver.
  */
 import { type Agent, AgentInvoker, CompositeAgent, createRingQueueMemory } from '@aeron/core/internal';
-import { QUEUE_NAMES, type QueueContents, threadQueues } from '../agents/driver-queues.ts';
-import { AssembledDriver } from '../assembled-driver.ts';
-import { prepareDirectory } from '../cnc/prepare-directory.ts';
 import { DriverConductor } from '../conductor/driver-conductor.ts';
 import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
-import { DriverDiagnostics } from '../diagnostics/driver-diagnostics.ts';
-import { createAgent } from '../driver-agents.ts';
-import type { DriverResources } from '../driver-resources.ts';
-import { hooksOf, type MediaDriverOptions, planLaunch } from '../media-driver-options.ts';
+import { AssembledDriver, createAgent } from '../launch/assembled-driver.ts';
+import { hooksOf, type MediaDriverOptions, planLaunch } from '../launch/media-driver-options.ts';
+import { QUEUE_NAMES, type QueueContents, threadQueues } from '../shared/driver-queues.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+import { prepareDirectory } from '../shared/prepare-directory.ts';
+import { DriverDiagnostics } from '../status/driver-diagnostics.ts';
 
 /** The part of a driver that simulations use. */
 export interface SteppedDriver {

@@ -12,9 +12,9 @@ import {
 } from '@aeron/codecs/internal';
 import { appendMessage, claimFrame, claimTail, locateTail } from '@aeron/codecs/testing/append';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
-import type { PublicationParams } from '../conductor/rules/publication-params.ts';
-import { ipcLogParameters } from '../conductor/streams/log-parameters.ts';
+import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import { MappedLog } from '../resources/mapped-log.ts';
+import type { PublicationParams } from '../rules/publication-params.ts';
 
 export const TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;

@@ -5,10 +5,10 @@
  */
 import { computeTermIdFromPosition, indexByPosition, type LogBuffers, wrapTerms } from '@aeron/codecs/internal';
 import { AtomicCounter, type SocketAddress } from '@aeron/core/internal';
-import type { ReceiverImageSpec, SenderPublicationSpec } from '../agents/agent-commands.ts';
 import type { DriverOptions } from '../config/driver-config.ts';
-import type { SharedImageState } from '../shared-state/shared-image-state.ts';
-import type { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
+import type { ReceiverImageSpec, SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SharedImageState } from '../shared/shared-image-state.ts';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import { ConductorHarness, onlyEvent, type ReceivedEvent } from './conductor-harness.ts';
 import type { HandDrivenAgents } from './hand-driven-agents.ts';
 

@@ -11,17 +11,17 @@ import {
   SystemCounterId,
   type SystemCounterName,
 } from '@aeron/codecs/internal';
-import { createLog } from '@aeron/codecs/testing/log-files';
+import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import type { ConductorCommand, ReceiverCommand, ReceiverImageSpec } from '../agents/agent-commands.ts';
-import type { ReceiverResources } from '../agents/network-resources.ts';
-import { ipcLogParameters } from '../conductor/streams/log-parameters.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import type { ReceiverConfig } from '../config/agent-configs.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
 import { Receiver } from '../receiver/receiver.ts';
-import { SharedImageState } from '../shared-state/shared-image-state.ts';
-import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
+import type { ConductorCommand, ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
+import type { ReceiverResources } from '../shared/network-resources.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { createStateMemory, stateSlot } from '../shared/state-table.ts';
 import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
 import { ipv4, MS, SECOND } from './receiver-peer.ts';
 import { udpChannel } from './sender-harness.ts';

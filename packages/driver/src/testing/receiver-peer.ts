@@ -20,6 +20,7 @@ import {
 } from '@aeron/codecs/internal';
 import { AtomicBuffer, type DatagramSocket, type SocketAddress } from '@aeron/core/internal';
 import type { SimulatedPlatform } from '@aeron/core/testing';
+import { highWord, lowWord, type ReceiverReport } from '../strategies/flow-control.ts';
 import { TERM_LENGTH } from './ipc-log.ts';
 
 export const MS = 1_000_000;
@@ -186,4 +187,29 @@ export class ReceiverPeer {
     this.#buffer.putUint8(5, flags);
     this.#buffer.putUint16(6, type);
   }
+}
+
+// The input of flow control for a status message. For tests.
+
+/** Default window length, bytes. */
+export const REPORTED_WINDOW_LENGTH = 10_000;
+
+export interface StatusOptions {
+  readonly windowLength?: number;
+  readonly groupTag?: bigint | undefined;
+  readonly isEndOfStream?: boolean;
+}
+
+export function receiverReport(receiverId: bigint, position: number, options: StatusOptions = {}): ReceiverReport {
+  const { windowLength = REPORTED_WINDOW_LENGTH, groupTag, isEndOfStream = false } = options;
+  return {
+    position,
+    windowLength,
+    isEndOfStream,
+    receiverIdLow: lowWord(receiverId),
+    receiverIdHigh: highWord(receiverId),
+    hasGroupTag: groupTag !== undefined,
+    groupTagLow: lowWord(groupTag ?? 0n),
+    groupTagHigh: highWord(groupTag ?? 0n),
+  };
 }

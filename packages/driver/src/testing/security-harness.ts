@@ -2,7 +2,7 @@
 /** Keys and secure sockets for tests. */
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
-import { eachCounter } from '../security/driver-security.ts';
+import { eachCounter } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
 import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry, type Role } from '../security/key-text.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';

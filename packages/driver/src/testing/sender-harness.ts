@@ -12,17 +12,17 @@ import {
   type SystemCounterName,
 } from '@aeron/codecs/internal';
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
-import { createLog } from '@aeron/codecs/testing/log-files';
+import { createLog } from '@aeron/codecs/testing/test-log';
 import { AtomicBuffer, AtomicCounter, type SocketAddress, ThreadLocalQueue } from '@aeron/core/internal';
 import { type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
-import type { ConductorCommand, SenderCommand, SenderPublicationSpec } from '../agents/agent-commands.ts';
-import type { SenderResources } from '../agents/network-resources.ts';
-import { ipcLogParameters } from '../conductor/streams/log-parameters.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { ipcLogParameters } from '../conductor/log-parameters.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
-import type { UdpChannel } from '../media/udp-channel.ts';
 import { Sender } from '../sender/sender.ts';
-import { SharedPublicationState } from '../shared-state/shared-publication-state.ts';
-import { createStateMemory, stateSlot } from '../shared-state/state-table.ts';
+import type { ConductorCommand, SenderCommand, SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { SenderResources } from '../shared/network-resources.ts';
+import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { createStateMemory, stateSlot } from '../shared/state-table.ts';
 import { PLAIN_PARAMS, TERM_LENGTH } from './ipc-log.ts';
 import {
   INITIAL_TERM_ID,

@@ -3,7 +3,20 @@
  * The interface between the command line and the tools. A tool yields the text to print, so that it can be tested without a
  * process. It throws an AeronError if it fails.
  */
-import type { Platform } from '@aeron/core/internal';
+
+import { driverDirectoriesNearby } from '@aeron/codecs/internal';
+import {
+  type AeronErrorCode,
+  boolean,
+  choice,
+  isAeronError,
+  type Platform,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
+import { USAGE_ADVICE } from '@aeron/core/program';
+import { directorySettings } from '../config/directory-settings.ts';
 
 /** The ports that tools use. */
 export type ToolPorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'scheduler' | 'host'>;
@@ -32,3 +45,117 @@ export function textOf(lines: readonly string[]): string {
 export function cncFileLine(path: string): string {
   return `Command \`n Control file ${path}`;
 }
+
+// Explains why a tool failed, and how to fix it. Slow path.
+
+const PERMISSION_CODES = /\b(EACCES|EPERM)\b/;
+
+/** Lines for standard error. Unexpected errors include their stack. */
+export function failureLines(error: unknown, ports: ToolPorts, directory: string | undefined): string[] {
+  const code = isAeronError(error) ? error.code : undefined;
+  const isRefused = PERMISSION_CODES.test(String((error as Error).message));
+  if (code === undefined && !isRefused) {
+    return [String((error as Error)?.stack ?? error)];
+  }
+  const what = code === undefined ? String((error as Error).message) : `${code}: ${(error as Error).message}`;
+  return [what, ...(isRefused ? permissionAdvice() : adviceFor(code, ports, directory))];
+}
+
+function permissionAdvice(): string[] {
+  return [
+    'This user has no access to the file. The driver runs as another user.',
+    'Run the tool as the same user as the driver, or join its group and start the driver with aeron.file.access=group.',
+  ];
+}
+
+function adviceFor(code: AeronErrorCode | undefined, ports: ToolPorts, directory: string | undefined): string[] {
+  if (code === 'INVALID_ARGUMENT' || code === 'CONFIGURATION') {
+    return [USAGE_ADVICE];
+  }
+  if (directory === undefined) {
+    return [];
+  }
+  switch (code) {
+    case 'CNC_NOT_READY':
+      return noDriverAdvice(ports, directory);
+    case 'CNC_VERSION':
+      return [
+        'The driver of this directory has another version of Aeron. Use the tools of that version.',
+        'Or the file does not belong to a driver.',
+      ];
+    case 'CNC_CORRUPT':
+      return [
+        'The file is damaged, or does not belong to a driver. If a driver is running there, stop it. Then start it with',
+        '  aeron.dir.delete.on.start=true',
+      ];
+    default:
+      return [];
+  }
+}
+
+function noDriverAdvice(ports: ToolPorts, directory: string): string[] {
+  const advice = [
+    'No media driver has been started in this directory. Start one:',
+    `  aeronmd -Daeron.dir=${directory}`,
+    'or specify the directory of a running driver: -d <directory>, -Daeron.dir=<directory> or AERON_DIR=<directory>.',
+  ];
+  const others = driverDirectoriesNearby(ports.files, directory);
+  return others.length === 0 ? advice : [...advice, `Other directories with driver files: ${others.join(' ')}`];
+}
+
+// Settings of the tools. Options have precedence over properties (`-D`) and the environment.
+
+/** How to find the driver. */
+export const toolSettings = settingsTable({
+  aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
+  mappingProvider: directorySettings.rows.mappingProvider,
+});
+
+/** The file that error-stat reads. */
+export const errorStatSettings = settingsTable({
+  errorFileName: text({
+    property: 'aeron.samples.error.file.name',
+    doc: 'File with an error log, instead of the driver’s.',
+  }),
+  errorFileOffset: size({
+    property: 'aeron.samples.error.file.offset',
+    default: '0',
+    doc: 'Offset of the log in that file.',
+  }),
+});
+
+/** How aeron-stat updates its output. The arguments of the tool can set the same. */
+export const aeronStatSettings = settingsTable({
+  updateMs: text({ doc: 'Time between updates in ms (default: 1000).' }),
+  watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
+  explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and say in plain words what is wrong.' }),
+});
+
+export const backlogStatSettings = settingsTable({
+  all: boolean({ default: false, doc: 'Include IPC subscribers and spies.' }),
+});
+
+export const driverToolSettings = settingsTable({
+  pid: boolean({ default: false, doc: 'Same as pid.' }),
+  terminate: boolean({ default: false, doc: 'Same as terminate.' }),
+});
+
+/** Output format of log-inspector. */
+export const logInspectorSettings = settingsTable({
+  dataFormat: choice(['hex', 'ascii'], {
+    property: 'aeron.log.inspector.data.format',
+    default: 'hex',
+    aliases: { 'us-ascii': 'ascii', us_ascii: 'ascii' },
+    doc: 'Format of message bodies.',
+  }),
+  skipDefaultHeader: boolean({
+    property: 'aeron.log.inspector.skipDefaultHeader',
+    default: false,
+    doc: 'Omit the default frame header.',
+  }),
+  scanOverZeroes: boolean({
+    property: 'aeron.log.inspector.scanOverZeroes',
+    default: false,
+    doc: 'Search for frames after gaps.',
+  }),
+});

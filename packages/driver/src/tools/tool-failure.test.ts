@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AeronError } from '@aeron/core/internal';
+import { TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { openCncFile } from './driver-files.ts';
-import { TOOL_DIRECTORY, ToolHarness } from './testing/tool-harness.ts';
-import { failureLines } from './tool-failure.ts';
+import { failureLines } from './tool-call.ts';
 
 async function failureOf(harness: ToolHarness, directory = TOOL_DIRECTORY): Promise<string> {
   try {

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { boolean, choice, settingsTable } from '@aeron/core/internal';
 import { EXIT_FAILURE, type Program, runProgram } from '@aeron/core/program';
-import { GENERATED_MARK, generateSbe } from '../generate.ts';
+import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
 import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
 

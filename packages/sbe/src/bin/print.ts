@@ -5,7 +5,7 @@ import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { AeronError, boolean, integer, settingsTable } from '@aeron/core/internal';
 import type { Program } from '@aeron/core/program';
-import { decodeMessages } from '../decode.ts';
+import { decodeMessages } from '../commands/decode.ts';
 import { readSchema } from '../schema/schema.ts';
 import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
 

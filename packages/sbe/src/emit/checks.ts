@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits what keeps wrong bytes off the wire: the checks of values and versions, and the clearing of unused bytes. */
-import type { Field } from '../model.ts';
-import { is64Bit, plus } from './numbers.ts';
+import type { Field } from '../model/model.ts';
+import { is64Bit, plus } from '../model/numbers.ts';
 
 const FLOAT_CHECKS: Readonly<Record<string, string>> = { f32: 'checkFloat', f64: 'checkDouble' };
 

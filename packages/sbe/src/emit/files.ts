@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Puts emitted pieces into files, with the imports that their text needs. */
-import type { Definition, Message, Named, Schema } from '../model.ts';
+import type { Definition, Message, Named, Schema } from '../model/model.ts';
+import { kebab } from '../model/names.ts';
 import { format } from './format.ts';
 import { emitMessage } from './messages.ts';
-import { kebab } from './names.ts';
 import { byModule } from './source-text.ts';
 import { emitComposite, emitEnumeration, emitFlagSet, emitSchema } from './types.ts';
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of a repeating group: one window that moves over the elements. */
-import { ENCODING_LENGTH, type Encoding, type Group } from '../model.ts';
+import { ENCODING_LENGTH, type Encoding, type Group } from '../model/model.ts';
+import { upperSnake } from '../model/names.ts';
+import { plus, readHeader, readNumber, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
 import { blockJson } from './json.ts';
-import { upperSnake } from './names.ts';
-import { plus, readHeader, readNumber, writeNumber } from './numbers.ts';
 import {
   emptyParts,
   groupName,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits `toJSON`, and the layout by which it reads. */
-import { blockLayout, compositeLayout, type LayoutTypes } from '../layouts.ts';
-import type { Block, Composite } from '../model.ts';
+
+import type { Block, Composite } from '../model/model.ts';
+import { blockLayout, compositeLayout, type LayoutTypes } from './layouts.ts';
 import { groupName, type Scope } from './parts.ts';
 import { body, documented } from './source-text.ts';
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the class of one SBE message, with its groups and with its fields as an interface. */
-import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model.ts';
+import { ENCODING_LENGTH, type HeaderNumber, type Message, type Schema } from '../model/model.ts';
+import { upperSnake } from '../model/names.ts';
+import { plus, readHeader, writeNumber } from '../model/numbers.ts';
 import { blockAccessors, fieldsInterface, objectMethods } from './blocks.ts';
 import { clearGaps } from './checks.ts';
 import { emitGroup, emptyTailConstant } from './groups.ts';
 import { blockJson } from './json.ts';
-import { upperSnake } from './names.ts';
-import { plus, readHeader, writeNumber } from './numbers.ts';
 import {
   emptyParts,
   groupName,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits the null value of whole fields, for arrays and composites that are left out. */
-import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model.ts';
-import { is64Bit, plus, readBigint, readNumber, writeInt64, writeNumber } from './numbers.ts';
+import { ENCODING_LENGTH, type Encoding, type Field, type Schema } from '../model/model.ts';
+import { is64Bit, plus, readBigint, readNumber, writeInt64, writeNumber } from '../model/numbers.ts';
 
 /** A field as a row of numbers. `at` is the place of the one with the number `index`. */
 function elementsOf({ type, offset, length, range }: Field): {

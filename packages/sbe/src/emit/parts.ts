@@ -3,9 +3,9 @@
  * Where groups and variable-length data are. They follow the block one after the other, so each place depends on what is before
  * it, and the expressions that find it are built here.
  */
-import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model.ts';
-import { capitalized } from './names.ts';
-import { bytesOf, readNumber } from './numbers.ts';
+import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model/model.ts';
+import { capitalized } from '../model/names.ts';
+import { bytesOf, readNumber } from '../model/numbers.ts';
 
 /** What a block belongs to. */
 export interface Scope {

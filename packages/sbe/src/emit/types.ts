@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Emits what belongs to a schema besides its messages: enumerations, sets, composites, and the table of messages. */
-import type { Composite, Enumeration, FlagSet, HeaderNumber, Message, Schema } from '../model.ts';
+import type { Composite, Enumeration, FlagSet, HeaderNumber, Message, Schema } from '../model/model.ts';
+import { upperSnake } from '../model/names.ts';
+import { is64Bit, readHeader } from '../model/numbers.ts';
 import { fromPlain, plainInterface, plainMethods, toPlain } from './blocks.ts';
 import { clearGaps } from './checks.ts';
 import { constantAccessor, fieldAccessors, plainField } from './fields.ts';
 import { compositeJson } from './json.ts';
-import { upperSnake } from './names.ts';
 import { holdsNull, writeNull } from './nulls.ts';
-import { is64Bit, readHeader } from './numbers.ts';
 import { body, documented, getter, joined } from './source-text.ts';
 
 /** An enumeration: its values as an object, and their type. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the fields, groups and data of messages and groups. */
-import { capitalized } from '../emit/names.ts';
-import type { Block, Constant, Data, Field, Group } from '../model.ts';
+
+import type { Block, Constant, Data, Field, Group } from '../model/model.ts';
+import { capitalized } from '../model/names.ts';
 import type { Element } from './element.ts';
 import { fieldOf, placeOf, suffixesOf } from './fields.ts';
 import { headerNumber, requireFit } from './headers.ts';

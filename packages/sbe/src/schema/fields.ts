@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Makes a field of a message, group or composite from its type. */
-import type { Field, FieldType, Range } from '../model.ts';
+import type { Field, FieldType, Range } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { ConstantValue } from './values.ts';
 

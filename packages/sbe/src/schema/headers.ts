@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the composites in front of messages, groups and data. */
-import { ENCODING_LENGTH, type Encoding, type HeaderNumber } from '../model.ts';
+import { ENCODING_LENGTH, type Encoding, type HeaderNumber } from '../model/model.ts';
 import type { Element } from './element.ts';
 import type { Types } from './types.ts';
 

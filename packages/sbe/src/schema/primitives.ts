@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The primitive types of SBE. */
-import type { Encoding } from '../model.ts';
+import type { Encoding } from '../model/model.ts';
 
 /** A primitive type of SBE. */
 export interface Primitive {

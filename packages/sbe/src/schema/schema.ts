@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads an SBE schema file: the front end of the generator for users. */
-import { capitalized } from '../emit/names.ts';
-import type { Definition, HeaderNumber, Message, Schema } from '../model.ts';
-import { STANDARD_HEADER } from '../model.ts';
+
+import type { Definition, HeaderNumber, Message, Schema } from '../model/model.ts';
+import { STANDARD_HEADER } from '../model/model.ts';
+import { capitalized } from '../model/names.ts';
 import { readBlock } from './blocks.ts';
 import { type Element, type ReadInclude, readElements, type SchemaFile, type Warn } from './element.ts';
 import { headerNumber, requireFit } from './headers.ts';

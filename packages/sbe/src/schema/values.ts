@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the values that a schema states: of constants, ranges, enumerations and sets, and how text is encoded. */
-import { is64Bit } from '../emit/numbers.ts';
+
 import {
   type Constant,
   ENCODING_LENGTH,
@@ -9,7 +9,8 @@ import {
   type FlagSet,
   type Range,
   type TextEncoding,
-} from '../model.ts';
+} from '../model/model.ts';
+import { is64Bit } from '../model/numbers.ts';
 import type { Element, Warn } from './element.ts';
 import type { Primitive } from './primitives.ts';
 

@@ -4,7 +4,7 @@
 import { once } from 'node:events';
 import { runProgram } from '@aeron/core/program';
 import { AeronView } from '../http/aeron-view.ts';
-import { viewSettings } from '../view-settings.ts';
+import { viewSettings } from '../http/view-settings.ts';
 
 void runProgram({
   name: 'aeron-view',

@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { StagedDriver } from '@aeron/codecs/testing/staged-driver';
 import { nodePlatform } from '@aeron/core/internal';
+import { RemoteView } from '../monitor/remote-view.ts';
 import { removeAddresses } from '../snapshot/remove-addresses.ts';
 import { parseSnapshot } from '../snapshot/snapshot-schema.ts';
 import { AeronView } from './aeron-view.ts';
-import { RemoteView } from './remote-view.ts';
 
 const STREAM_COUNT = 1000;
 const directory = mkdtempSync(join(tmpdir(), 'secret-'));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { History } from './history.ts';
+import { History } from './monitor.ts';
 
 it('keeps every sample of five minutes, and averages of an hour', () => {
   const history = new History();

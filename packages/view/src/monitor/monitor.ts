@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Takes samples and keeps their history. Requests cause samples. Without requests, a slow timer does. */
-
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
 import type { DriverState } from '@aeron/driver/findings';
 import type { MachineObserver } from '@aeron/driver/observe';
-import type { RemoteView } from '../http/remote-view.ts';
 import { flowOfSeries, measure } from '../snapshot/series.ts';
-import { SNAPSHOT_FORMAT, type Snapshot } from '../snapshot/snapshot.ts';
-import { History } from './history.ts';
-import { Timeline } from './timeline.ts';
+import {
+  HOUR_MS,
+  MINUTES_MS,
+  type Plots,
+  phaseOf,
+  SNAPSHOT_FORMAT,
+  type Snapshot,
+  type Span,
+} from '../snapshot/snapshot.ts';
+import type { RemoteView } from './remote-view.ts';
 
 /** Pages ask once a second. Several pages share a sample. */
 const FRESH_MS = 800;
@@ -107,5 +112,141 @@ export class Monitor {
 
   #nowMs(): number {
     return this.#ports.clock.nanoTime() / NS_PER_MS;
+  }
+}
+
+// The values of the last hour in bounded memory: every sample of the last minutes, and averages of the older ones.
+
+const AVERAGE_OVER_MS = 15_000;
+/** A series takes about 2.5 KiB. */
+const SERIES_MAX = 12_000;
+
+interface Row {
+  readonly timeMs: number;
+  /** By column. NaN where a series has no value. */
+  readonly values: Float32Array;
+}
+
+export class History {
+  /** A series keeps its column until it disappears. Values before `sinceMs` belong to an earlier user of the column. */
+  readonly #series = new Map<string, { readonly column: number; readonly sinceMs: number; lastMs: number }>();
+  readonly #freeColumns: number[] = [];
+  readonly #samples: Row[] = [];
+  #averages: Row[] = [];
+
+  /** @param values the more important series first. */
+  add(timeMs: number, values: ReadonlyMap<string, number>): void {
+    this.#forgetSeries(timeMs, values);
+    for (const name of values.keys()) {
+      if (!this.#series.has(name) && this.#series.size < SERIES_MAX) {
+        this.#series.set(name, {
+          column: this.#freeColumns.pop() ?? this.#series.size,
+          sinceMs: timeMs,
+          lastMs: timeMs,
+        });
+      }
+    }
+    const row = new Float32Array(this.#series.size + this.#freeColumns.length).fill(Number.NaN);
+    for (const [name, { column }] of this.#series) {
+      row[column] = values.get(name) ?? Number.NaN;
+    }
+    this.#samples.push({ timeMs, values: row });
+    this.#thinOut(timeMs);
+  }
+
+  plots(isWanted: (name: string) => boolean): Plots {
+    const rows = [...this.#averages, ...this.#samples];
+    const series = [...this.#series]
+      .filter(([name]) => isWanted(name))
+      .map(([name, { column, sinceMs }]) => ({
+        name,
+        values: rows.map(({ timeMs, values }) => {
+          const value = values[column] ?? Number.NaN;
+          return timeMs >= sinceMs && Number.isFinite(value) ? Math.round(value * 10) / 10 : null;
+        }),
+      }));
+    return { timesMs: rows.map(({ timeMs }) => timeMs), series };
+  }
+
+  /** A series outlives an outage of its machine, unless its room is needed. */
+  #forgetSeries(timeMs: number, values: ReadonlyMap<string, number>): void {
+    const isFull = this.#series.size >= SERIES_MAX;
+    for (const [name, series] of this.#series) {
+      if (values.has(name)) {
+        series.lastMs = timeMs;
+      } else if (isFull || timeMs - series.lastMs > MINUTES_MS) {
+        this.#series.delete(name);
+        this.#freeColumns.push(series.column);
+      }
+    }
+  }
+
+  #thinOut(nowMs: number): void {
+    for (let first = this.#samples[0]; first !== undefined; first = this.#samples[0]) {
+      const endMs = first.timeMs + AVERAGE_OVER_MS;
+      if (endMs > nowMs - MINUTES_MS) {
+        break;
+      }
+      const rows = this.#samples.splice(
+        0,
+        this.#samples.findIndex(({ timeMs }) => timeMs >= endMs),
+      );
+      const values = first.values.map(
+        (_, column) => rows.reduce((sum, row) => sum + (row.values[column] ?? 0), 0) / rows.length,
+      );
+      this.#averages.push({ timeMs: first.timeMs, values });
+    }
+    this.#averages = this.#averages.filter(({ timeMs }) => nowMs - timeMs <= HOUR_MS);
+  }
+}
+
+// What each cluster member was during the last hour.
+
+const SPANS_MAX = 5000;
+/** Samples are rare while nobody watches. A change between samples this far apart leaves a blank, because its time is unknown. */
+const UNOBSERVED_MS = 10_000;
+
+type OpenSpan = Span & { toMs: number };
+
+export class Timeline {
+  #spans: Span[] = [];
+  #open = new Map<string, OpenSpan>();
+
+  get spans(): readonly Span[] {
+    return this.#spans;
+  }
+
+  add(timeMs: number, drivers: readonly DriverState[]): void {
+    const open = new Map<string, OpenSpan>();
+    for (const driver of drivers) {
+      for (const member of driver.members) {
+        const { clusterId, memberId, termId } = member;
+        const key = `${driver.id} ${clusterId} ${memberId}`;
+        const phase = phaseOf(driver, member);
+        let span = this.#open.get(key);
+        if (
+          span !== undefined &&
+          timeMs - span.toMs > UNOBSERVED_MS &&
+          (span.phase !== phase || member.elections.rate > 0)
+        ) {
+          span = undefined;
+        }
+        if (span !== undefined && span.phase !== 'election' && phase !== 'election' && member.elections.rate > 0) {
+          // A whole election has passed between two samples.
+          this.#spans.push({ ...span, phase: 'election', fromMs: span.toMs, toMs: timeMs });
+          span = undefined;
+        }
+        if (span !== undefined) {
+          span.toMs = timeMs;
+        }
+        if (span?.phase !== phase || (phase !== 'election' && span.termId !== termId)) {
+          span = { clusterId, memberId, termId, phase, fromMs: timeMs, toMs: timeMs };
+          this.#spans.push(span);
+        }
+        open.set(key, span);
+      }
+    }
+    this.#open = open;
+    this.#spans = this.#spans.filter(({ toMs }) => timeMs - toMs <= HOUR_MS).slice(-SPANS_MAX);
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { DriverState } from '@aeron/driver/findings';
-import { Timeline } from './timeline.ts';
+import { Timeline } from './monitor.ts';
 
 function leaderIn(termId: number): DriverState[] {
   const member = {

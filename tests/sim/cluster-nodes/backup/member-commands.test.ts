@@ -2,7 +2,7 @@
 /** The commands of cluster-tool that act on members, and standby snapshots, in virtual time. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
-import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/message-writer.ts';
+import { type ClusterMessageFields, MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
 import { BACKUP, type BackupStage, onStage, VAULT } from './backup-stage.ts';
 
 const LIMIT_MS = 600_000;

@@ -3,7 +3,7 @@
  * Random runs must notice faults that the cluster once had. Each test undoes a fix, and searches a range of seeds.
  * To stay short, it chooses a part of the plan. With AERON_UNGUIDED=1 the seed chooses all, as in `npm run sim`.
  */
-import { FOLLOWER_CATCHUP } from '@aeron/cluster/consensus/election/follower-states';
+import { FOLLOWER_CATCHUP } from '@aeron/cluster/consensus/follower-states';
 import { RecordingLog } from '@aeron/cluster/files/recording-log';
 import { choosePlan, type Plan, RETENTION, SYNC_LEVEL } from './plan.ts';
 import { SwarmRun } from './swarm-run.ts';

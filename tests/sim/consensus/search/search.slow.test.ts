@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
-import { Member } from '@aeron/cluster/consensus/member';
-import { Votes } from '@aeron/cluster/consensus/votes';
+import { Member, Votes } from '@aeron/cluster/consensus/member';
 import { forgetEmptyTerms } from '../forget-empty-terms.ts';
 import { search } from './search.ts';
 

@@ -7,9 +7,9 @@
  */
 import type { Aeron } from '@aeron/client';
 import { ReconnectingLink } from '@aeron/client/internal';
-import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
-import { AsyncConnect } from '../connect/async-connect.ts';
+import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveSession } from './archive-session.ts';
+import { AsyncConnect } from './async-connect.ts';
 
 export interface ArchiveLinkListener {
   /** A session is open. Called before it is polled. */

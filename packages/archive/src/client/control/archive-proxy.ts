@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Sends requests to an archive.
- *
- * @source aeron-archive/ArchiveProxy
- */
-import type { ExclusivePublication } from '@aeron/client';
+/** Both directions of a control session: the requests to an archive, and the messages from it. */
+import {
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type ExclusivePublication,
+  type Subscription,
+} from '@aeron/client';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
-import type { SbeMessageOf } from '@aeron/codecs/sbe';
+import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
+
+// Sends requests to an archive.
+//
+// @source aeron-archive/ArchiveProxy
 
 type ArchiveMessages = typeof ARCHIVE_SCHEMA.messages;
 
@@ -59,4 +64,36 @@ function variableLength(fields: object): number {
     length += typeof value === 'string' || value instanceof Uint8Array ? value.length : 0;
   }
   return length;
+}
+
+// Reads whole messages of an archive and gives each to the handler for its kind. It serves control responses and
+// recording events.
+//
+// @source aeron-archive/ControlResponseAdapter, aeron-archive/RecordingSignalAdapter
+
+const FRAGMENT_LIMIT = 10;
+
+/** Called with each message of its kind. The poll ends after a handler that returns `ControlledAction.BREAK`. */
+export type ControlHandlers = SbeHandlers<typeof ARCHIVE_SCHEMA.messages, void, unknown>;
+
+/** Reads messages of an archive from a subscription, and calls a handler for each. */
+export class ControlStream {
+  readonly subscription: Subscription;
+  readonly #assembler: ControlledFragmentAssembler;
+  readonly #fragmentLimit: number;
+
+  constructor(subscription: Subscription, handlers: ControlHandlers, fragmentLimit = FRAGMENT_LIMIT) {
+    const router = new SbeRouter(ARCHIVE_SCHEMA, handlers);
+    this.subscription = subscription;
+    this.#fragmentLimit = fragmentLimit;
+    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
+      const isLast = router.route(buffer, offset, length, undefined) === ControlledAction.BREAK;
+      return isLast ? ControlledAction.BREAK : ControlledAction.CONTINUE;
+    });
+  }
+
+  /** @returns the number of fragments read. */
+  poll(): number {
+    return this.subscription.controlledPoll(this.#assembler.onFragment, this.#fragmentLimit);
+  }
 }

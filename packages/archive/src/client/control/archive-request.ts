@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A request to an archive, and its outcome. `ArchiveSession.poll` settles it. */
 import type { AeronError } from '@aeron/core/internal';
-import type { ArchiveError } from '../../errors/archive-error.ts';
-import type { RecordingSignalEvent } from '../recording-signal.ts';
+import type { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveProxy, ArchiveRequestName } from './archive-proxy.ts';
+import type { RecordingSignalEvent } from './recording-descriptor.ts';
 
 /**
  * Receives the signals and errors that follow a successful request, until `ArchiveSession.abandon` is called with the

@@ -16,19 +16,18 @@ import {
   ArchiveError,
   type ArchiveErrorCode,
   archiveErrorCode,
-} from '../../errors/archive-error.ts';
-import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
-import { damageOf } from '../recording-damage.ts';
-import { descriptorOf } from '../recording-descriptor.ts';
-import { type RecordingSignalEvent, signalEventOf } from '../recording-signal.ts';
-import { retentionResultOf } from '../retention.ts';
-import type { StorageSpace } from '../storage-space.ts';
+} from '../../common/archive-error.ts';
+import { damageOf } from '../../common/recording-damage.ts';
+import type { StorageSpace } from '../../common/storage-space.ts';
+import type { ArchiveClientConfig } from './archive-client-options.ts';
 import type { ArchiveProxy, ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import { ControlStream } from './archive-proxy.ts';
 import { ArchiveRequest, type ArchiveRequestOptions, type RequestFollower } from './archive-request.ts';
-import { ControlStream } from './control-stream.ts';
 import { type DescriptorOf, maxDescriptorCount } from './listing-requests.ts';
 import { neededVersion, settleForOlderArchive } from './older-archives.ts';
 import { PendingRequests } from './pending-requests.ts';
+import { descriptorOf, type RecordingSignalEvent, signalEventOf } from './recording-descriptor.ts';
+import { retentionResultOf } from './retention.ts';
 
 /** Receives what the archive sends without being asked. */
 export interface ArchiveSessionListener {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
 
-import type { RecordingDamage } from '../recording-damage.ts';
-import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from '../recording-descriptor.ts';
-import type { RetentionResult } from '../retention.ts';
+import type { RecordingDamage } from '../../common/recording-damage.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
+import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
   ListDamageRequest: RecordingDamage;

@@ -3,9 +3,9 @@
 import { NULL_VALUE } from '@aeron/client';
 import { composeVersion, formatVersion } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import { REPLAY_ALL_AND_STOP } from '../replay/replay-params.ts';
 import type { ArchiveRequestName } from './archive-proxy.ts';
 import type { ArchiveRequest, ArchiveRequestOptions } from './archive-request.ts';
+import { REPLAY_ALL_AND_STOP } from './replay-params.ts';
 
 /** The part of a session that asks an older archive. */
 interface OlderSession {

@@ -7,7 +7,7 @@
 import { type Image, ImageFragmentAssembler, type Message } from '@aeron/client';
 import { AtomicBuffer, type Task } from '@aeron/core/internal';
 import { crc32c } from '../../checksum/checksum.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 
 /**
  * The messages that end in one block of this length form a span. It divides each term length, so a purge removes a span

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AeronError, type AeronErrorOptions } from '@aeron/core/internal';
-import { ArchiveError, type ArchiveErrorCode } from '../../errors/archive-error.ts';
+import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 
 /**
  * The reasons why reading a recording can't continue. The reference has all but the last one.

@@ -9,21 +9,19 @@
  *                 └──────────────── whatever was lost ◄───────────────────────┘
  * ```
  */
-
-import type { Aeron, Image } from '@aeron/client';
-import { AeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
-import type { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveClientConfig } from '../config/archive-client-options.ts';
+import type { Aeron, Image, Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { AeronError, type Clock, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
+import type { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveClientConfig } from '../control/archive-client-options.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import { RecordedPosition } from '../control/recorded-position.ts';
-import type { RecordingDescriptor } from '../recording-descriptor.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import { FROM_START } from '../control/replay-params.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
-import { FROM_START } from '../replay/replay-params.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
 import { FollowError, finalFailure, historyChanged } from './follow-error.ts';
-import type { FollowState } from './follow-states.ts';
-import { LiveStream } from './live-stream.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -399,3 +397,58 @@ export class RecordingFollower {
     }
   }
 }
+
+// The subscription to the live stream of a recording.
+
+class LiveStream {
+  readonly #clock: Clock;
+  readonly #pending: PendingResource<Subscription>;
+
+  constructor(aeron: Aeron, clock: Clock, channel: string, streamId: number) {
+    this.#clock = clock;
+    this.#pending = addSubscription(aeron, channel, streamId);
+  }
+
+  /**
+   * The image of the publication that was recorded. Positions of another publication mean nothing for the recording: it
+   * is recognised by its initial term id, which is random, and kept when a publication continues a recording.
+   *
+   * @throws RegistrationError if the media driver refuses the channel.
+   */
+  findImage({ initialTermId, termBufferLength }: RecordingDescriptor): Image | undefined {
+    const subscription = this.#pending.poll(this.#clock.nanoTime());
+    return subscription?.images.find(
+      (image) =>
+        !image.isEndOfStream && image.initialTermId === initialTermId && image.termBufferLength === termBufferLength,
+    );
+  }
+
+  close(): void {
+    this.#pending.cancel();
+  }
+}
+
+/**
+ * The states of following a recording. The numbers are those of the state counter of a PersistentSubscription.
+ *
+ * @source aeron-archive/PersistentSubscription
+ */
+export const FOLLOW_STATES = {
+  AWAIT_ARCHIVE_CONNECTION: 0,
+  AWAIT_LIST_RECORDING_RESPONSE: 2,
+  AWAIT_REPLAY_RESPONSE: 4,
+  AWAIT_REPLAY_SUBSCRIPTION: 6,
+  AWAIT_REPLAY_CHANNEL_ENDPOINT: 7,
+  AWAIT_REQUEST_PUBLICATION: 9,
+  AWAIT_REPLAY_TOKEN: 11,
+  /** Reading the recording. */
+  REPLAY: 12,
+  /** Reading the recording up to where the live stream has begun. */
+  ATTEMPT_SWITCH: 13,
+  AWAIT_LIVE: 15,
+  LIVE: 16,
+  FAILED: 17,
+} as const;
+
+/** Name of a state. */
+export type FollowState = keyof typeof FOLLOW_STATES;

@@ -3,9 +3,9 @@ import type { ExclusivePublication } from '@aeron/client';
 import { SeededRandom } from '@aeron/core/testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
-import { PersistentSubscription } from '../persistent-subscription/persistent-subscription.ts';
-import { FROM_START } from '../replay/replay-params.ts';
+import { FROM_START } from '../control/replay-params.ts';
 import { FROM_LIVE } from './follow-recording.ts';
+import { PersistentSubscription } from './persistent-subscription.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 /** The driver takes the stream from a subscriber that keeps the publisher waiting. */

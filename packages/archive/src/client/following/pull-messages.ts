@@ -3,9 +3,11 @@
  * Turns a polled source into an async iteration. Nothing is read before it is requested, so a slow application slows
  * down only the replay. Other work of the event loop gets its turn about once a millisecond.
  */
-import type { Message } from '@aeron/client';
-import { hasInvokedAgents, onAbort, Waiter } from '@aeron/client/internal';
-import type { ArchiveAccess } from '../archive-access.ts';
+import type { Image, Message } from '@aeron/client';
+import { hasInvokedAgents, MessageReader, onAbort, type ReadMode, Waiter } from '@aeron/client/internal';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import { hashOfMessage } from './fingerprint.ts';
+import { SplicedStream } from './spliced-stream.ts';
 
 /** A source has timers and promises that cause no wake-up. They are rare while messages arrive. */
 const FIRST_PAUSE_NS = 1_000_000;
@@ -83,4 +85,34 @@ function nextTurn(waiter: Waiter, wasIdle: boolean, mustPoll: boolean): Promise<
       resolve();
     }
   });
+}
+
+// Reads one whole message at a time. If an image is lost in the middle of a message, the next one is read from where it
+// begins.
+
+export class MessageStream extends SplicedStream {
+  /** Fragments that the last `read` has taken. */
+  fragmentsRead = 0;
+  #image: Image | undefined;
+  #reader: MessageReader | undefined;
+
+  /** @returns undefined if there is no message yet. A message that is no copy is valid until the next call. */
+  read(mode: ReadMode): Message | undefined {
+    const image = this.nextImage();
+    if (image === undefined) {
+      this.fragmentsRead = 0;
+      return undefined;
+    }
+    if (image !== this.#image || this.#reader === undefined) {
+      this.#image = image;
+      this.#reader = new MessageReader({ images: [image] });
+    }
+    const message = this.#reader.read(mode);
+    this.fragmentsRead = this.#reader.fragmentsRead;
+    if (message !== undefined) {
+      this.fingerprint.add(image, this.position, message.position, hashOfMessage(message));
+      this.position = message.position;
+    }
+    return message;
+  }
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `for await` over the messages of a recording. If the replay is lost, a new one starts after the last message. */
 import type { Message } from '@aeron/client';
-import type { ArchiveAccess } from '../archive-access.ts';
-import { FROM_START } from '../replay/replay-params.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import { FROM_START } from '../control/replay-params.ts';
 import { type FollowListener, FROM_LIVE, type LiveChannel, RecordingFollower } from './follow-recording.ts';
-import { MessageStream } from './message-stream.ts';
-import { pullMessages } from './pull-messages.ts';
+import { MessageStream, pullMessages } from './pull-messages.ts';
 import { checkReplayChannel, chooseReplayChannel } from './replay-channel.ts';
 
 /** Follows the control, response and event streams. */

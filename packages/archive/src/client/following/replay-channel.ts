@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
-import type { ControlChannels } from '../config/control-channels.ts';
+import type { ControlChannels } from '../control/control-channels.ts';
 
 /**
  * Derives a channel on which the archive can reach this client from the response channel. Each replay gets its own

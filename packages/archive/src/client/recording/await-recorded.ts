@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Waits until an archive has written a stream up to a position, or until that would survive a power failure. */
 import { NULL_VALUE } from '@aeron/client';
+import { delay } from '@aeron/client/internal';
 import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { ArchiveAccess } from '../archive-access.ts';
-import type { ArchiveWaitOptions } from '../archive-operations.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { queryUntil } from './query-until.ts';
 
 /** An archive answers `AwaitDurableRequest` within about a second, whatever has happened. */
 const LONGEST_HOLD_MS = 1200;
@@ -133,5 +133,35 @@ function checkNotStoppedBefore(position: number, stopPosition: number, facts: st
       'ARCHIVE',
       `${problem}: stopPosition=${stopPosition} ${facts}; call resumeRecording to continue the recording`,
     );
+  }
+}
+
+// Repeats a query with growing pauses, until the archive gives the wanted answer.
+
+const FIRST_INTERVAL_MS = 1;
+const MAX_INTERVAL_MS = 50;
+
+/**
+ * @param query gets the time that is left. It returns undefined if the answer is not the wanted one yet.
+ * @param timeoutError made when `timeoutMs` is over. Without `timeoutMs` it never is.
+ */
+export async function queryUntil<T>(
+  { config }: ArchiveAccess,
+  query: (leftMs: number) => Promise<T | undefined>,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: ArchiveWaitOptions,
+  timeoutError: () => Error,
+): Promise<T> {
+  const { clock, scheduler } = config.platform;
+  const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
+  for (let intervalMs = FIRST_INTERVAL_MS; ; intervalMs = Math.min(2 * intervalMs, MAX_INTERVAL_MS)) {
+    signal?.throwIfAborted();
+    const answer = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
+    if (answer !== undefined) {
+      return answer;
+    }
+    if (clock.nanoTime() >= deadlineNs) {
+      throw timeoutError();
+    }
+    await delay(scheduler, intervalMs, signal);
   }
 }

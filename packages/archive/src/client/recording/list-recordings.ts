@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Goes through the recordings of an archive, however many there are. */
 
-import type { ArchiveAccess, RecordingFilter } from '../archive-access.ts';
-import type { RecordingDescriptor } from '../recording-descriptor.ts';
+import type { ArchiveAccess, RecordingFilter } from '../control/archive-access.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 
 const PAGE_LENGTH = 100;
 

@@ -6,8 +6,8 @@
  */
 import type { Publication } from '@aeron/client';
 import { AeronError } from '@aeron/core/internal';
-import type { ArchiveAccess } from '../archive-access.ts';
-import type { ArchiveWaitOptions } from '../archive-operations.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 import type { DurableAnswer } from './await-recorded.ts';
 import type { RecordedPublication } from './recorded-publication.ts';

@@ -4,12 +4,12 @@
 import { type ExclusivePublication, NULL_VALUE } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveAccess } from '../archive-access.ts';
-import type { ArchiveWaitOptions } from '../archive-operations.ts';
-import { checkNotControlStream } from '../config/control-channels.ts';
-import type { RecordingDescriptor } from '../recording-descriptor.ts';
-import { queryUntil } from './query-until.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import { checkNotControlStream } from '../control/control-channels.ts';
+import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
+import { queryUntil } from './await-recorded.ts';
 import { type StartedRecording, startRecording } from './start-recording.ts';
 
 /** A publication of this client, and its recording. */

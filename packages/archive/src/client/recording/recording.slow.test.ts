@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ExclusivePublication } from '@aeron/client';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
-import type { RecordingFilter } from '../archive-access.ts';
 import { ArchiveClient } from '../archive-client.ts';
+import type { RecordingFilter } from '../control/archive-access.ts';
 
 const TERM_LENGTH = 65_536;
 const CHANNEL = `aeron:ipc?term-length=${TERM_LENGTH}`;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Starts recordings and waits until they have begun, so that nothing that is published afterwards is missing. */
+
+import { SourceLocation } from '@aeron/codecs/archive';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
-import type { ArchiveAccess } from '../archive-access.ts';
-import { checkNotControlStream } from '../config/control-channels.ts';
+import type { ArchiveAccess } from '../control/archive-access.ts';
+import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
-import type { RecordingSignalEvent } from '../recording-signal.ts';
-import { type RecordOptions, recordFields, type SourceLocationName } from './record-options.ts';
+import { checkNotControlStream } from '../control/control-channels.ts';
+import type { RecordingSignalEvent } from '../control/recording-descriptor.ts';
 
 /** The stream to record. */
 export interface RecordTarget {
@@ -94,4 +96,26 @@ function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, 
           'ARCHIVE_DISCONNECTED',
           `lost the connection to the archive before the recording began: ${facts}`,
         ));
+}
+
+/** The location of the publication to record: the archive's media driver, or another one. */
+export type SourceLocationName = keyof typeof SourceLocation;
+
+/** The options of a recording. */
+export interface RecordOptions extends ArchiveWaitOptions {
+  /**
+   * Whether the archive stops listening when the first recording ends. Default false: it also records the next
+   * publisher.
+   */
+  readonly autoStop?: boolean | undefined;
+}
+
+/** The fields that all requests to record have. */
+export function recordFields(
+  channel: string,
+  streamId: number,
+  sourceLocation: SourceLocationName,
+  { autoStop = false }: RecordOptions,
+) {
+  return { channel, streamId, sourceLocation: SourceLocation[sourceLocation], autoStop };
 }

@@ -8,18 +8,16 @@
  * | `control-mode=response` | subscribe, open a request stream that names the subscription, get a token, ask |
  * | any other | ask for the replay, subscribe to its session only |
  */
-
 import type { Image, Subscription } from '@aeron/client';
-import { addSubscription } from '@aeron/client/internal';
+import { addPublication, addSubscription } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
-import type { ArchiveError } from '../../errors/archive-error.ts';
-import type { ArchiveProxy } from '../control/archive-proxy.ts';
+import type { ArchiveError } from '../../common/archive-error.ts';
+import { ArchiveProxy } from '../control/archive-proxy.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
+import { type ReplayParams, replayFields, replayRequestName } from '../control/replay-params.ts';
 import { Replay, stopReplay } from './replay.ts';
-import { type ReplayParams, replayFields, replayRequestName } from './replay-params.ts';
-import { openRequestStream } from './request-stream.ts';
 
 /** The current step. The names are those of states of the reference's PersistentSubscription. */
 export type OpenReplayStep =
@@ -170,4 +168,37 @@ export function* settled<Descriptor, Step extends string>(
 
 function sessionIdOf({ relevantIdExact }: ArchiveRequest): number {
   return Number(BigInt.asIntN(32, relevantIdExact));
+}
+
+// A stream of its own for the request of a replay over a response channel.
+
+/**
+ * Opens the stream. The archive identifies the subscription by the stream on which the replay request arrives.
+ *
+ * @param subscription that will receive the replay.
+ * @param step name of the wait.
+ */
+export function* openRequestStream<Step extends string>(
+  { aeron, config, controlSessionId }: ArchiveSession,
+  subscription: Subscription,
+  step: Step,
+): Task<ArchiveProxy, Step> {
+  const uri = ChannelUri.parse(config.channels.request);
+  uri.remove('session-id');
+  uri.put('response-correlation-id', String(subscription.registrationId));
+  const pending = addPublication(aeron, uri.toString(), config.settings.controlRequestStreamId);
+  let proxy: ArchiveProxy | undefined;
+  try {
+    const publication = yield* until(step, () => {
+      const added = pending.poll(config.platform.clock.nanoTime());
+      return added?.isConnected && added.availableWindow > 0 ? added : undefined;
+    });
+    proxy = new ArchiveProxy(publication);
+    proxy.controlSessionId = controlSessionId;
+    return proxy;
+  } finally {
+    if (proxy === undefined) {
+      pending.cancel();
+    }
+  }
 }

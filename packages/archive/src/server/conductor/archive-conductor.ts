@@ -11,14 +11,14 @@
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import { type AgentInbox, type AgentQueues, type Duty, Schedule, type ThreadUse } from '@aeron/core/internal';
+import { longestParkNs } from '../../config/idle-strategies.ts';
+import { conductorThreadName } from '../../config/thread-names.ts';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
-import { longestParkNs } from '../config/idle-strategies.ts';
-import type { ControlSessions } from '../control/control-sessions.ts';
-import type { ServerOperations } from '../server-operations.ts';
-import { cycleTracker } from '../status/cycle-tracker.ts';
-import type { ArchiveQueueContents } from '../threads/archive-agents.ts';
-import { conductorThreadName } from '../threads/thread-names.ts';
+import { cycleTracker } from '../base/server-counters.ts';
+import type { ArchiveQueueContents } from './archive-agents.ts';
+import type { ControlSessions } from './control-sessions.ts';
+import type { ServerOperations } from './server-operations.ts';
 
 /** The interval at which the Aeron client is invoked. */
 const TICK_NS = 1_000_000;

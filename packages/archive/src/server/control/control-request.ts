@@ -4,8 +4,7 @@
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
 import type { RecordingSignalFacts } from './control-responses.ts';
-import type { ControlSession } from './control-session.ts';
-import type { Completion } from './request-order.ts';
+import type { Completion, ControlSession } from './control-session.ts';
 
 export class ControlRequest {
   readonly session: ControlSession;

@@ -14,16 +14,20 @@
  *
  * @source aeron-archive/ControlSession
  */
-
-import type { SessionProxy } from '@aeron/client';
-import { Authentication } from '@aeron/client/internal';
-import { AeronError, assert, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
-import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../errors/archive-error.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
-import { ClientLink, type ControlSessionFacts } from './client-link.ts';
-import type { ControlResponses } from './control-responses.ts';
-import { RequestOrder } from './request-order.ts';
+import {
+  type Counter,
+  type ExclusivePublication,
+  type Image,
+  type SessionProxy,
+  setCounterReferenceId,
+} from '@aeron/client';
+import { Authentication, addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
+import { AeronError, assert, type Clock, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
+import { controlSessionCounter } from '../../common/archive-counters.ts';
+import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../common/archive-error.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
+import { ControlResponses } from './control-responses.ts';
 
 type State = 'INIT' | 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'ACTIVE' | 'REJECTED' | 'DONE';
 
@@ -305,5 +309,128 @@ export class ControlSession implements Session, SessionProxy {
       image.identity,
       () => new AeronError('ARCHIVE', `${facts} terminated: ${this.#endReason}`, { category: 'WARN' }),
     );
+  }
+}
+
+// The resources that a control session holds at the media driver: the publication to the client, and a counter with
+// facts about the client.
+
+/** A client that wants to connect. */
+export interface ControlSessionFacts {
+  readonly controlSessionId: number;
+  /** Correlation id of the connect request. */
+  readonly correlationId: number | bigint;
+  /** The image on which the client's requests arrive. */
+  readonly image: Image;
+  readonly responseChannel: string;
+  readonly responseStreamId: number;
+  readonly clientInfo: string;
+  /** The reason why the archive can't serve this client at all. */
+  readonly problem: string | undefined;
+}
+
+class ClientLink {
+  readonly #dependencies: ConductorDependencies;
+  readonly #controlSessionId: number;
+  readonly #pendingPublication: PendingResource<ExclusivePublication>;
+  readonly #pendingCounter: PendingResource<Counter>;
+  #publication: ExclusivePublication | undefined;
+  #counter: Counter | undefined;
+
+  constructor(dependencies: ConductorDependencies, facts: ControlSessionFacts) {
+    const { controlSessionId, responseChannel, responseStreamId, image, clientInfo } = facts;
+    const { aeron, archiveId } = dependencies;
+    const source = `sourceIdentity=${image.sourceIdentity} sessionId=${image.sessionId}`;
+    const info = clientInfo === '' ? source : `${clientInfo} ${source}`;
+    this.#dependencies = dependencies;
+    this.#controlSessionId = controlSessionId;
+    this.#pendingPublication = addPublication(aeron, responseChannel, responseStreamId);
+    this.#pendingCounter = addCounter(aeron, controlSessionCounter(controlSessionId, info, archiveId));
+  }
+
+  /** Whether the client has connected to the publication. */
+  get isConnected(): boolean {
+    return this.#publication?.isConnected === true;
+  }
+
+  /**
+   * @returns undefined while the media driver has not answered.
+   * @throws RegistrationError if it refused, for example because the response channel of the client is invalid.
+   */
+  open(nowNs: number): ControlResponses | undefined {
+    const { aeron, events } = this.#dependencies;
+    this.#publication ??= this.#pendingPublication.poll(nowNs);
+    this.#counter ??= this.#pendingCounter.poll(nowNs);
+    if (this.#publication === undefined || this.#counter === undefined) {
+      return undefined;
+    }
+    setCounterReferenceId(aeron.countersReader, this.#counter.id, this.#publication.registrationId);
+    this.#counter.set(this.#controlSessionId);
+    return new ControlResponses(this.#controlSessionId, this.#publication, events);
+  }
+
+  /** The client sees at once that the session has ended. */
+  close(): void {
+    if (this.#publication === undefined) {
+      this.#pendingPublication.cancel();
+    } else {
+      this.#publication.revoke();
+    }
+    this.#pendingCounter.cancel();
+  }
+}
+
+// Keeps the requests of one client in order. The reference starts and stops recordings within one duty cycle. Here that
+// takes an answer of the media driver, the recorder or the replayer. Until it comes, the client's later requests and
+// its signals wait.
+
+/** A stalled disk must not make the requests of a client time out. */
+const MAX_WAIT_NS = 3_000_000_000;
+
+/** Whether a request has taken effect. */
+export type Completion = () => boolean;
+
+class RequestOrder {
+  readonly #clock: Pick<Clock, 'nanoTime'>;
+  readonly #waitingSends: (() => void)[] = [];
+  #isComplete: Completion | undefined;
+  #deadlineNs = 0;
+
+  constructor(clock: Pick<Clock, 'nanoTime'>) {
+    this.#clock = clock;
+  }
+
+  get isWaiting(): boolean {
+    return this.#isComplete !== undefined;
+  }
+
+  waitFor(isComplete: Completion): void {
+    this.#isComplete = isComplete() ? undefined : isComplete;
+    this.#deadlineNs = this.#clock.nanoTime() + MAX_WAIT_NS;
+  }
+
+  /** Calls `send` now, or when the wait has ended. */
+  afterWait(send: () => void): void {
+    if (this.isWaiting) {
+      this.#waitingSends.push(send);
+    } else {
+      send();
+    }
+  }
+
+  /** @returns 1 if the wait has ended now. */
+  poll(nowNs: number): number {
+    if (this.#isComplete === undefined || !(this.#isComplete() || nowNs > this.#deadlineNs)) {
+      return 0;
+    }
+    this.end();
+    return 1;
+  }
+
+  end(): void {
+    this.#isComplete = undefined;
+    for (const send of this.#waitingSends.splice(0)) {
+      send();
+    }
   }
 }

@@ -8,18 +8,18 @@
 import type { Counter, Image } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { recordingCounter } from '../../common/archive-counters.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { counterReference } from '../../recorder/guarded-counter.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
-import { recordingCounter } from '../../status/archive-counter-details.ts';
 import { beginEpoch } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { bootTag } from '../../storage/recovery-mark.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import { TimeIndexWriter, timeIndexFileName } from '../../storage/time-index.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { knownRecording } from '../rules/known-recording.ts';
-import { TimeIndexSession } from './time-index-session.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
 
 type State = 'INIT' | 'RECORDING' | 'INACTIVE' | 'STOPPED';
 
@@ -252,5 +252,64 @@ export class ActiveRecording implements Session {
       const { recordingId, position } = this;
       events.log('RECORDING_SESSION_STATE_CHANGE', { oldState, newState, recordingId, position, reason: this.#reason });
     }
+  }
+}
+
+// Adds an entry to the time index of an active recording once a second. If the disk fails, the recording goes on
+// without a time index.
+
+/** The part of an active recording that its index reads. */
+interface IndexedRecording {
+  readonly recordingId: number;
+  readonly position: number;
+  readonly isDone: boolean;
+}
+
+const INTERVAL_NS = 1e9;
+
+class TimeIndexSession implements Session {
+  readonly isDormant = true;
+  readonly #dependencies: ConductorDependencies;
+  readonly #recording: IndexedRecording;
+  readonly #joinPosition: number;
+  #index: TimeIndexWriter | undefined;
+  #nextNs = 0;
+
+  constructor(dependencies: ConductorDependencies, recording: IndexedRecording) {
+    this.#dependencies = dependencies;
+    this.#recording = recording;
+    this.#joinPosition = recording.position;
+  }
+
+  get isDone(): boolean {
+    return this.#recording.isDone;
+  }
+
+  doWork(nowNs: number): number {
+    if (nowNs < this.#nextNs) {
+      return 0;
+    }
+    this.#nextNs = nowNs + INTERVAL_NS;
+    return this.#note();
+  }
+
+  close(): void {
+    try {
+      this.#note();
+    } finally {
+      this.#index?.close();
+    }
+  }
+
+  /** @returns the work count. */
+  #note(): number {
+    const { platform, config } = this.#dependencies;
+    const { position, recordingId } = this.#recording; // before the time is read
+    if (position === this.#joinPosition) {
+      return 0;
+    }
+    const path = `${config.archiveDirectoryName}/${timeIndexFileName(recordingId)}`;
+    this.#index ??= new TimeIndexWriter(platform.files, path, this.#joinPosition);
+    return this.#index.note(position, platform.clock.epochMs()) ? 1 : 0;
   }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
 import { CounterWatch } from '@aeron/client/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
 /**

@@ -4,13 +4,12 @@
 import type { Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { toError } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { checkExtension } from '../rules/extension.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import { checkExtension, knownRecording } from '../rules/recording-rules.ts';
 import { ActiveRecording } from './active-recording.ts';
 
 export interface RecordingSubscriptionFacts {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { RecordingSignal, SourceLocation } from '@aeron/codecs/archive';
-import { archiveErrorCode } from '../../errors/archive-error.ts';
+import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import { RECORDED_CHANNEL } from '../../testing/recorded-streams.ts';

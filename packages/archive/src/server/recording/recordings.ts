@@ -2,17 +2,17 @@
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
 
 import { ChannelUri, type Identity, Ledger, shareOf } from '@aeron/codecs/internal';
-import type { StorageSpace } from '../../client/storage-space.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { StorageSpace } from '../../common/storage-space.ts';
 import { type RecorderReply, warningText } from '../../recorder/recorder-commands.ts';
 import { damageText } from '../../storage/commit-file.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { Completion } from '../control/request-order.ts';
+import type { Completion } from '../control/control-session.ts';
 import { checkDescribable, recordingKey, strippedChannel } from '../rules/channels.ts';
-import { knownRecording, possibleId } from '../rules/known-recording.ts';
-import type { Deletions } from '../segments/deletions.ts';
+import { knownRecording, possibleId } from '../rules/recording-rules.ts';
 import type { ActiveRecording } from './active-recording.ts';
+import type { Deletions } from './deletions.ts';
 import { RecordingSubscription } from './recording-subscription.ts';
 
 /** A stream that a client wants to be recorded. */

@@ -10,13 +10,13 @@ import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { DRIVER_COUNTERS, producerPosition } from '@aeron/codecs/internal';
 import { NULL_COUNTER_ID } from '@aeron/core';
 import { StateMachine, type Transitions } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import { verifiedSpans } from '../integrity/integrity.ts';
+import { verifiedSpans } from '../recording/integrity.ts';
 import type { ReplayRange } from '../rules/replay-range.ts';
 
 type State = 'INIT' | 'REPLAY' | 'INACTIVE' | 'DONE';

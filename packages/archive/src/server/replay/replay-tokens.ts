@@ -7,7 +7,7 @@
 
 import type { Ledger } from '@aeron/codecs/internal';
 import { NS_PER_MS, type Platform } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import type { ControlSession } from '../control/control-session.ts';
 
 /** Stands for no token in requests. */

@@ -12,17 +12,17 @@ import {
 } from '@aeron/codecs/internal';
 import { CounterState } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { type CounterReference, counterReference } from '../../recorder/guarded-counter.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { Completion } from '../control/request-order.ts';
-import type { Integrity } from '../integrity/integrity.ts';
+import type { Completion } from '../control/control-session.ts';
+import type { Integrity } from '../recording/integrity.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
 import { ActiveReplay, type ActiveReplayFacts } from './active-replay.ts';
 

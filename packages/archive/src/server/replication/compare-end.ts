@@ -7,6 +7,7 @@ import { CounterState, NULL_COUNTER_ID } from '@aeron/client';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
+import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import {
   compareSpans,
   hashOfPayload,
@@ -15,13 +16,12 @@ import {
   mix,
 } from '../../client/following/fingerprint.ts';
 import { DEFAULT_REPLAY_STREAM_ID } from '../../client/following/recording-messages.ts';
-import type { RecordingDescriptor as SourceDescriptor } from '../../client/recording-descriptor.ts';
 import { openReplay } from '../../client/replay/open-replay.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { isFrameOf } from '../../replayer/frame-search.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
-import { SegmentReader } from '../../storage/segment-reader.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import { SegmentReader } from '../../storage/segment-store.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ReplicationPlan } from './replication-plan.ts';
 import type { ReplicationTask } from './source-archive.ts';
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The recording that a replication writes. */
 import { NULL_VALUE } from '@aeron/codecs/internal';
-import type { RecordingDescriptor as SourceDescriptor } from '../../client/recording-descriptor.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { segmentBasePosition } from '../../storage/segment-files.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
-import { knownRecording } from '../rules/known-recording.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
 
 /** Fields that must be equal before one recording can continue the other. */
 const SHARED_FACTS = ['initialTermId', 'termBufferLength', 'mtuLength', 'streamId'] as const;

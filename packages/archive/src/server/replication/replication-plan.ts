@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks a requested replication, and derives the channels that it needs. Pure functions. */
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** A recording of another archive that a client wants to have in this one. */

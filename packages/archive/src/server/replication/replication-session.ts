@@ -11,20 +11,19 @@
  *
  * @source aeron-archive/ReplicationSession
  */
-
 import type { Image, Subscription } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/codecs/internal';
 import { type AeronError, NS_PER_MS, toError, until } from '@aeron/core/internal';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
-import type { RecordingDescriptor } from '../../client/recording-descriptor.ts';
+import type { RecordingDescriptor } from '../../client/control/recording-descriptor.ts';
 import { stopReplay } from '../../client/replay/replay.ts';
-import { ReplayMerge } from '../../client/replay-merge/replay-merge.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ReplayMerge } from '../../client/replay/replay-merge.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import type { Session } from '../conductor/sessions.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
-import type { ControlRequest } from '../control/control-request.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
+import { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { compareEnd } from './compare-end.ts';
@@ -36,7 +35,6 @@ import {
   replayDestination,
   replaySessionIdOf,
 } from './replication-plan.ts';
-import { ReplicationRequest } from './replication-request.ts';
 import {
   connectToSource,
   describeSource,
@@ -303,6 +301,37 @@ export class ReplicationSession implements Session {
         isEndOfStream: image?.isEndOfStream ?? true,
         ...facts,
       });
+    }
+  }
+}
+
+// The signals of a replication. Clients expect REPLICATE_END before STOP. The recording has stopped before both, so a
+// client may use it after either signal.
+
+type Signal = Parameters<ControlRequest['signal']>;
+
+class ReplicationRequest extends ControlRequest {
+  #heldStop: Signal | undefined;
+  #hasEnded = false;
+
+  /** The request for the replication got its id at once. */
+  override get isAnswered(): boolean {
+    return true;
+  }
+
+  override signal(...signal: Signal): void {
+    if (signal[0] === 'STOP' && !this.#hasEnded) {
+      this.#heldStop = signal;
+    } else {
+      super.signal(...signal);
+    }
+  }
+
+  end(recordingId: number): void {
+    this.#hasEnded = true;
+    super.signal('REPLICATE_END', recordingId);
+    if (this.#heldStop !== undefined) {
+      super.signal(...this.#heldStop);
     }
   }
 }

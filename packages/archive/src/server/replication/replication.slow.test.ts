@@ -8,7 +8,7 @@ import {
   SourceLocation,
 } from '@aeron/codecs/archive';
 import { NULL_VALUE } from '@aeron/codecs/internal';
-import { archiveErrorCode } from '../../errors/archive-error.ts';
+import { archiveErrorCode } from '../../common/archive-error.ts';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
 import {

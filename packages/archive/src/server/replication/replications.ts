@@ -2,11 +2,11 @@
 /** Recordings of other archives that are being copied into this one. */
 
 import { Ledger, NULL_VALUE } from '@aeron/codecs/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { Completion } from '../control/request-order.ts';
+import type { Completion } from '../control/control-session.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { planReplication, type RequestedReplication } from './replication-plan.ts';
 import { ReplicationSession } from './replication-session.ts';

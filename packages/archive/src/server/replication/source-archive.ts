@@ -3,17 +3,16 @@
 import type { CredentialsSupplier, Subscription } from '@aeron/client';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
-import { resolveArchiveClientOptions } from '../../client/config/archive-client-options.ts';
-import { AsyncConnect } from '../../client/connect/async-connect.ts';
+import { resolveArchiveClientOptions } from '../../client/control/archive-client-options.ts';
 import type { ArchiveProxy } from '../../client/control/archive-proxy.ts';
 import type { ArchiveRequest } from '../../client/control/archive-request.ts';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
-import type { RecordingDescriptor } from '../../client/recording-descriptor.ts';
-import { settled } from '../../client/replay/open-replay.ts';
-import { replayFields } from '../../client/replay/replay-params.ts';
-import { openRequestStream } from '../../client/replay/request-stream.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
-import type { ConductorDependencies } from '../conductor-dependencies.ts';
+import { AsyncConnect } from '../../client/control/async-connect.ts';
+import type { RecordingDescriptor } from '../../client/control/recording-descriptor.ts';
+import { replayFields } from '../../client/control/replay-params.ts';
+import { openRequestStream, settled } from '../../client/replay/open-replay.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { type ReplicationPlan, replayChannel } from './replication-plan.ts';
 
 /** Names as in the event log of the reference. */

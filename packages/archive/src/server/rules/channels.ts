@@ -8,7 +8,7 @@ import {
   type UriParameterKey,
   uriParameter,
 } from '@aeron/codecs/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 
 /** Parameters that say where a stream is. All others belong to one publication or subscription and are left out. */
 const KEPT_PARAMETERS = [

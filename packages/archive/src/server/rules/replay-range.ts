@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the range of a replay request, and checks that the recording has it. Pure function. */
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
-import { FROM_START, REPLAY_ALL_AND_STOP } from '../../client/replay/replay-params.ts';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { FROM_START, REPLAY_ALL_AND_STOP } from '../../client/control/replay-params.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 
 /** End of a replay that follows a live recording until it stops. */

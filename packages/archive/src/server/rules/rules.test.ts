@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ChannelUri } from '@aeron/codecs/internal';
-import { FROM_START, REPLAY_ALL_AND_FOLLOW, REPLAY_ALL_AND_STOP } from '../../client/replay/replay-params.ts';
+import { FROM_START, REPLAY_ALL_AND_FOLLOW, REPLAY_ALL_AND_STOP } from '../../client/control/replay-params.ts';
 import { recordingKey, strippedChannel } from './channels.ts';
 import { replayRange } from './replay-range.ts';
 

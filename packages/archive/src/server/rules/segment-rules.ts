@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks whether segments may be removed from a recording, or moved to another one. Pure functions. */
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
-import { ArchiveError } from '../../errors/archive-error.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import { segmentBasePosition } from '../../storage/segment-files.ts';
 

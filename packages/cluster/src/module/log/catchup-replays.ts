@@ -6,7 +6,7 @@ import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { DRIVER_COUNTERS, NULL_VALUE, readStreamCounterKey } from '@aeron/codecs/internal';
 import { toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { catchupReplayChannel } from './log-channels.ts';
 
 export class CatchupReplays {

@@ -2,8 +2,8 @@
 /** Lets the services read a log, and waits until all of them do. */
 import { AeronError, type Task, until } from '@aeron/core/internal';
 import { ROLES } from '../../consensus/states.ts';
-import type { CommonAck, ServiceAcks } from '../services/service-acks.ts';
-import type { ServiceLog } from '../services/service-link.ts';
+import type { CommonAck, ServiceAcks } from '../base/service-acks.ts';
+import type { ServiceLog } from '../base/service-link.ts';
 import type { LogDependencies } from './log-dependencies.ts';
 
 /** The limit for a log whose end is unknown. */

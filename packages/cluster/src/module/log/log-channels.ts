@@ -10,7 +10,7 @@ import type { Subscription } from '@aeron/client';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the previous log has the same port, and is closed in the background. */

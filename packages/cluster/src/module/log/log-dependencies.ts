@@ -3,12 +3,12 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import type { Input } from '../../consensus/inputs.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
-import type { ServiceAcks } from '../services/service-acks.ts';
-import type { ServiceLink } from '../services/service-link.ts';
+import type { LogPublisher } from '../base/log-publisher.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { ServiceAcks } from '../base/service-acks.ts';
+import type { ServiceLink } from '../base/service-link.ts';
 import type { CatchupReplays } from './catchup-replays.ts';
 import type { LogDestinations } from './log-channels.ts';
-import type { LogPublisher } from './log-publisher.ts';
 import type { LogRecording } from './log-recording.ts';
 import type { ModuleLogReader } from './module-log-reader.ts';
 

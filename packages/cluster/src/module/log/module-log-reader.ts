@@ -20,9 +20,9 @@ import type { ClusterActionName, Input } from '../../consensus/inputs.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
 import { serviceIdOf } from '../../state/pending-service-messages.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
-import { checkCompatible } from '../compatibility.ts';
-import { isForeignMessage } from '../extension/consensus-module-extension.ts';
-import { type EventOrigin, logEvent } from '../member-events.ts';
+import { checkCompatible } from '../base/compatibility.ts';
+import { isForeignMessage } from '../base/consensus-module-extension.ts';
+import { type EventOrigin, logEvent } from '../base/member-events.ts';
 
 /** Called for each entry, with the position at which it ends. The reader stops after a handler that returns BREAK. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most handlers return nothing

@@ -4,14 +4,14 @@
 import { AeronError, ConfigurationError, isAeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
-import type { MemberAnswer, MemberRequest } from '../../member-request.ts';
-import { requestOf } from '../../member-request.ts';
+import type { MemberAnswer, MemberRequest } from '../../protocol/member-request.ts';
+import { requestOf } from '../../protocol/member-request.ts';
+import type { ServiceLink, ToolRequestHandlers } from '../base/service-link.ts';
+import { type Outcome, TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
-import type { ServiceLink, ToolRequestHandlers } from '../services/service-link.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
-import { type Outcome, TaskQueue } from './task-queue.ts';
 
 export class Maintenance {
   readonly recovery: RecoveryWatch;

@@ -8,10 +8,10 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Task } from '@aeron/core/internal';
 import { describeRecording } from '../../recordings/archive-calls.ts';
-import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
-import { logEvent } from '../member-events.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
-import { TaskQueue } from './task-queue.ts';
+import { logEvent } from '../base/member-events.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { TaskQueue } from '../base/task-queue.ts';
+import { fetchStandbySnapshots } from '../recovery/standby-snapshots.ts';
 
 const NEUTRAL = 1;
 const REPLICATE_STANDBY_SNAPSHOT = 2;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks the other members what they have on their disks, and tells them what this one has. */
 import { isAeronError, type Task } from '@aeron/core/internal';
-import { MEMBER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { MOST_BALLOT_DOUBLINGS } from '../../consensus/backoff.ts';
 import { type DiskQuery, type DiskReport, type MemberMessage, NULL_VALUE } from '../../consensus/messages.ts';
 import { usableSets } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
 
 /** The limit keeps a report with ten services within one message at the shortest term length. */
 const NEWEST_SETS = 10;

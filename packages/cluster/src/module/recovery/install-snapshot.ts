@@ -23,18 +23,17 @@ import {
 } from '../../consensus/plan-rejoin.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
 import type { MemberRecord } from '../../files/member-record.ts';
+import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
-import { copySnapshots } from '../../recordings/copy-snapshots.ts';
 import { Recording } from '../../recordings/recording.ts';
-import { memberSource } from '../../recordings/replicate.ts';
-import { restartRequest } from '../../restart-request.ts';
-import { consensusSettings } from '../consensus-settings.ts';
+import { copySnapshots, memberSource } from '../../recordings/replicate.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { consensusSettings } from '../log/consensus-settings.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
-import type { ConfigurationExchange } from '../members/configuration-exchange.ts';
-import type { MemberInbox } from '../members/member-inbox.ts';
-import type { MemberLinks } from '../members/member-links.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
-import { snapshotStreamIds } from '../snapshots/snapshot-progress.ts';
+import { snapshotStreamIds } from '../log/module-snapshot.ts';
+import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
+import type { MemberInbox } from '../peers/member-inbox.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
 import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 
 /** The topic of `Readiness` from the discovery of a lack until the member has caught up. */

@@ -16,13 +16,13 @@ import {
   isTurnToLeave,
   NO_HISTORY,
 } from '../../consensus/plan-rejoin.ts';
+import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, durablePosition } from '../../recordings/archive-calls.ts';
 import { damageText } from '../../recordings/snapshot-format.ts';
-import { restartRequest } from '../../restart-request.ts';
-import { ControlToggle } from '../control-toggle.ts';
+import { ControlToggle } from '../base/control-toggle.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
-import { TaskQueue } from '../operating/task-queue.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 import { canRepair, joinHistory, purgeRetired, REPAIR_TOPIC, requestInstall } from './install-snapshot.ts';
 

@@ -22,21 +22,20 @@ import {
 } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
-import { sweepCopies } from '../../recordings/copy-snapshots.ts';
+import { sweepCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
-import { fetchStandbySnapshots } from '../backup/standby-snapshots.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { ServiceAcks } from '../base/service-acks.ts';
+import type { ServiceLink } from '../base/service-link.ts';
 import { awaitServices } from '../log/join-services.ts';
 import type { LogFormat } from '../log/log-channels.ts';
 import { LogRecording } from '../log/log-recording.ts';
-import { ConfigurationExchange } from '../members/configuration-exchange.ts';
-import { MemberInbox } from '../members/member-inbox.ts';
-import { MemberLinks } from '../members/member-links.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
-import type { ServiceAcks } from '../services/service-acks.ts';
-import type { ServiceLink } from '../services/service-link.ts';
-import { HangWatch, ServiceProgress, ServiceWatch } from '../services/service-watch.ts';
-import { loadModuleSnapshot } from '../snapshots/module-snapshot.ts';
+import { loadModuleSnapshot } from '../log/module-snapshot.ts';
+import { HangWatch, ServiceProgress, ServiceWatch } from '../log/service-watch.ts';
+import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
+import { MemberInbox } from '../peers/member-inbox.ts';
+import { MemberLinks } from '../peers/member-links.ts';
 import { DiskSurvey } from './disk-survey.ts';
 import { inspectDisk, originOf } from './inspect-disk.ts';
 import {
@@ -50,6 +49,7 @@ import {
   REPAIR_TOPIC,
 } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
+import { fetchStandbySnapshots } from './standby-snapshots.ts';
 
 /** A disk that damages each new copy must not be filled with them. */
 const MAX_INSTALL_COUNT = 3;

@@ -4,13 +4,13 @@
 import { peerWarner } from '@aeron/client/internal';
 import { Ledger } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
-import type { MemberChanges } from '../members/member-changes.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { MemberChanges } from '../operating/member-changes.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';
-import type { SessionDependencies } from './session-dependencies.ts';
 
 interface ClientTargets extends ReaderLinks {
   readonly queries: Queries;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import type { ClientDependencies } from '../base/session-dependencies.ts';
 import { ConnectingClients } from './connecting-clients.ts';
-import type { ClientDependencies } from './session-dependencies.ts';
 
 it('an authenticator that fails does not stop the leader', () => {
   const errors: string[] = [];

@@ -19,13 +19,11 @@ import {
 } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
-import { CLUSTER_PROTOCOL_VERSION } from '../../config/protocol-version.ts';
-import { isReaderInfo } from '../../state/reader-session.ts';
-import { replacedSession } from '../../state/replaced-session.ts';
-import { sessionOwner } from '../../state/session-owner.ts';
-import { logEvent, logSessionState, type SessionState } from '../member-events.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
+import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
+import { type HostDependencies, peerAllowance, sessionEvent, sessionShare } from '../base/session-dependencies.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type HostDependencies, peerAllowance, sessionEvent, sessionShare } from './session-dependencies.ts';
 
 const NO_SESSION = -1;
 /** Each waiting client costs a publication. Beyond the session limit plus this, requests are dropped. */

@@ -11,16 +11,15 @@ import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { EGRESS_ADDS_AT_ONCE } from '../../concurrent-publication.ts';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
-import { openEventDetail } from '../../state/replaced-session.ts';
-import { mayBeOwner } from '../../state/session-owner.ts';
+import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
+import { mayBeOwner, openEventDetail } from '../../state/session-owner.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
-import { logEvent, logSessionState } from '../member-events.ts';
+import { logEvent, logSessionState } from '../base/member-events.ts';
+import { type HostDependencies, sessionEvent } from '../base/session-dependencies.ts';
 import type { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
-import { type HostDependencies, sessionEvent } from './session-dependencies.ts';
 
 /** The time for which the leader tries to send a close notice. */
 const CLOSE_NOTICE_MS = 5_000;

@@ -5,10 +5,10 @@ import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
 import type { ConsensusSettings } from '../../consensus/member-setup.ts';
 import type { ReadMessage, ReadPositionRequest } from '../../consensus/messages.ts';
 import { type Read, ReadRules } from '../../consensus/read-barrier.ts';
-import { copyOf } from '../../copy-of.ts';
-import type { MemberLinks } from '../members/member-links.ts';
-import type { ServiceLink } from '../services/service-link.ts';
-import type { SessionDependencies } from './session-dependencies.ts';
+import { copyOf } from '../../protocol/copy-of.ts';
+import type { ServiceLink } from '../base/service-link.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
 
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);

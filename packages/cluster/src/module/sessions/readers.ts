@@ -9,14 +9,14 @@
 import type { Image } from '@aeron/client';
 import { AeronError, elapsedNs, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ReadPosition } from '../../consensus/messages.ts';
-import { QUERY_MARK } from '../../session-header.ts';
-import { firstReaderId, isReaderId } from '../../state/reader-session.ts';
+import { QUERY_MARK } from '../../protocol/session-header.ts';
+import { firstReaderId, isReaderId } from '../../state/session-owner.ts';
 import { SessionTable } from '../../state/session-table.ts';
-import type { MemberLinks } from '../members/member-links.ts';
-import type { ServiceLink } from '../services/service-link.ts';
+import type { ServiceLink } from '../base/service-link.ts';
+import type { ClientDependencies, HostDependencies } from '../base/session-dependencies.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { OpenClients } from './open-clients.ts';
-import type { ClientDependencies, HostDependencies } from './session-dependencies.ts';
 
 /** Requests for a position that may be on their way. That covers a round trip of as many heartbeat intervals. */
 const MAX_OPEN_ROUNDS = 64;

@@ -11,12 +11,12 @@ import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
 import { ChannelUri, type Identity } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
-import { isSecure, withSecurity } from '../../client-security.ts';
-import { addConcurrentPublication } from '../../concurrent-publication.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../message-writer.ts';
+import { isSecure, withSecurity } from '../../protocol/client-security.ts';
+import { addConcurrentPublication } from '../../protocol/concurrent-publication.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
-import type { ModuleDependencies } from '../module-dependencies.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
  * An older publication can be connected to a predecessor of the client. The client joins it after the next heartbeat,

@@ -4,28 +4,33 @@
  * simulated process.
  */
 import { Archive } from '@aeron/archive';
-import { Aeron, NULL_COUNTER_ID } from '@aeron/client';
-import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
-import { type AgentInvoker, AtomicCounter, CountersReader, invokeServer, toError } from '@aeron/core/internal';
+import { Aeron, NULL_COUNTER_ID, SystemCounterId } from '@aeron/client';
+import { type CncFile, cncFilePath, DATA_HEADER_BLOCK_LENGTH, mapCncFile } from '@aeron/codecs/internal';
+import {
+  type AgentInvoker,
+  AtomicCounter,
+  BroadcastReceiver,
+  CountersReader,
+  invokeServer,
+  toError,
+} from '@aeron/core/internal';
 import { type SimulatedPlatform, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { withNodeDefaults } from '../../launcher/node-defaults.ts';
-import { endingOnlyByFailure, startRestartable } from '../../launcher/restartable.ts';
-import { closeInReverse, type Part } from '../../launcher/start-parts.ts';
+import { closeInReverse, endingOnlyByFailure, type Part, startRestartable } from '../../launcher/start-parts.ts';
 import { assembleModule } from '../../module/assemble-module.ts';
 import {
   type ConsensusModuleDependencies,
   type ConsensusModuleOptions,
   planConsensusModule,
-} from '../../module/consensus-module-options.ts';
+} from '../../module/base/consensus-module-options.ts';
 import { assembleContainer } from '../../service/assemble-container.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { planContainer } from '../../service/container-options.ts';
-import type { ServiceObserver } from '../../service/observe/service-observer.ts';
+import type { ServiceObserver } from '../../service/service-observer.ts';
+import { findClusterCounter } from '../../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
-import { findClusterCounter } from '../../status/find-cluster-counter.ts';
-import { DriverTraffic } from './driver-traffic.ts';
-import { Duty } from './duty.ts';
+import { Duty } from './polled-agent.ts';
 import type { Timeline } from './timeline.ts';
 
 /** The period in which Linux enforces a CPU limit. */
@@ -242,5 +247,40 @@ export class NodeProcess {
       this.#plan.onEnd(failure);
       void this.stop();
     }
+  }
+}
+
+// Tells from the CnC file whether the media driver has done more than exchange heartbeats and status messages.
+
+class DriverTraffic {
+  readonly #counters: CountersReader;
+  readonly #toClients: BroadcastReceiver;
+  #dataLength = 0;
+
+  constructor(cnc: Pick<CncFile, 'countersMetadata' | 'countersValues' | 'toClients'>) {
+    this.#counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+    this.#toClients = new BroadcastReceiver(cnc.toClients);
+  }
+
+  /** Whether it has sent or received data since the last call. */
+  hasMovedData(): boolean {
+    const { BYTES_SENT, BYTES_RECEIVED, HEARTBEATS_SENT, HEARTBEATS_RECEIVED } = SystemCounterId;
+    const heartbeatLength = this.#sum(HEARTBEATS_SENT, HEARTBEATS_RECEIVED) * DATA_HEADER_BLOCK_LENGTH;
+    const before = this.#dataLength;
+    this.#dataLength = this.#sum(BYTES_SENT, BYTES_RECEIVED) - heartbeatLength;
+    return this.#dataLength !== before;
+  }
+
+  /** Whether it has told a client about a stream or a counter since the last call. */
+  hasNotifiedClients(): boolean {
+    let hasNotified = false;
+    while (this.#toClients.receiveNext()) {
+      hasNotified = true;
+    }
+    return hasNotified;
+  }
+
+  #sum(counterId: number, otherCounterId: number): number {
+    return this.#counters.getCounterValue(counterId) + this.#counters.getCounterValue(otherCounterId);
   }
 }

@@ -3,7 +3,7 @@
  * Records what one service does with each log entry. The first member that gets there sets the record. All others, and
  * all restarts, must match it.
  */
-import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/observe/service-observer.ts';
+import type { ObservedEntry, OutputKind, ServiceObserver } from '../../service/service-observer.ts';
 
 const SHOWN_LENGTH = 160;
 const CONTEXT_LENGTH = 60;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The components and settings of a simulated cluster. */
 
-import type { ConsensusModuleDependencies } from '../../module/consensus-module-options.ts';
+import type { ConsensusModuleDependencies } from '../../module/base/consensus-module-options.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 
 /** Returns the dependencies of the consensus module of a member. */

@@ -2,7 +2,7 @@
 /** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
 import { NS_PER_MS } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
-import type { Duty } from './duty.ts';
+import type { Duty } from './polled-agent.ts';
 
 /** While nobody has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;

@@ -2,8 +2,8 @@
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
 import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import type { Envelope } from '../../client/requests/pending-requests.ts';
-import { type Schema, validate } from '../definition/schema.ts';
+import type { Envelope } from '../../client/pending-requests.ts';
+import { type Schema, validate } from '../definition/shape.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import {

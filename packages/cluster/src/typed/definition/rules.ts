@@ -4,7 +4,6 @@ import { ConfigurationError } from '@aeron/core';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
-import { isSchema, type Schema } from './schema.ts';
 import type {
   IndexSpec,
   Schemas,
@@ -14,6 +13,7 @@ import type {
   UpgradeOptions,
   VersionOptions,
 } from './shape.ts';
+import { isSchema, type Schema } from './shape.ts';
 
 const MIB = 1024 ** 2;
 /** The client has these itself. With `then` it would pass for a promise. */

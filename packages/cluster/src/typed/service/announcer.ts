@@ -6,8 +6,8 @@
 import type { CredentialsSupplier } from '@aeron/client';
 import { AeronError, isAeronError } from '@aeron/core';
 import { AeronCluster } from '../../client/aeron-cluster.ts';
-import { type ClusterClientConfig, resolveClusterClientOptions } from '../../client/config/cluster-client-options.ts';
-import { AsyncConnect } from '../../client/connect/async-connect.ts';
+import { AsyncConnect } from '../../client/async-connect.ts';
+import { type ClusterClientConfig, resolveClusterClientOptions } from '../../client/cluster-client-options.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { type Membership, membershipOf } from '../../service/membership.ts';
 import type { ServiceState } from '../state/service-state.ts';

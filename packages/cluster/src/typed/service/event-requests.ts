@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Serves the consumers of events. Each gets only what its filter and the permissions let through. */
+
+import type { ClientSession } from '../../service/client-session.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
-import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { Shares, workOfBytes } from '../state/budgets.ts';
 import { MAX_SKIPPED_EVENTS, type StoredEvent } from '../state/event-log.ts';
 import type { WaitingRead } from '../state/service-state.ts';

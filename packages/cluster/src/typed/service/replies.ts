@@ -4,8 +4,8 @@
  * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be skipped.
  */
 import { AeronError } from '@aeron/core';
+import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import type { ClientSession } from '../../service/sessions/client-session.ts';
 import type { Execution } from '../state/budgets.ts';
 import { encode } from '../wire/encoding.ts';
 import { answerFields, isName, type Outcome } from '../wire/envelope.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends envelopes as another language would, without the checks of our client. */
 import * as v from 'valibot';
+import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { outlineOf } from '../definition/rules.ts';
 import { table } from '../definition/shape.ts';
 import { type Definition, defineService } from '../service-definition.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
+
+import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
-import type { ClientSession } from '../../service/sessions/client-session.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
 import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';

@@ -14,13 +14,27 @@ import {
   placeFields,
   requestFields,
 } from '../wire/envelope.ts';
-import { decodeOutcomeRow, type Usage, Work } from './budgets.ts';
-import { Callers } from './callers.ts';
+import {
+  decodeOutcomeRow,
+  ENTRY_LENGTH,
+  type OutcomeRow,
+  outcomeRows,
+  Shares,
+  type StoredOutcome,
+  type Usage,
+  Work,
+} from './budgets.ts';
 import type { EventFiles } from './event-blocks.ts';
 import { EventLog, MAX_CONSUMERS } from './event-log.ts';
-import { IdempotencyKeys, type KeyRecord } from './idempotency-keys.ts';
 import { OrderedMap } from './ordered-map.ts';
-import { type Pieces, type RowLoader, readSections, type SectionName, writeSections } from './sections.ts';
+import {
+  type Pieces,
+  type RowLoader,
+  readSections,
+  type Section,
+  type SectionName,
+  writeSections,
+} from './sections.ts';
 import { TableStore } from './tables.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
@@ -175,4 +189,221 @@ export class ServiceState {
         throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
     }
   }
+}
+
+// Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
+// them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
+
+/** More than the real cost. It bounds the number of callers, and with it the sections of a snapshot. */
+const CALLER_LENGTH = 4096;
+
+export interface Caller {
+  readonly identity: string;
+  /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
+  readonly secret: number;
+  /** The caller waits for no command below this id. */
+  oldestPendingId: number;
+  /** When it was last heard of. */
+  timeMs: number;
+  readonly answers: Map<number, StoredOutcome>;
+}
+
+type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number, timeMs: number];
+
+class Callers {
+  readonly shares = new Shares();
+  readonly #work: Work;
+  /** Ordered by last activity, the longest silent caller first. */
+  readonly #callers = new Map<number, Caller>();
+  /** The same for each identity, so that finding its silent callers does not visit those of others. */
+  readonly #idsByIdentity = new Map<string, Set<number>>();
+
+  constructor(work: Work) {
+    this.#work = work;
+  }
+
+  sections(): Section[] {
+    const callers = [...this.#callers];
+    return [
+      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
+      ...callers.map(([id, { answers }]): Section => [['answers', id], outcomeRows([...answers])]),
+    ];
+  }
+
+  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId, timeMs]) => {
+    this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
+  };
+
+  answerLoader(callerId: number): RowLoader<number, OutcomeRow<StoredOutcome>> {
+    return (id, row) => this.store(this.#callers.get(callerId) as Caller, id, decodeOutcomeRow(row));
+  }
+
+  add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new Map() };
+    this.#append(callerId, caller);
+    this.shares.add(identity, CALLER_LENGTH);
+    return caller;
+  }
+
+  /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
+  onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
+    const caller = this.#callers.get(callerId);
+    if (caller?.secret !== secret || caller.identity !== identity) {
+      return undefined;
+    }
+    if (caller.timeMs !== nowMs) {
+      caller.timeMs = nowMs;
+      this.#remove(callerId, caller);
+      this.#append(callerId, caller);
+    }
+    const { answers } = caller;
+    // The caller chooses the ids, so the range can be far longer than the map.
+    const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
+    this.#work.total += Math.min(rangeLength, answers.size);
+    if (rangeLength > answers.size) {
+      for (const id of answers.keys()) {
+        if (id < oldestPendingId) {
+          this.#drop(caller, id);
+        }
+      }
+    } else {
+      for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
+        this.#drop(caller, id);
+      }
+    }
+    caller.oldestPendingId += rangeLength;
+    return caller;
+  }
+
+  store({ identity, answers }: Caller, id: number, stored: StoredOutcome): void {
+    answers.set(id, stored);
+    this.shares.add(identity, ENTRY_LENGTH + stored.length);
+  }
+
+  /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
+  trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
+    const { shares } = this;
+    if (shares.isFull(identity, limit)) {
+      this.#forgetWhile(this.#callers.keys(), ({ timeMs }) => shares.isCrowded(limit) && timeMs < nowMs - keyTtlMs);
+      this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => shares.isFull(identity, limit));
+    }
+  }
+
+  #forgetWhile(callerIds: Iterable<number>, goesOn: (caller: Caller) => boolean): void {
+    for (const callerId of callerIds) {
+      const caller = this.#callers.get(callerId) as Caller;
+      if (!goesOn(caller)) {
+        return;
+      }
+      for (const id of caller.answers.keys()) {
+        this.#drop(caller, id);
+      }
+      this.#remove(callerId, caller);
+      this.shares.add(caller.identity, -CALLER_LENGTH);
+    }
+  }
+
+  #append(callerId: number, caller: Caller): void {
+    this.#callers.set(callerId, caller);
+    const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
+    this.#idsByIdentity.set(caller.identity, ids.add(callerId));
+  }
+
+  #remove(callerId: number, { identity }: Caller): void {
+    const ids = this.#idsByIdentity.get(identity);
+    this.#callers.delete(callerId);
+    if (ids?.delete(callerId) && ids.size === 0) {
+      this.#idsByIdentity.delete(identity);
+    }
+  }
+
+  #drop({ identity, answers }: Caller, id: number): void {
+    const stored = answers.get(id);
+    if (stored !== undefined) {
+      answers.delete(id);
+      this.shares.add(identity, -ENTRY_LENGTH - stored.length);
+    }
+  }
+}
+
+// The first result for each idempotency key of each identity. A key holds for `keyMaxTtlMs` if there is room, and
+// always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
+
+/** Bounds the pause after a quiet time, in which all keys have expired. */
+const MAX_DROPS_PER_SWEEP = 5000;
+const SWEEP_INTERVAL_MS = 1000;
+
+export interface KeyRecord extends StoredOutcome {
+  /** The hash of the command's name and input. */
+  readonly callHash: number;
+  readonly timeMs: number;
+}
+
+class IdempotencyKeys {
+  readonly shares = new Shares();
+  readonly #byIdentity = new Map<string, OrderedMap<string, KeyRecord>>();
+  readonly #scalars: { nextKeySweepMs: number };
+
+  constructor(scalars: { nextKeySweepMs: number }) {
+    this.#scalars = scalars;
+  }
+
+  sections(): Section[] {
+    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], outcomeRows(records.frozen())]);
+  }
+
+  get(identity: string, key: string): KeyRecord | undefined {
+    return this.#byIdentity.get(identity)?.get(key);
+  }
+
+  add(identity: string, key: string, record: KeyRecord): void {
+    const records = this.#byIdentity.get(identity) ?? new OrderedMap();
+    this.#byIdentity.set(identity, records);
+    records.set(key, record);
+    this.shares.add(identity, lengthOf(key, record));
+  }
+
+  /** @returns whether the identity has room for another key. */
+  makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
+    for (let count = 0; this.shares.isFull(identity, keyMemoryLength); count++) {
+      if (count === MAX_DROPS_PER_SWEEP || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryLength }: ServiceLimits): void {
+    if (nowMs < this.#scalars.nextKeySweepMs) {
+      return;
+    }
+    let dropsLeft = MAX_DROPS_PER_SWEEP;
+    const beforeMs = (): number => nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs);
+    for (const identity of this.#byIdentity.keys()) {
+      while (dropsLeft > 0 && this.#dropOldest(identity, beforeMs())) {
+        dropsLeft--;
+      }
+    }
+    // All commands of an entry have the same time, so only the first one sweeps.
+    this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
+  }
+
+  /** @returns false if the identity has no key from before that time. */
+  #dropOldest(identity: string, beforeMs: number): boolean {
+    const records = this.#byIdentity.get(identity);
+    const oldest = records?.oldest;
+    if (records === undefined || oldest === undefined || oldest.value.timeMs >= beforeMs) {
+      return false;
+    }
+    records.delete(oldest.key);
+    this.shares.add(identity, -lengthOf(oldest.key, oldest.value));
+    if (records.size === 0) {
+      this.#byIdentity.delete(identity);
+    }
+    return true;
+  }
+}
+
+function lengthOf(key: string, { length }: KeyRecord): number {
+  return 2 * ENTRY_LENGTH + key.length + length;
 }

@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const NODE_STATE_FRAME_BLOCK_LENGTH_OFFSET = 0;
 export const NODE_STATE_FRAME_TEMPLATE_ID_OFFSET = 2;

@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const RECORDING_LOG_ENTRY_RECORDING_ID_OFFSET = 0;
 export const RECORDING_LOG_ENTRY_LEADERSHIP_TERM_ID_OFFSET = 8;

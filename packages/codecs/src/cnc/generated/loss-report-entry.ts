@@ -12,7 +12,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const LOSS_REPORT_ENTRY_OBSERVATION_COUNT_OFFSET = 0;
 export const LOSS_REPORT_ENTRY_TOTAL_BYTES_LOST_OFFSET = 8;

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ADD_PUBLICATION_CLIENT_ID_OFFSET = 0;
 export const ADD_PUBLICATION_CORRELATION_ID_OFFSET = 8;

@@ -12,7 +12,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ADD_STATIC_COUNTER_CLIENT_ID_OFFSET = 0;
 export const ADD_STATIC_COUNTER_CORRELATION_ID_OFFSET = 8;

@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const CORRELATED_COMMAND_CLIENT_ID_OFFSET = 0;
 export const CORRELATED_COMMAND_CORRELATION_ID_OFFSET = 8;

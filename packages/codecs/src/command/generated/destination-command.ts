@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const DESTINATION_COMMAND_CLIENT_ID_OFFSET = 0;
 export const DESTINATION_COMMAND_CORRELATION_ID_OFFSET = 8;

@@ -12,7 +12,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ON_AVAILABLE_IMAGE_CORRELATION_ID_OFFSET = 0;
 export const ON_AVAILABLE_IMAGE_SESSION_ID_OFFSET = 8;

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ON_ERROR_OFFENDING_COMMAND_CORRELATION_ID_OFFSET = 0;
 export const ON_ERROR_ERROR_CODE_OFFSET = 8;

@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ON_NEXT_AVAILABLE_SESSION_ID_CORRELATION_ID_OFFSET = 0;
 export const ON_NEXT_AVAILABLE_SESSION_ID_NEXT_SESSION_ID_OFFSET = 8;

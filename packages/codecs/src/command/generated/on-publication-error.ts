@@ -11,7 +11,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ON_PUBLICATION_ERROR_REGISTRATION_ID_OFFSET = 0;
 export const ON_PUBLICATION_ERROR_DESTINATION_REGISTRATION_ID_OFFSET = 8;

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ON_PUBLICATION_READY_CORRELATION_ID_OFFSET = 0;
 export const ON_PUBLICATION_READY_REGISTRATION_ID_OFFSET = 8;

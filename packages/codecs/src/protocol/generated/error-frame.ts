@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const ERROR_FRAME_FRAME_LENGTH_OFFSET = 0;
 export const ERROR_FRAME_VERSION_OFFSET = 4;

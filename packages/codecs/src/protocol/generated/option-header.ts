@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const OPTION_HEADER_OPTION_LENGTH_OFFSET = 0;
 export const OPTION_HEADER_TYPE_OFFSET = 2;

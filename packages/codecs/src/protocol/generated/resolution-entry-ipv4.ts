@@ -11,7 +11,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const RESOLUTION_ENTRY_IPV4_RESOLUTION_TYPE_OFFSET = 0;
 export const RESOLUTION_ENTRY_IPV4_FLAGS_OFFSET = 1;

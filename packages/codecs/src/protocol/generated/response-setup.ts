@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const RESPONSE_SETUP_FRAME_LENGTH_OFFSET = 0;
 export const RESPONSE_SETUP_VERSION_OFFSET = 4;

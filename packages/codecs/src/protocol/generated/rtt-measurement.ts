@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const RTT_MEASUREMENT_FRAME_LENGTH_OFFSET = 0;
 export const RTT_MEASUREMENT_VERSION_OFFSET = 4;

@@ -9,7 +9,7 @@ import {
   NO_BUFFER,
   tooShort,
   tooShortFor,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const STATUS_MESSAGE_FRAME_LENGTH_OFFSET = 0;
 export const STATUS_MESSAGE_VERSION_OFFSET = 4;

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const CHANNEL_COUNTER_KEY_CHANNEL_LENGTH_OFFSET = 0;
 

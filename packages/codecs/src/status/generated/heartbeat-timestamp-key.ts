@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const HEARTBEAT_TIMESTAMP_KEY_CLIENT_ID_OFFSET = 0;
 

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const LOCAL_SOCKET_ADDRESS_KEY_CHANNEL_STATUS_ID_OFFSET = 0;
 export const LOCAL_SOCKET_ADDRESS_KEY_LOCAL_SOCKET_ADDRESS_LENGTH_OFFSET = 4;

@@ -10,7 +10,7 @@ import {
   tooShort,
   tooShortFor,
   varDataEnd,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const STREAM_COUNTER_KEY_REGISTRATION_ID_OFFSET = 0;
 export const STREAM_COUNTER_KEY_SESSION_ID_OFFSET = 8;

@@ -8,7 +8,7 @@ import {
   type MessageLayout,
   NO_BUFFER,
   tooShort,
-} from '../../flyweight.ts';
+} from '../../base/flyweight.ts';
 
 export const SYSTEM_COUNTER_KEY_SYSTEM_COUNTER_ID_OFFSET = 0;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requirements for every implementation of the mapping port. */
-import { SeededRandom } from '../../testing/seeded-random.ts';
+import { SeededRandom } from '../../base/seeded-random.ts';
 import type { MapOptions, MappedFile } from '../ports.ts';
 import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 

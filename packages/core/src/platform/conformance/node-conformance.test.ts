@@ -9,14 +9,19 @@ import { type ChooseMapperOptions, chooseMapper } from '../node/mapping/choose-m
 import { loadMmapIo } from '../node/mapping/mmap-io-mapper.ts';
 import { nodePlatform } from '../node/node-platform.ts';
 import type { FileMapper, MappedFile } from '../ports.ts';
-import { clockConformance, schedulerConformance } from './clock-conformance.ts';
 import { datagramsConformance } from './datagrams-conformance.ts';
-import { diagnosticsConformance } from './diagnostics-conformance.ts';
-import { doorbellsConformance } from './doorbells-conformance.ts';
 import { filesConformance } from './files-conformance.ts';
-import { hostConformance, namesConformance, threadsConformance } from './host-conformance.ts';
+import {
+  clockConformance,
+  diagnosticsConformance,
+  hostConformance,
+  namesConformance,
+  schedulerConformance,
+  threadsConformance,
+} from './host-conformance.ts';
 import { mapperConformance } from './mapper-conformance.ts';
 import type { MakeSubject } from './subjects.ts';
+import { doorbellsConformance } from './wake-pipes-conformance.ts';
 
 const mmapIoModule = process.env['AERON_TEST_MMAP_IO'] ?? 'mmap-io';
 const hasSharedMemory = process.platform === 'linux';

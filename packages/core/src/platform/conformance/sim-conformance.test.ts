@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the conformance suites on the simulated platform. */
 import { SimulatedWorld } from '../sim/simulated-world.ts';
-import { clockConformance, schedulerConformance } from './clock-conformance.ts';
 import { datagramsConformance } from './datagrams-conformance.ts';
-import { diagnosticsConformance } from './diagnostics-conformance.ts';
-import { doorbellsConformance } from './doorbells-conformance.ts';
 import { filesConformance } from './files-conformance.ts';
-import { hostConformance, namesConformance, threadsConformance } from './host-conformance.ts';
+import {
+  clockConformance,
+  diagnosticsConformance,
+  hostConformance,
+  namesConformance,
+  schedulerConformance,
+  threadsConformance,
+} from './host-conformance.ts';
 import { mapperConformance } from './mapper-conformance.ts';
 import type { Subject } from './subjects.ts';
+import { doorbellsConformance } from './wake-pipes-conformance.ts';
 
 function makeSubject(directory: string): Subject {
   const world = new SimulatedWorld(1);

@@ -2,7 +2,7 @@
 /** Code of the application that a setting names. */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ConfigurationError } from '../../errors/aeron-error.ts';
+import { ConfigurationError } from '../../base/aeron-error.ts';
 
 const FILE_PATH = /^(\.{0,2}[\\/]|[a-z]:[\\/])/i;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Advisory file locks by flock(2), which Node has no call for. */
-import { bindKoffi } from './bind-koffi.ts';
-import { win32 } from './win32.ts';
+import { bindKoffi } from './native/bind-koffi.ts';
+import { win32 } from './native/win32.ts';
 
 const LOCK_EXCLUSIVE = 2;
 const LOCK_NON_BLOCKING = 4;

@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../ports.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
-import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './file-access.ts';
+import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;

@@ -5,8 +5,8 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
 import type { Host } from '../ports.ts';
-import { pageSize } from './mapping/native-memory.ts';
-import { loadOptionalModule } from './optional-module.ts';
+import { loadOptionalModule } from './native/bind-koffi.ts';
+import { pageSize } from './native/native-memory.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ports of this thread, over Node and the operating system. */
-
-import type { Platform } from '../ports.ts';
+import diagnosticsChannel from 'node:diagnostics_channel';
+import { type LookupAddress, lookup } from 'node:dns';
+import { isIP } from 'node:net';
+import { clearImmediate, clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import type { DiagnosticChannel, Diagnostics, NameLookup, Names, Platform, Scheduler } from '../ports.ts';
 import { NodeClock } from './clock.ts';
-import { NodeCryptography } from './crypto/node-cryptography.ts';
-import { BatchTransport } from './datagram/batch/batch-transport.ts';
+import { BatchTransport } from './datagram/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
-import { NodeDiagnostics } from './diagnostics.ts';
-import { nodeDoorbells } from './doorbells/node-doorbells.ts';
-import type { FileAccess } from './file-access.ts';
 import { NodeFiles } from './files.ts';
 import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
-import { NodeNames } from './names.ts';
-import { NodeScheduler } from './scheduler.ts';
+import type { FileAccess } from './native/file-access.ts';
+import { NodeCryptography } from './node-cryptography.ts';
+import { nodeDoorbells } from './node-wake-pipes.ts';
 import { NodeThreads } from './threads.ts';
 
 /** Options of the ports. */
@@ -42,4 +42,94 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     diagnostics: new NodeDiagnostics(),
     cryptography: new NodeCryptography(),
   };
+}
+
+// Channels of node:diagnostics_channel, which are shared by the whole process.
+
+export class NodeDiagnostics implements Diagnostics {
+  channel(name: string): DiagnosticChannel {
+    return diagnosticsChannel.channel(name);
+  }
+
+  subscribe(name: string, listener: (message: unknown) => void): () => void {
+    diagnosticsChannel.subscribe(name, listener);
+    return () => {
+      diagnosticsChannel.unsubscribe(name, listener);
+    };
+  }
+}
+
+// Callbacks on the event loop of this thread. Not for hot code, because each call allocates.
+
+interface Handle {
+  cancel(): void;
+}
+
+/** Uses the real timers even if a test has replaced the global ones. */
+export class NodeScheduler implements Scheduler {
+  /** The event loop sleeps although an unreferenced immediate is pending. This timer ends that sleep. */
+  #nudge: NodeJS.Timeout | undefined;
+
+  soon(callback: () => void, keepAlive = true): unknown {
+    const immediate = setImmediate(callback);
+    if (!keepAlive) {
+      immediate.unref();
+      this.#nudge = this.#nudge?.refresh() ?? setTimeout(() => undefined, 1).unref();
+    }
+    return { cancel: () => clearImmediate(immediate) } satisfies Handle;
+  }
+
+  after(delayMs: number, callback: () => void, keepAlive: boolean): unknown {
+    const timeout = setTimeout(callback, Math.max(1, Math.ceil(delayMs)));
+    if (!keepAlive) {
+      timeout.unref();
+    }
+    return { cancel: () => clearTimeout(timeout) } satisfies Handle;
+  }
+
+  cancel(handle: unknown): void {
+    (handle as Handle | undefined)?.cancel();
+  }
+}
+
+// Name look-up by the operating system, in Node's thread pool.
+
+class NodeNameLookup implements NameLookup {
+  state: NameLookup['state'] = 'pending';
+  addresses: NameLookup['addresses'] = [];
+  error: Error | undefined = undefined;
+
+  resolve(addresses: readonly LookupAddress[]): void {
+    this.addresses = addresses.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' }));
+    this.state = 'resolved';
+  }
+
+  fail(error: Error): void {
+    this.error = error;
+    this.state = 'failed';
+  }
+}
+
+/**
+ * Addresses have the order of the operating system's resolver.
+ *
+ * @source aeron-driver/DefaultNameResolver
+ */
+export class NodeNames implements Names {
+  lookup(host: string): NameLookup {
+    const result = new NodeNameLookup();
+    const family = isIP(host);
+    if (family !== 0) {
+      result.resolve([{ address: host, family }]);
+      return result;
+    }
+    lookup(host, { all: true, verbatim: true }, (error, addresses) => {
+      if (error === null) {
+        result.resolve(addresses);
+      } else {
+        result.fail(error);
+      }
+    });
+    return result;
+  }
 }

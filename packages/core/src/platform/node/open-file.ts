@@ -3,10 +3,10 @@
 import * as fs from 'node:fs';
 import type { FileSync, OpenFile } from '../ports.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
-import { tryDirectWrite } from './direct-write.ts';
-import { seekInFile } from './file-holes.ts';
 import { tryLock } from './file-lock.ts';
-import { reserveSpace } from './reserve-space.ts';
+import { reserveSpace } from './mapping/reserve-space.ts';
+import { bindKoffi } from './native/bind-koffi.ts';
+import { MemoryAddresses } from './native/memory-addresses.ts';
 
 /** Closes its descriptor in `close`. */
 export class NodeOpenFile implements OpenFile {
@@ -90,4 +90,76 @@ export class NodeOpenFile implements OpenFile {
       this.#syncs.close(descriptor);
     }
   }
+}
+
+// Writes to a file with the C library. For one short frame, that takes a fifth less time than `fs.writeSync`.
+
+/** @returns the number of bytes written. After a failure that is 0, and `fs` can repeat the call to get the error. */
+type DirectWrite = (descriptor: number, source: Uint8Array, offset: number, length: number, position: number) => number;
+
+interface Koffi {
+  load(path: string | null): { func(definition: string): (...values: unknown[]) => number };
+}
+
+/** The address of a view is looked up once. That pays for terms, and not for small buffers that are written once. */
+const SOURCE_LENGTH_MIN = 64 * 1024;
+const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
+
+let write: DirectWrite | Error | undefined;
+
+/** Writes nothing where the call is not available. @throws RangeError if the range is not inside of `source`. */
+const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, position) => {
+  if (!IS_SUPPORTED || source.length < SOURCE_LENGTH_MIN) {
+    return 0;
+  }
+  write ??= bindKoffi(bind);
+  return typeof write === 'function' ? write(descriptor, source, offset, length, position) : 0;
+};
+
+function bind(koffi: Koffi): DirectWrite {
+  const library = koffi.load(null);
+  // Linux writes less than 2^31 bytes at a time, and koffi returns an `int` faster.
+  const pwrite = library.func('int pwrite(int, uintptr_t, size_t, int64_t)');
+  const addresses = new MemoryAddresses({ addressOf: library.func('uintptr_t memset(void *, int, size_t)') });
+  const register = new Float64Array(1);
+  return (descriptor, source, offset, length, position) => {
+    addresses.locate(source, offset, length, register, 0);
+    return Math.max(0, pwrite(descriptor, register[0], length, position));
+  };
+}
+
+// Finds holes and data in sparse files. Node has no such function, so this calls the C library.
+
+type Seek = (descriptor: number, offset: number, whence: number) => number | bigint;
+
+interface SeekingKoffi {
+  load(path: string | null): { func(definition: string): Seek };
+}
+
+/** Values of `whence` in lseek(2), on platforms that support holes. */
+const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; readonly hole: number }>> = {
+  linux: { data: 3, hole: 4 },
+  android: { data: 3, hole: 4 },
+  freebsd: { data: 3, hole: 4 },
+  darwin: { data: 4, hole: 3 },
+};
+/** Unit of `blocks` in the file's metadata, bytes. */
+const BLOCK_LENGTH = 512;
+
+let seek: Seek | Error | undefined;
+
+/** @returns undefined if the platform or the file system does not support it; see `OpenFile.nextHole`. */
+function seekInFile(descriptor: number, position: number, what: 'data' | 'hole'): number | undefined {
+  const whence = WHENCE_BY_PLATFORM[process.platform];
+  seek ??= bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)'));
+  if (whence === undefined || seek instanceof Error) {
+    return undefined;
+  }
+  const { size, blocks } = fs.fstatSync(descriptor);
+  // File systems without support for holes report the whole file as data. Fewer allocated blocks than its length reveal that.
+  if (blocks * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
+    return undefined;
+  }
+  const found = position >= size ? -1 : Number(seek(descriptor, position, whence[what]));
+  return found < 0 ? size : found;
 }

@@ -2,22 +2,22 @@
 /**
  * The network between simulated hosts. It carries datagrams in virtual time over links that lose, delay, duplicate and reorder them, and has partitions.
  */
-import type { SeededRandom } from '../../testing/seeded-random.ts';
-import { type SocketAddress, UNBOUNDED_BURST } from '../ports.ts';
+import type { SeededRandom } from '../../base/seeded-random.ts';
+import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../ports.ts';
+import { NS_PER_SECOND } from '../time-units.ts';
 import type { EventQueue } from './event-queue.ts';
-import { Link } from './link.ts';
 import {
   type DatagramInFlight,
   DEFAULT_LINK,
   DEFAULT_LOOPBACK,
   isLoopback,
   isMulticast,
+  isWildcard,
   type LinkModel,
   type NetworkCounts,
 } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import type { SimulatedSocket } from './simulated-socket.ts';
-import { SocketTable } from './socket-table.ts';
 
 /** Called for each datagram, once per receiving host. `drop` counts as lost. */
 export type Interceptor = (datagram: DatagramInFlight) => 'pass' | 'drop';
@@ -277,4 +277,201 @@ function sourceFor(socket: SimulatedSocket, target: SocketAddress): string {
     return multicast.interfaceAddress;
   }
   return socket.host.addresses.find((address) => address.includes(':') === isIPv6) ?? '';
+}
+
+// One direction between two addresses. Decides for each datagram when and how often it arrives, if at all.
+
+const BITS_PER_BYTE = 8;
+
+/** Has its own random generator, so that other traffic does not change its decisions. */
+class Link {
+  model: LinkModel;
+  readonly #random: SeededRandom;
+  readonly #counts: NetworkCounts;
+  #freeAtNs = 0;
+  #lastArrivalNs = 0;
+
+  constructor(model: LinkModel, random: SeededRandom, counts: NetworkCounts) {
+    this.model = model;
+    this.#random = random;
+    this.#counts = counts;
+  }
+
+  /** Number of bytes that wait for the link. */
+  backlog(nowNs: number): number {
+    const { bandwidth } = this.model;
+    return bandwidth === 0 ? 0 : (Math.max(0, this.#freeAtNs - nowNs) * bandwidth) / NS_PER_SECOND / BITS_PER_BYTE;
+  }
+
+  /** Calls `arrive` for each copy that arrives, with its delay. */
+  carry(length: number, nowNs: number, arrive: (delayNs: number) => void): void {
+    const { model } = this;
+    const random = this.#random;
+    const queueNs = this.#queue(length, nowNs);
+    if (queueNs < 0 || random.chance(model.lossRate)) {
+      this.#counts.lost++;
+      return;
+    }
+    arrive(this.#delayNs(queueNs, nowNs));
+    if (random.chance(model.duplicateRate)) {
+      this.#counts.duplicated++;
+      arrive(this.#delayNs(queueNs, nowNs));
+    }
+  }
+
+  /** @returns time until the last bit has left; -1 if the queue is full. */
+  #queue(length: number, nowNs: number): number {
+    const { bandwidth, queueLength } = this.model;
+    if (bandwidth === 0) {
+      return 0;
+    }
+    if (this.backlog(nowNs) + length > queueLength) {
+      return -1;
+    }
+    const sendNs = (length * BITS_PER_BYTE * NS_PER_SECOND) / bandwidth;
+    this.#freeAtNs = Math.max(this.#freeAtNs, nowNs) + sendNs;
+    return this.#freeAtNs - nowNs;
+  }
+
+  #delayNs(queueNs: number, nowNs: number): number {
+    const { model } = this;
+    const random = this.#random;
+    const jitterNs = model.jitterNs === 0 ? 0 : random.nextInt(model.jitterNs + 1);
+    const arrivalNs = nowNs + queueNs + model.delayNs + jitterNs;
+    if (random.chance(model.reorderRate)) {
+      this.#counts.reordered++;
+      return arrivalNs - nowNs + random.nextInt(model.reorderNs + 1);
+    }
+    this.#lastArrivalNs = Math.max(this.#lastArrivalNs, arrivalNs); // jitter does not change the order
+    return this.#lastArrivalNs - nowNs;
+  }
+}
+
+// The bound sockets of a simulated world, and which of them receives a datagram.
+
+const EPHEMERAL_PORT_MIN = 32768;
+
+/** Sockets by host and port. */
+class SocketTable {
+  readonly #sockets = new Map<SimulatedHost, Map<number, SimulatedSocket[]>>();
+  readonly #nextPorts = new Map<SimulatedHost, number>();
+
+  /** Number of bound sockets. */
+  get count(): number {
+    return [...this.#sockets.values()].flatMap((ports) => [...ports.values()].flat()).length;
+  }
+
+  /** @returns the port; undefined if it is in use. Port 0 selects a free port. */
+  bind(socket: SimulatedSocket): number | undefined {
+    const wanted = socket.options.bind.port;
+    const port = wanted === 0 ? this.#freePort(socket) : wanted;
+    if (port === undefined || this.#isTaken(socket, port)) {
+      return undefined;
+    }
+    const bound = this.#at(socket.host, port);
+    bound.push(socket);
+    return port;
+  }
+
+  unbind(socket: SimulatedSocket): void {
+    const bound = this.#at(socket.host, socket.boundPort);
+    const index = bound.indexOf(socket);
+    if (index >= 0) {
+      bound.splice(index, 1);
+    }
+  }
+
+  /** Returns at most one socket: preferably one that is connected to the sender, then one bound to the exact address, then one on the wildcard address; the newest of several. */
+  unicastReceiver(host: SimulatedHost, datagram: DatagramInFlight): readonly SimulatedSocket[] {
+    let best: SimulatedSocket | undefined;
+    let bestRank = 0;
+    for (const socket of this.#at(host, datagram.targetPort)) {
+      const { address } = socket.options.bind;
+      const isMine = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
+      const rank = isMine && acceptsSource(socket, datagram) ? rankOf(socket) : 0;
+      if (rank > 0 && rank >= bestRank) {
+        best = socket;
+        bestRank = rank;
+      }
+    }
+    return best === undefined ? [] : [best];
+  }
+
+  multicastReceivers(host: SimulatedHost, datagram: DatagramInFlight, all: boolean): readonly SimulatedSocket[] {
+    const bound = this.#at(host, datagram.targetPort);
+    const isJoined = (socket: SimulatedSocket): boolean => {
+      const { group, interfaceAddress = '' } = socket.options.multicast ?? {};
+      return group?.address === datagram.targetAddress && reaches(host, datagram.sourceAddress, interfaceAddress);
+    };
+    const isJoinedByHost = [...this.#portsOf(host).values()].some((sockets) => sockets.some(isJoined));
+    return bound.filter((socket) => {
+      const { address } = socket.options.bind;
+      const takesGroup = address === datagram.targetAddress || (socket.isOnWildcard && sameFamily(socket, datagram));
+      const isMember = socket.options.multicast?.group?.address === datagram.targetAddress;
+      return takesGroup && acceptsSource(socket, datagram) && (isMember ? isJoined(socket) : all && isJoinedByHost);
+    });
+  }
+
+  #portsOf(host: SimulatedHost): Map<number, SimulatedSocket[]> {
+    let ports = this.#sockets.get(host);
+    if (ports === undefined) {
+      ports = new Map();
+      this.#sockets.set(host, ports);
+    }
+    return ports;
+  }
+
+  #at(host: SimulatedHost, port: number): SimulatedSocket[] {
+    const ports = this.#portsOf(host);
+    let bound = ports.get(port);
+    if (bound === undefined) {
+      bound = [];
+      ports.set(port, bound);
+    }
+    return bound;
+  }
+
+  #isTaken(socket: SimulatedSocket, port: number): boolean {
+    const { address, family } = socket.options.bind;
+    return this.#at(socket.host, port).some((other) => {
+      const { bind, reuseAddress = false } = other.options;
+      const meets = bind.family === family && (bind.address === address || other.isOnWildcard || isWildcard(address));
+      return meets && !(reuseAddress && (socket.options.reuseAddress ?? false));
+    });
+  }
+
+  #freePort(socket: SimulatedSocket): number | undefined {
+    const first = this.#nextPorts.get(socket.host) ?? EPHEMERAL_PORT_MIN;
+    const count = PORT_MAX - EPHEMERAL_PORT_MIN + 1;
+    for (let i = 0; i < count; i++) {
+      const port = EPHEMERAL_PORT_MIN + ((first - EPHEMERAL_PORT_MIN + i) % count);
+      if (this.#at(socket.host, port).length === 0) {
+        this.#nextPorts.set(socket.host, port + 1);
+        return port;
+      }
+    }
+    return undefined;
+  }
+}
+
+function sameFamily(socket: SimulatedSocket, datagram: DatagramInFlight): boolean {
+  return (socket.options.bind.family === 'IPv6') === datagram.targetAddress.includes(':');
+}
+
+function acceptsSource(socket: SimulatedSocket, datagram: DatagramInFlight): boolean {
+  const peer = socket.peer;
+  return peer === undefined || (peer.address === datagram.sourceAddress && peer.port === datagram.sourcePort);
+}
+
+function rankOf(socket: SimulatedSocket): number {
+  return 1 + (socket.isOnWildcard ? 0 : 1) + (socket.peer === undefined ? 0 : 2);
+}
+
+/** Whether a datagram from `source` arrived at the interface with this address of the host. */
+function reaches(host: SimulatedHost, source: string, interfaceAddress: string): boolean {
+  if (isWildcard(interfaceAddress) || interfaceAddress === '') {
+    return true;
+  }
+  const isOwn = host.addresses.includes(source);
+  return isLoopback(interfaceAddress) ? isLoopback(source) : !isLoopback(source) || isOwn;
 }

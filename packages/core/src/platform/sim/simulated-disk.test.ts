@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '../../testing/seeded-random.ts';
+import { SeededRandom } from '../../base/seeded-random.ts';
 import { codeOf, pattern } from '../conformance/subjects.ts';
 import type { SimulatedPlatform } from './simulated-platform.ts';
 import { SimulatedWorld } from './simulated-world.ts';

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ports of a simulated process. */
-
-import type { SeededRandom } from '../../testing/seeded-random.ts';
+import type { SeededRandom } from '../../base/seeded-random.ts';
 import type {
   Clock,
   Cryptography,
   DatagramOptions,
   DatagramSocket,
   Datagrams,
+  DiagnosticChannel,
   Diagnostics,
   FileMapper,
   Files,
@@ -23,14 +23,13 @@ import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { type NonceLedger, SimulatedCryptography } from './simulated-cryptography.ts';
-import { SimulatedDiagnostics } from './simulated-diagnostics.ts';
-import { SimulatedDoorbells } from './simulated-doorbells.ts';
 import { SimulatedFiles } from './simulated-files.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
 import type { SimulatedNameService } from './simulated-names.ts';
 import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
+import { SimulatedDoorbells } from './simulated-wake-pipes.ts';
 
 /** What all processes of a world share. */
 export interface SharedDependencies {
@@ -189,5 +188,46 @@ class SimulatedDatagrams implements Datagrams {
       defaultSend: defaultLength,
       maxSend: lengthMax,
     });
+  }
+}
+
+// The diagnostics port of a simulated process.
+
+class SimulatedChannel implements DiagnosticChannel {
+  readonly listeners: ((message: unknown) => void)[] = [];
+
+  get hasSubscribers(): boolean {
+    return this.listeners.length > 0;
+  }
+
+  publish(message: unknown): void {
+    for (const listener of [...this.listeners]) {
+      listener(message);
+    }
+  }
+}
+
+class SimulatedDiagnostics implements Diagnostics {
+  readonly #channels = new Map<string, SimulatedChannel>();
+
+  channel(name: string): DiagnosticChannel {
+    return this.#channel(name);
+  }
+
+  subscribe(name: string, listener: (message: unknown) => void): () => void {
+    const { listeners } = this.#channel(name);
+    listeners.push(listener);
+    return () => {
+      const at = listeners.indexOf(listener);
+      if (at >= 0) {
+        listeners.splice(at, 1);
+      }
+    };
+  }
+
+  #channel(name: string): SimulatedChannel {
+    const found = this.#channels.get(name) ?? new SimulatedChannel();
+    this.#channels.set(name, found);
+    return found;
   }
 }

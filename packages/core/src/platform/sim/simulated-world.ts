@@ -7,7 +7,7 @@
  * In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
  */
 
-import { SeededRandom } from '../../testing/seeded-random.ts';
+import { SeededRandom } from '../../base/seeded-random.ts';
 import type { NetworkInterface } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { SimulatedDisk, type UnsyncedFate } from './disk.ts';

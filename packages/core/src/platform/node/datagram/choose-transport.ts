@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Selects the datagram transport: the best one that works on this machine, or the one from the settings. */
-import { AeronError } from '../../../errors/aeron-error.ts';
-import type { Datagrams } from '../../ports.ts';
-import { BatchTransport, type BatchTransportOptions } from './batch/batch-transport.ts';
-import type { DgramLimits } from './dgram-socket.ts';
-import { DgramTransport } from './dgram-transport.ts';
+import { AeronError } from '../../../base/aeron-error.ts';
+import type { DatagramOptions, DatagramSocket, Datagrams, NetworkInterface, SocketBufferLimits } from '../../ports.ts';
+import { BatchTransport, type BatchTransportOptions } from './batch-transport.ts';
+import { probeBufferLimits } from './buffer-limits.ts';
+import { type DgramLimits, DgramSocket } from './dgram-socket.ts';
+import { listInterfaces } from './interfaces.ts';
 
 /** In the order in which `auto` tries them. */
 export const DATAGRAM_TRANSPORTS = ['offload', 'batch', 'dgram'] as const;
@@ -37,4 +38,35 @@ export function chooseTransport(options: ChooseTransportOptions = {}): Datagrams
     }
   }
   return new DgramTransport(limits);
+}
+
+// The portable datagram transport, over node:dgram.
+
+const DEFAULT_LIMITS: DgramLimits = { receiveRingLength: 2 * 1024 * 1024, receiveCountMax: 4096, sendCountMax: 256 };
+
+/**
+ * Works on every platform, if the event loop of this thread turns.
+ *
+ * @source aeron-driver/UdpChannelTransport
+ */
+export class DgramTransport implements Datagrams {
+  readonly name = 'dgram';
+  readonly wait = undefined; // datagrams arrive on the event loop
+  readonly #limits: DgramLimits;
+
+  constructor(limits: Partial<DgramLimits> = {}) {
+    this.#limits = { ...DEFAULT_LIMITS, ...limits };
+  }
+
+  open(options: DatagramOptions): DatagramSocket {
+    return new DgramSocket(options, this.#limits);
+  }
+
+  interfaces(): readonly NetworkInterface[] {
+    return listInterfaces();
+  }
+
+  bufferLimits(): Promise<SocketBufferLimits> {
+    return probeBufferLimits();
+  }
 }

@@ -3,9 +3,10 @@
  * Lets many long mappings share one ArrayBuffer. V8 takes each new ArrayBuffer for allocated memory, and answers each 64 MiB with a full
  * garbage collection. With one for each log, 1,000 streams would cost 1,000 collections of a growing heap. See ADR 189.
  */
-import { unmapAtThreadEnd } from '../thread-end.ts';
-import type { NativeMemory } from './memory-calls.ts';
-import { nativeMemory } from './native-memory.ts';
+
+import type { NativeMemory } from '../native/memory-calls.ts';
+import { nativeMemory } from '../native/native-memory.ts';
+import { unmapAtThreadEnd } from '../native/thread-end.ts';
 
 /** Offsets in an arena stay 32-bit integers. */
 const ARENA_LENGTH = 2 ** 31 - 2 ** 21;

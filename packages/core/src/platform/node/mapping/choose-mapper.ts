@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting can select one of them. */
 
-import { AeronError } from '../../../errors/aeron-error.ts';
+import { AeronError } from '../../../base/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
-import type { FileAccess } from '../file-access.ts';
+import type { FileAccess } from '../native/file-access.ts';
+import { nativeMemory } from '../native/native-memory.ts';
 import { needsArena } from './arenas.ts';
 import { KoffiMapper } from './koffi-mapper.ts';
 import { requestedLength } from './mapped-path.ts';
 import { loadMmapIo, MMAP_IO_LIMIT, MmapIoMapper } from './mmap-io-mapper.ts';
-import { nativeMemory } from './native-memory.ts';
 
 /** `auto` prefers mmap-io. The others select one provider, and fail if it can't map a file. */
 export type MappingProvider = 'auto' | 'koffi' | 'mmap-io';

@@ -6,15 +6,14 @@
  * take its place until the garbage collector finds that no view is left.
  */
 
-import { AeronError } from '../../../errors/aeron-error.ts';
+import { AeronError } from '../../../base/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
-import type { FileAccess } from '../file-access.ts';
+import type { FileAccess } from '../native/file-access.ts';
+import type { NativeMemory } from '../native/memory-calls.ts';
+import { nativeMemory } from '../native/native-memory.ts';
 import { countSingle, type Slot, takeSlot, unmapWith } from './arenas.ts';
-import { detach } from './detach.ts';
-import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
-import type { NativeMemory } from './memory-calls.ts';
-import { nativeMemory } from './native-memory.ts';
+import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 interface Region {
   readonly native: NativeMemory;

@@ -2,14 +2,13 @@
 /**
  * Opens, checks, creates and reserves files for both mapping providers, and adds the path to their errors.
  */
-
 import * as fs from 'node:fs';
-import { AeronError } from '../../../errors/aeron-error.ts';
+import { AeronError } from '../../../base/aeron-error.ts';
 import { asFileError, checkedMapRange, checkNewLength, type MapRange } from '../../map-range.ts';
 import type { MapOptions } from '../../ports.ts';
-import { type FileAccess, openForWriting } from '../file-access.ts';
-import { reserveSpace } from '../reserve-space.ts';
-import { pageSize } from './native-memory.ts';
+import { type FileAccess, openForWriting } from '../native/file-access.ts';
+import { pageSize } from '../native/native-memory.ts';
+import { reserveSpace } from './reserve-space.ts';
 
 const { O_CREAT, O_EXCL, O_RDWR } = fs.constants;
 
@@ -94,4 +93,25 @@ function close(descriptor: number): void {
   if (descriptor >= 0) {
     fs.closeSync(descriptor);
   }
+}
+
+// Detaches memory from its views, if this version of Node can.
+
+/** Node 20 does not have `ArrayBuffer.prototype.transfer`. */
+interface Transferable {
+  readonly transfer?: (length: number) => ArrayBuffer;
+}
+
+/**
+ * Detaches all views of `memory`: they are empty afterwards.
+ *
+ * @returns whether that was possible. Only then may the memory be unmapped, because an access to unmapped memory would crash the process.
+ */
+export function detach(memory: ArrayBuffer): boolean {
+  const { transfer } = memory as Transferable;
+  if (transfer === undefined) {
+    return false;
+  }
+  transfer.call(memory, 0);
+  return memory.byteLength === 0;
 }

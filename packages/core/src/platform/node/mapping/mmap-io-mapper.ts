@@ -5,15 +5,14 @@
  */
 
 import { isMainThread } from 'node:worker_threads';
-import { AeronError } from '../../../errors/aeron-error.ts';
+import { AeronError } from '../../../base/aeron-error.ts';
 import { isInside } from '../../map-range.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';
-import type { FileAccess } from '../file-access.ts';
-import { loadOptionalModule } from '../optional-module.ts';
+import { loadOptionalModule } from '../native/bind-koffi.ts';
+import type { FileAccess } from '../native/file-access.ts';
+import { nativeMemory } from '../native/native-memory.ts';
 import { countSingle } from './arenas.ts';
-import { detach } from './detach.ts';
-import { type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
-import { nativeMemory } from './native-memory.ts';
+import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
  * The package removes `sync` from its native add-on when it is loaded. If it is loaded again in the same process, as test runners do, it has none. So

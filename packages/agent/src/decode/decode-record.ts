@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decodes records in the format of the reference from 1.53 on: an array of time, type id, name, an indefinite-length map of fields, and
+ * a flag for truncation. Supports only the part of CBOR that such records use. All input is validated, and a record with anything else
+ * is malformed.
+ *
+ * @source aeron-client/CborDecode
+ */
+
+import { CborTag, type EventCatalogue, typeCodeOf } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import type { LogEvent, LogField, LogValue } from './log-event.ts';
+import { MalformedRecordError } from './log-event.ts';
+
+const MajorType = { UNSIGNED: 0, NEGATIVE: 1, BYTES: 2, TEXT: 3, ARRAY: 4, MAP: 5, TAG: 6, SIMPLE: 7 } as const;
+const FALSE = 20;
+const TRUE = 21;
+const NULL = 22;
+const INDEFINITE = 31;
+const ENTRIES = 5;
+/** Limit for corrupt records. No event has that many fields. */
+const MAX_FIELDS = 256;
+const NO_TAG = 0;
+const NULL_ADDRESS_EXCESS = 2;
+
+/**
+ * Decodes a record of the ring buffer.
+ *
+ * @param typeId type of the message in the ring buffer.
+ * @throws MalformedRecordError for a record that does not have exactly this format.
+ */
+export function decodeRecord(
+  catalogue: EventCatalogue,
+  typeId: number,
+  buffer: AtomicBuffer,
+  offset: number,
+  length: number,
+): LogEvent {
+  const input = new CborInput(buffer, offset, length);
+  input.expectHead(MajorType.ARRAY, ENTRIES);
+  const timeNs = Number(input.number());
+  const ownTypeId = Number(input.number());
+  if (ownTypeId !== typeId) {
+    throw new MalformedRecordError(`type id differs from that of the message: typeId=${typeId} record=${ownTypeId}`);
+  }
+  const name = input.text();
+  input.expectHead(MajorType.MAP, INDEFINITE);
+  const fields: LogField[] = [];
+  while (!input.takeBreak()) {
+    if (fields.length === MAX_FIELDS) {
+      throw new MalformedRecordError(`too many fields: max=${MAX_FIELDS}`);
+    }
+    const field = input.text();
+    fields.push({ name: field, value: input.value(catalogue.find(typeId)?.row.fields[field]) });
+  }
+  const isTruncated = input.bool();
+  input.expectEnd();
+  const context = catalogue.contextOf(typeCodeOf(typeId));
+  return { typeId, context, name, timeNs, fields, isTruncated, recordLength: length };
+}
+
+/** Reads a record from start to end, and never beyond it. */
+class CborInput {
+  readonly #buffer: AtomicBuffer;
+  #at: number;
+  readonly #end: number;
+  #major = 0;
+  #extra = 0;
+
+  constructor(buffer: AtomicBuffer, offset: number, length: number) {
+    buffer.boundsCheck(offset, length);
+    this.#buffer = buffer;
+    this.#at = offset;
+    this.#end = offset + length;
+  }
+
+  expectHead(major: number, extra: number): void {
+    this.#head();
+    if (this.#major !== major || this.#extra !== extra) {
+      throw new MalformedRecordError(
+        `unexpected CBOR value: major=${this.#major} extra=${this.#extra} expected=${major}/${extra}`,
+      );
+    }
+  }
+
+  /** Ignores up to two zero bytes at the end: the reference reserves two bytes too many for an address that is null. */
+  expectEnd(): void {
+    const rest = this.#buffer.subarray(this.#at, this.#remaining);
+    if (rest.length > NULL_ADDRESS_EXCESS || rest.some((byte) => byte !== 0)) {
+      throw new MalformedRecordError(`unexpected bytes at the end of the record: length=${rest.length}`);
+    }
+  }
+
+  takeBreak(): boolean {
+    const isBreak = this.#buffer.getUint8(this.#take(1)) === 0xff;
+    if (!isBreak) {
+      this.#at--; // the byte starts the next value
+    }
+    return isBreak;
+  }
+
+  number(): number | bigint {
+    this.#head();
+    return this.#number();
+  }
+
+  text(): string {
+    this.#head();
+    return this.#ascii(this.#length(MajorType.TEXT));
+  }
+
+  bool(): boolean {
+    this.#head();
+    if (this.#major !== MajorType.SIMPLE || (this.#extra !== TRUE && this.#extra !== FALSE)) {
+      throw new MalformedRecordError(`expected a boolean: major=${this.#major} extra=${this.#extra}`);
+    }
+    return this.#extra === TRUE;
+  }
+
+  /** @param kind of the field in the event table; decides the kind of a null value. */
+  value(kind: string | undefined): LogValue {
+    this.#head();
+    let tag = NO_TAG;
+    if (this.#major === MajorType.TAG) {
+      tag = Number(this.#argument());
+      this.#head();
+    }
+    switch (this.#major) {
+      case MajorType.UNSIGNED:
+      case MajorType.NEGATIVE:
+        return { kind: 'number', value: this.#number() };
+      case MajorType.TEXT:
+        return { kind: tag === CborTag.ENUM ? 'enum' : 'text', value: this.#ascii(this.#length(MajorType.TEXT)) };
+      case MajorType.BYTES:
+        return bytesOf(tag, this.#bytes(this.#length(MajorType.BYTES)));
+      case MajorType.SIMPLE:
+        return this.#simple(kind);
+      default:
+        throw new MalformedRecordError(`unsupported field value: major=${this.#major}`);
+    }
+  }
+
+  get #remaining(): number {
+    return this.#end - this.#at;
+  }
+
+  /** Moves past `length` bytes. @returns their offset. @throws MalformedRecordError if the record ends before. */
+  #take(length: number): number {
+    if (!(length >= 0 && length <= this.#remaining)) {
+      throw new MalformedRecordError(`record is truncated: needed=${length} available=${this.#remaining}`);
+    }
+    this.#at += length;
+    return this.#at - length;
+  }
+
+  #ascii(length: number): string {
+    return this.#buffer.getAscii(this.#take(length), length);
+  }
+
+  #bytes(length: number): Uint8Array {
+    return Uint8Array.from(this.#buffer.subarray(this.#take(length), length));
+  }
+
+  #simple(kind: string | undefined): LogValue {
+    switch (this.#extra) {
+      case TRUE:
+      case FALSE:
+        return { kind: 'bool', value: this.#extra === TRUE };
+      case NULL:
+        return { kind: kind === 'enum' || kind === 'address' ? kind : 'text', value: null };
+      default:
+        throw new MalformedRecordError(`unsupported simple value: extra=${this.#extra}`);
+    }
+  }
+
+  #head(): void {
+    const first = this.#buffer.getUint8(this.#take(1));
+    this.#major = first >> 5;
+    this.#extra = first & 0x1f;
+  }
+
+  #number(): number | bigint {
+    const magnitude = this.#argument();
+    switch (this.#major) {
+      case MajorType.UNSIGNED:
+        return magnitude;
+      case MajorType.NEGATIVE:
+        return typeof magnitude === 'bigint' || magnitude === Number.MAX_SAFE_INTEGER
+          ? -1n - BigInt(magnitude)
+          : -1 - magnitude;
+      default:
+        throw new MalformedRecordError(`expected a number: major=${this.#major}`);
+    }
+  }
+
+  #length(major: number): number {
+    if (this.#major !== major) {
+      throw new MalformedRecordError(`unexpected CBOR value: major=${this.#major} expected=${major}`);
+    }
+    return Number(this.#argument());
+  }
+
+  #argument(): number | bigint {
+    const { view } = this.#buffer;
+    const width = this.#extra < 24 ? 0 : 1 << (this.#extra - 24);
+    if (this.#extra > 27) {
+      throw new MalformedRecordError(`invalid length or number: extra=${this.#extra}`);
+    }
+    const at = this.#take(width);
+    switch (width) {
+      case 0:
+        return this.#extra;
+      case 1:
+        return view.getUint8(at);
+      case 2:
+        return view.getUint16(at);
+      case 4:
+        return view.getUint32(at);
+      default: {
+        const value = view.getBigUint64(at);
+        return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+      }
+    }
+  }
+}
+
+function bytesOf(tag: number, value: Uint8Array): LogValue {
+  switch (tag) {
+    case CborTag.IPV4:
+    case CborTag.IPV6:
+      return { kind: 'address', value };
+    case CborTag.FRAME:
+      return { kind: 'frame', value };
+    case CborTag.COMMAND:
+      return { kind: 'command', value };
+    case CborTag.SBE:
+      return { kind: 'sbe', value };
+    default:
+      return { kind: 'bytes', value };
+  }
+}

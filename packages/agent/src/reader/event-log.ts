@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The event log of this process, as a program uses it: select events, and read what was collected. */
+import { type EventMemory, type EventRows, EventSource, type EventTable } from '@aeron/codecs/internal';
+import { AeronError, type Platform, type ThreadHandle } from '@aeron/core/internal';
+import { selectEvents } from '../config/event-selection.ts';
+import type { ReaderAnswer, ReaderRequest } from './reader-config.ts';
+
+const ANSWER_TIMEOUT_MS = 10_000;
+
+type Unnumbered<R> = R extends unknown ? Omit<R, 'id'> : never;
+
+/** What an event log needs. */
+export interface EventLogDependencies {
+  readonly platform: Platform;
+  /** The reader thread. */
+  readonly thread: ThreadHandle;
+  readonly warn: (text: string) => void;
+}
+
+/** Controls event logging from the thread that installed it. */
+export class EventLog {
+  readonly memory: EventMemory;
+  readonly #platform: Platform;
+  readonly #thread: ThreadHandle;
+  readonly #waiting = new Map<number, (answer: Extract<ReaderAnswer, { kind: 'answer' }>) => void>();
+  readonly #warn: (text: string) => void;
+  #isReaderRunning = true;
+  #lastId = 0;
+
+  constructor(memory: EventMemory, { platform, thread, warn }: EventLogDependencies) {
+    this.memory = memory;
+    this.#platform = platform;
+    this.#thread = thread;
+    this.#warn = warn;
+    thread.exited.then(() => {
+      this.#isReaderRunning = false;
+    });
+    thread.onMessage((message) => this.#onMessage(message as ReaderAnswer));
+  }
+
+  /** Events lost because the ring buffer was full. */
+  get droppedCount(): number {
+    return this.memory.droppedCount;
+  }
+
+  /** Short summary for logs. */
+  toString(): string {
+    return `EventLog{droppedCount=${this.droppedCount} isReaderRunning=${this.#isReaderRunning}}`;
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+
+  /**
+   * Selects which events of a component are logged from now on.
+   *
+   * @param events `all`, names and ids, separated by commas; empty for none.
+   * @throws AeronError INVALID_ARGUMENT for an unknown event.
+   */
+  select(table: EventTable, events: string): void {
+    const unknown: string[] = [];
+    const mask = selectEvents(table, events, (token) => unknown.push(token));
+    if (unknown.length > 0) {
+      throw new AeronError('INVALID_ARGUMENT', `unknown event code: ${unknown.join(', ')} context=${table.context}`);
+    }
+    this.memory.setEnabled(table.typeCode, mask);
+  }
+
+  /** Opens the events of a component for logging from the calling thread. */
+  open<R extends EventRows>(table: EventTable<R>): EventSource<R> {
+    return new EventSource(table, this.memory, this.#platform.clock);
+  }
+
+  /** Starts a new collection. Needs the reader `collecting`. */
+  async startCollecting(title: string): Promise<void> {
+    await this.#ask({ kind: 'start-collecting', title });
+  }
+
+  /** Resumes or pauses the collection and keeps its events. Needs the reader `collecting`. */
+  async setCollecting(isCollecting: boolean): Promise<void> {
+    await this.#ask({ kind: 'set-collecting', isCollecting });
+  }
+
+  /** Deletes everything collected or counted. Needs the reader `collecting` or `counting`. */
+  async reset(): Promise<void> {
+    await this.#ask({ kind: 'reset' });
+  }
+
+  /** The title, followed by the collected events, one per line. */
+  async collectedLines(): Promise<readonly string[]> {
+    return (await this.#ask({ kind: 'lines' })) as readonly string[];
+  }
+
+  /** Writes `collectedLines` to a file. */
+  async writeToFile(path: string): Promise<void> {
+    await this.#ask({ kind: 'write-to-file', path });
+  }
+
+  /** Number of events by component and name, such as `DRIVER NAK_SENT`. Needs the reader `counting`. */
+  async counts(): Promise<Readonly<Record<string, number>>> {
+    return (await this.#ask({ kind: 'counts' })) as Readonly<Record<string, number>>;
+  }
+
+  /** Writes all pending events and ends the reader. Blocks for up to `timeoutMs`. @returns whether the reader has ended. */
+  stop(timeoutMs = 2000): boolean {
+    return this.#isReaderRunning && this.memory.stopReader(timeoutMs);
+  }
+
+  #ask(request: Unnumbered<ReaderRequest>): Promise<unknown> {
+    const id = ++this.#lastId;
+    const { scheduler } = this.#platform;
+    return new Promise((resolve, reject) => {
+      // The reader thread does not keep the process alive, but a caller that waits for its reply does.
+      const timer = scheduler.after(
+        ANSWER_TIMEOUT_MS,
+        () => {
+          this.#waiting.delete(id);
+          reject(new AeronError('TIMEOUT', `event reader did not reply: timeoutMs=${ANSWER_TIMEOUT_MS}`));
+        },
+        true,
+      );
+      this.#waiting.set(id, ({ problem, value }) => {
+        scheduler.cancel(timer);
+        if (problem === undefined) {
+          resolve(value);
+        } else {
+          reject(new AeronError('AERON', problem));
+        }
+      });
+      this.#thread.post({ ...request, id });
+      this.memory.wake();
+    });
+  }
+
+  #onMessage(message: ReaderAnswer): void {
+    if (message.kind === 'answer') {
+      const settle = this.#waiting.get(message.id);
+      this.#waiting.delete(message.id);
+      settle?.(message);
+    } else if (message.kind === 'warning') {
+      this.#warn(message.text);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Installs event logging in a process: shared memory that all its threads find, the selected events, and the reader thread. */
+import { EVENT_MEMORY_NAME, EVENT_TABLES, EventMemory } from '@aeron/codecs/internal';
+import type { Platform } from '@aeron/core/internal';
+import { type AgentSources, enabledEvents, memoryFlags, resolveAgentConfig } from '../config/agent-config.ts';
+import { EventLog } from './event-log.ts';
+import { type LoadModule, loadEventTables } from './load-extensions.ts';
+import type { ReaderConfig } from './reader-config.ts';
+
+export interface InstallDependencies {
+  readonly platform: Platform;
+  /** Reports a problem to the user. */
+  readonly warn: (text: string) => void;
+  /** Path of the script of the reader thread. */
+  readonly readerModule: string;
+  readonly load: LoadModule;
+}
+
+/** @throws ConfigurationError listing every invalid setting. */
+export function install(sources: AgentSources, { platform, warn, readerModule, load }: InstallDependencies): EventLog {
+  const config = resolveAgentConfig(sources);
+  const tables = [...EVENT_TABLES, ...loadEventTables(config.eventLogExtensions, load)];
+  const memory = EventMemory.create(config.eventBufferLength);
+  memory.flags = memoryFlags(config);
+  for (const table of tables) {
+    memory.setEnabled(table.typeCode, enabledEvents(table, sources, warn));
+  }
+  platform.host.offerSharedMemory(EVENT_MEMORY_NAME, memory.shared);
+  const data: ReaderConfig = { memory: memory.shared, config };
+  const thread = platform.threads.spawn('event-log-reader', readerModule, data);
+  thread.onError((error) => warn(`event reader failed: ${error.message}`));
+  const log = new EventLog(memory, { platform, thread, warn });
+  thread.holdProcess(false); // after adding the listeners, since they would keep the process alive
+  return log;
+}

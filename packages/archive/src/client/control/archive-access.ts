@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The interface of an `ArchiveClient` for its parts: the operations of the archive, and the current connection. */
+import type { EventEmitter } from 'node:events';
+import type { Aeron } from '@aeron/client';
+import type { WaitLimits } from '@aeron/client/internal';
+import type { ArchiveClientConfig } from './archive-client-options.ts';
+import type { ArchiveOperations, ArchiveWaitOptions } from './archive-operations.ts';
+import type { ArchiveSession } from './archive-session.ts';
+import type { RecordingDescriptor } from './recording-descriptor.ts';
+
+/** Selects recordings. A field that is left out matches all of them. */
+export interface RecordingFilter extends ArchiveWaitOptions {
+  readonly fromRecordingId?: number | undefined;
+  readonly streamId?: number | undefined;
+  /** A text that the channel contains. */
+  readonly channel?: string | undefined;
+  readonly sessionId?: number | undefined;
+}
+
+export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof EventEmitter> {
+  readonly config: ArchiveClientConfig;
+  /** It is replaced when the media driver restarts. */
+  readonly aeron: Aeron;
+  /** Undefined while there is no connection. */
+  readonly session: ArchiveSession | undefined;
+  readonly isConnected: boolean;
+  readonly isClosed: boolean;
+  /** Defined while it is no use to wait for a connection. */
+  readonly failure: Error | undefined;
+  recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
+  /** Resolves with the first result of `probe`, which is called after each poll. */
+  until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;
+  /** @returns work count. */
+  poll(): number;
+}

@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The operations of an archive that need nothing but a session. Every client of this package has them.
+ *
+ * All of them reject with ArchiveError if the archive refuses, AeronError TIMEOUT, ARCHIVE_DISCONNECTED or CLOSED, and
+ * the reason of the signal.
+ *
+ * @source aeron-archive/AeronArchive
+ */
+
+import { EventEmitter } from 'node:events';
+import { NULL_VALUE, type Publication } from '@aeron/client';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
+import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
+import type { DescriptorOf } from './listing-requests.ts';
+import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
+import { type ReplicationParams, replicationFields } from './replay-params.ts';
+import { type RetentionOptions, type RetentionResult, retentionFields } from './retention.ts';
+
+/** The timeout and the abort signal of a call that waits for the archive. */
+export interface ArchiveWaitOptions {
+  /** Ends the wait. The promise rejects with the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
+  /** The default is the message timeout of the client. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export abstract class ArchiveOperations<Events extends Record<keyof Events, unknown[]>> extends EventEmitter<Events> {
+  /**
+   * Makes a request of the control protocol and waits for its result.
+   *
+   * @param fields of the message, without the ids that the client sets.
+   */
+  abstract request<Name extends ArchiveRequestName>(
+    name: Name,
+    fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
+    options?: ArchiveWaitOptions & RequestFollower,
+  ): Promise<ArchiveRequest<DescriptorOf<Name>>>;
+
+  /** Stops the recording with this subscription id. */
+  stopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<void>;
+  /** Stops recording a publication. */
+  stopRecording(publication: Publication, options?: ArchiveWaitOptions): Promise<void>;
+  /**
+   * Stops recording a channel and stream. Endpoint, interface, control, session id and tags must be those of the start.
+   */
+  stopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<void>;
+  async stopRecording(...given: StopRecordingArguments): Promise<void> {
+    await this.#stopRecording(given);
+  }
+
+  /** Like `stopRecording`. @returns false if there was nothing to stop. */
+  tryStopRecording(subscriptionId: number, options?: ArchiveWaitOptions): Promise<boolean>;
+  tryStopRecording(channel: string, streamId: number, options?: ArchiveWaitOptions): Promise<boolean>;
+  async tryStopRecording(...given: StopRecordingArguments): Promise<boolean> {
+    return await succeedsUnless('UNKNOWN_SUBSCRIPTION', this.#stopRecording(given));
+  }
+
+  /** Stops an active recording. @returns false if it was not active, or there is none. */
+  async tryStopRecordingByIdentity(recordingId: number, options?: ArchiveWaitOptions): Promise<boolean> {
+    try {
+      return (await this.request('StopRecordingByIdentityRequest', { recordingId }, options)).relevantId !== 0;
+    } catch (error) {
+      return isArchiveError(error, 'UNKNOWN_RECORDING') ? false : raise(error);
+    }
+  }
+
+  /** Stops a replay. No error if it has ended. */
+  async stopReplay(replaySessionId: bigint, options?: ArchiveWaitOptions): Promise<void> {
+    await this.request('StopReplayRequest', { replaySessionId }, options);
+  }
+
+  /** Stops all replays of a recording. @param recordingId -1 for all replays of the archive. */
+  async stopAllReplays(recordingId: number, options?: ArchiveWaitOptions): Promise<void> {
+    await this.request('StopAllReplaysRequest', { recordingId }, options);
+  }
+
+  /** Up to `recordCount` recordings in the order of their ids, which may have gaps. */
+  async listRecordings(
+    fromRecordingId: number,
+    recordCount: number,
+    options?: ArchiveWaitOptions,
+  ): Promise<RecordingDescriptor[]> {
+    return (await this.request('ListRecordingsRequest', { fromRecordingId, recordCount }, options)).descriptors;
+  }
+
+  /** Like `listRecordings`, but only for one stream, and for channels that contain a text. */
+  async listRecordingsForUri(
+    fromRecordingId: number,
+    recordCount: number,
+    channelFragment: string,
+    streamId: number,
+    options?: ArchiveWaitOptions,
+  ): Promise<RecordingDescriptor[]> {
+    const fields = { fromRecordingId, recordCount, channel: channelFragment, streamId };
+    return (await this.request('ListRecordingsForUriRequest', fields, options)).descriptors;
+  }
+
+  /** One recording, or undefined if there is none with this id. */
+  async listRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<RecordingDescriptor | undefined> {
+    return (await this.request('ListRecordingRequest', { recordingId }, options)).descriptors[0];
+  }
+
+  /**
+   * The subscriptions by which the archive records at the moment.
+   *
+   * @param pseudoIndex the number of matches to skip.
+   * @param streamId undefined for all streams.
+   */
+  async listRecordingSubscriptions(
+    pseudoIndex: number,
+    subscriptionCount: number,
+    channelFragment: string,
+    streamId?: number,
+    options?: ArchiveWaitOptions,
+  ): Promise<RecordingSubscriptionDescriptor[]> {
+    const fields = {
+      pseudoIndex,
+      subscriptionCount,
+      channel: channelFragment,
+      streamId: streamId ?? 0,
+      applyStreamId: streamId !== undefined,
+    };
+    return (await this.request('ListRecordingSubscriptionsRequest', fields, options)).descriptors;
+  }
+
+  /**
+   * The newest recording of a session on a stream, and of channels that contain a text.
+   *
+   * @returns -1 if there is none.
+   */
+  async findLastMatchingRecording(
+    minRecordingId: number,
+    channelFragment: string,
+    streamId: number,
+    sessionId: number,
+    options?: ArchiveWaitOptions,
+  ): Promise<number> {
+    const fields = { minRecordingId, channel: channelFragment, streamId, sessionId };
+    return (await this.request('FindLastMatchingRecordingRequest', fields, options)).relevantId;
+  }
+
+  /** First position that a recording holds. */
+  async getStartPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('StartPositionRequest', { recordingId }, options)).relevantId;
+  }
+
+  /** The stop position of a recording; -1 while it is active. */
+  async getStopPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('StopPositionRequest', { recordingId }, options)).relevantId;
+  }
+
+  /** The position of an active recording; -1 if it is not active. */
+  async getRecordingPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('RecordingPositionRequest', { recordingId }, options)).relevantId;
+  }
+
+  /** The recorded position, whether the recording is active or not. */
+  async getMaxRecordedPosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('MaxRecordedPositionRequest', { recordingId }, options)).relevantId;
+  }
+
+  /**
+   * The position up to which a recording would survive a power failure of the archive's machine.
+   *
+   * @throws AeronError ARCHIVE if the archive can't tell: the reference's can't.
+   */
+  getDurablePosition(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return this.#extension('DurablePositionRequest', { recordingId }, options);
+  }
+
+  /**
+   * The position that a recording had at a point in time. Everything recorded later follows this position. Some older
+   * messages may follow it too, usually less than a second's worth.
+   *
+   * @throws as `getDurablePosition`.
+   */
+  getPositionAtTime(recordingId: number, time: Date, options?: ArchiveWaitOptions): Promise<number> {
+    return this.#extension('PositionAtTimeRequest', { recordingId, timestamp: time.getTime() }, options);
+  }
+
+  /** Truncates a stopped recording. @returns the number of segment files that the archive deletes. */
+  async truncateRecording(recordingId: number, position: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('TruncateRecordingRequest', { recordingId, position }, options)).relevantId;
+  }
+
+  /** Deletes a stopped recording. @returns the number of segment files that the archive deletes. */
+  async purgeRecording(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('PurgeRecordingRequest', { recordingId }, options)).relevantId;
+  }
+
+  /**
+   * Deletes the oldest data that is beyond the limits, once. The files are deleted in the background.
+   *
+   * @returns the affected recordings.
+   * @throws AeronError INVALID_ARGUMENT; ARCHIVE if the archive has no retention: the reference's has none.
+   */
+  async applyRetention(retention: RetentionOptions, options?: ArchiveWaitOptions): Promise<readonly RetentionResult[]> {
+    const fields = retentionFields(retention);
+    // An archive answers a request without limits at once, so this shows whether it knows the request.
+    const withoutLimits = { ...fields, maxAgeMs: NULL_VALUE, maxBytes: NULL_VALUE, maxCount: NULL_VALUE };
+    await this.#extension('RetentionRequest', withoutLimits, options);
+    return (await this.request('RetentionRequest', fields, options)).descriptors;
+  }
+
+  /**
+   * Detaches segments from the start of a recording. Their files stay.
+   *
+   * @param newStartPosition the start of a segment.
+   */
+  async detachSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<void> {
+    await this.request('DetachSegmentsRequest', { recordingId, newStartPosition }, options);
+  }
+
+  /** Deletes the files of detached segments. @returns their number. */
+  async deleteDetachedSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('DeleteDetachedSegmentsRequest', { recordingId }, options)).relevantId;
+  }
+
+  /**
+   * Deletes segments at the start of a recording.
+   *
+   * @param newStartPosition start of a segment.
+   * @returns their number.
+   */
+  async purgeSegments(recordingId: number, newStartPosition: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('PurgeSegmentsRequest', { recordingId, newStartPosition }, options)).relevantId;
+  }
+
+  /** Adds detached segments to the recording again. @returns their number. */
+  async attachSegments(recordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('AttachSegmentsRequest', { recordingId }, options)).relevantId;
+  }
+
+  /**
+   * Moves all segments of a recording to the start or the end of another one that it continues.
+   *
+   * @returns their number.
+   */
+  async migrateSegments(srcRecordingId: number, dstRecordingId: number, options?: ArchiveWaitOptions): Promise<number> {
+    return (await this.request('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId }, options)).relevantId;
+  }
+
+  /** Changes the channel in the descriptor of a recording. */
+  async updateChannel(recordingId: number, channel: string, options?: ArchiveWaitOptions): Promise<void> {
+    await this.request('UpdateChannelRequest', { recordingId, channel }, options);
+  }
+
+  /**
+   * Makes this archive copy a recording from another archive.
+   *
+   * @param srcControlChannel the channel on which the source archive accepts clients.
+   * @returns the replication id, for `stopReplication` and recording signals.
+   */
+  async replicate(
+    srcRecordingId: number,
+    srcControlStreamId: number,
+    srcControlChannel: string,
+    params: ReplicationParams = {},
+    options?: ArchiveWaitOptions,
+  ): Promise<number> {
+    if (params.liveDestination !== undefined && params.replicationSessionId !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', 'liveDestination and replicationSessionId exclude each other');
+    }
+    const fields = { srcRecordingId, srcControlStreamId, srcControlChannel, ...replicationFields(params) };
+    return (await this.request('ReplicateRequest2', fields, options)).relevantId;
+  }
+
+  /** Stops a replication. What was copied stays. */
+  async stopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<void> {
+    await this.request('StopReplicationRequest', { replicationId }, options);
+  }
+
+  /** Like `stopReplication`. @returns false if it has ended. */
+  async tryStopReplication(replicationId: number, options?: ArchiveWaitOptions): Promise<boolean> {
+    return await succeedsUnless('UNKNOWN_REPLICATION', this.stopReplication(replicationId, options));
+  }
+
+  /**
+   * Makes a request that not all archives know. An archive that does not know it ignores it, and answers the next one.
+   */
+  async #extension<Name extends 'DurablePositionRequest' | 'PositionAtTimeRequest' | 'RetentionRequest'>(
+    name: Name,
+    fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
+    options?: ArchiveWaitOptions,
+  ): Promise<number> {
+    const answer = this.request(name, fields, options);
+    const next = this.request('ArchiveIdRequest', {}, options).then(() => {
+      throw new AeronError('ARCHIVE', `this request needs an archive of @aeron/archive: ${name}`);
+    });
+    return (await Promise.race([answer, next])).relevantId;
+  }
+
+  async #stopRecording([target, second, third]: StopRecordingArguments): Promise<unknown> {
+    if (typeof target === 'number') {
+      return this.request('StopRecordingSubscriptionRequest', { subscriptionId: target }, waitOptions(second));
+    }
+    if (typeof target === 'string') {
+      return this.request('StopRecordingRequest', { channel: target, streamId: Number(second) }, third);
+    }
+    const channel = ChannelUri.addSessionId(target.channel, target.sessionId);
+    return this.request('StopRecordingRequest', { channel, streamId: target.streamId }, waitOptions(second));
+  }
+}
+
+type StopRecordingArguments = [
+  target: string | number | Publication,
+  second?: number | ArchiveWaitOptions,
+  third?: ArchiveWaitOptions,
+];
+
+function waitOptions(second: number | ArchiveWaitOptions | undefined): ArchiveWaitOptions | undefined {
+  return typeof second === 'object' ? second : undefined;
+}
+
+async function succeedsUnless(errorCode: ArchiveErrorCode, operation: Promise<unknown>): Promise<boolean> {
+  try {
+    await operation;
+    return true;
+  } catch (error) {
+    return isArchiveError(error, errorCode) ? false : raise(error);
+  }
+}
+
+function isArchiveError(error: unknown, errorCode: ArchiveErrorCode): boolean {
+  return error instanceof ArchiveError && error.errorCode === errorCode;
+}
+
+function raise(error: unknown): never {
+  throw error;
+}

@@ -1,0 +1,342 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Connects to an archive step by step: each `poll` does what can be done without waiting.
+ *
+ * ```text
+ *   add streams → await connection → connect request ─┬──────────────────────────→ response → archive id → done
+ *                                                     └→ challenge ⇄ its response ─┘
+ * ```
+ */
+import { type Aeron, ControlledAction, type ExclusivePublication, NULL_VALUE, type Subscription } from '@aeron/client';
+import { addPublication, addSubscription, type PendingResource, RETRY_SOON } from '@aeron/client/internal';
+import { type ChallengeFlyweight, ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, COMMIT, NS_PER_MS, VERSION } from '@aeron/core/internal';
+import { ArchiveError, archiveErrorCode } from '../../common/archive-error.ts';
+import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
+import type { ArchiveClientConfig } from './archive-client-options.ts';
+import { ArchiveProxy, ControlStream } from './archive-proxy.ts';
+import type { ArchiveRequest } from './archive-request.ts';
+import { ArchiveSession } from './archive-session.ts';
+import { neededVersion } from './older-archives.ts';
+
+/** Opens a control session in steps that never block. Call `poll` until it returns the session. */
+export class AsyncConnect {
+  readonly #aeron: Aeron;
+  readonly #config: ArchiveClientConfig;
+  readonly #streams: ControlStreams;
+  #deadlineNs: number;
+  /** Each step counts as progress once, however often the archive sends a challenge. */
+  readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
+  #handshake: Handshake | undefined;
+  #session: ArchiveSession | undefined;
+  #archiveId: ArchiveRequest | undefined;
+  #isDone = false;
+
+  constructor(aeron: Aeron, config: ArchiveClientConfig) {
+    this.#aeron = aeron;
+    this.#config = config;
+    this.#deadlineNs = config.platform.clock.nanoTime() + config.settings.messageTimeoutNs;
+    this.#streams = new ControlStreams(aeron, config);
+  }
+
+  /** The current step. */
+  get step(): ConnectStep {
+    if (this.#session !== undefined) {
+      return this.#isDone ? 'DONE' : 'AWAIT_ARCHIVE_ID_RESPONSE';
+    }
+    return this.#handshake?.step ?? 'ADD_STREAMS';
+  }
+
+  /**
+   * @internal The time at which `poll` has work that no wake-up announces. Connections and responses cause wake-ups.
+   */
+  get nextPollNs(): number {
+    const nextNs = this.#session?.nextPollNs ?? Number.POSITIVE_INFINITY;
+    return this.step.startsWith('AWAIT_') ? Math.min(nextNs, this.#deadlineNs) : RETRY_SOON;
+  }
+
+  /**
+   * One step.
+   *
+   * @returns the session once it is open; undefined until then.
+   * @throws ArchiveError if the archive refuses; RegistrationError if the media driver does; AeronError TIMEOUT if one
+   * step takes longer than the message timeout. Everything is closed then.
+   */
+  poll(): ArchiveSession | undefined {
+    try {
+      this.#work();
+      const nowNs = this.#config.platform.clock.nanoTime();
+      if (!this.#reachedSteps.has(this.step)) {
+        this.#reachedSteps.add(this.step);
+        this.#deadlineNs = nowNs + this.#config.settings.messageTimeoutNs;
+      }
+      if (!this.#isDone && nowNs >= this.#deadlineNs) {
+        throw this.#timeoutError();
+      }
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+    return this.#isDone ? this.#session : undefined;
+  }
+
+  /** Gives up. An open session stays open. */
+  close(): void {
+    if (!this.#isDone) {
+      this.#session?.close();
+      this.#streams.close();
+    }
+  }
+
+  #work(): void {
+    if (this.#archiveId !== undefined) {
+      this.#session?.poll();
+      this.#takeArchiveId(this.#archiveId);
+      return;
+    }
+    this.#streams.poll();
+    const { publication, subscription } = this.#streams;
+    if (publication !== undefined && subscription !== undefined) {
+      this.#handshake ??= new Handshake(this.#config, new ArchiveProxy(publication), subscription);
+      if (this.#handshake.poll(() => this.#aeron.nextCorrelationId())) {
+        this.#openSession(this.#handshake, subscription);
+      }
+    }
+  }
+
+  /** The first request makes the archive regard the session as active. */
+  #openSession({ proxy, archiveVersion }: Handshake, subscription: Subscription): void {
+    this.#session = new ArchiveSession(this.#aeron, this.#config, { proxy, subscription });
+    this.#session.archiveVersion = archiveVersion;
+    if (archiveVersion >= neededVersion('ArchiveIdRequest', {})) {
+      this.#archiveId = this.#session.request('ArchiveIdRequest', {});
+    } else {
+      proxy.offer('KeepAliveRequest', { correlationId: NULL_VALUE });
+      this.#isDone = true;
+    }
+  }
+
+  #takeArchiveId({ isDone, error, relevantIdExact }: ArchiveRequest): void {
+    if (error !== undefined) {
+      throw error;
+    }
+    if (isDone && this.#session !== undefined) {
+      this.#session.archiveId = relevantIdExact;
+      this.#isDone = true;
+    }
+  }
+
+  #timeoutError(): AeronError {
+    const { settings, channels } = this.#config;
+    const { step } = this;
+    const facts =
+      `step=${step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ` +
+      `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
+      `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
+    return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${facts}`);
+  }
+}
+
+// The steps of connecting to an archive. The text says what is wrong if the step takes too long, and what to check.
+
+/**
+ * The steps to a control session, with the numbers that the reference gives them.
+ *
+ * @source aeron-archive/AeronArchive.AsyncConnect
+ */
+export const CONNECT_STEPS = {
+  ADD_STREAMS: 'the media driver did not add the control streams',
+  AWAIT_PUBLICATION_CONNECTED:
+    'no archive accepts requests: is one running, and is controlRequestChannel the channel on which it accepts clients?',
+  SEND_CONNECT_REQUEST: "can't send the connect request: the archive is overloaded",
+  AWAIT_CONNECT_RESPONSE:
+    'the archive has the connect request, but its response does not arrive: can it reach controlResponseChannel?',
+  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the archive is overloaded",
+  AWAIT_CHALLENGE_RESPONSE: "the archive's authenticator did not answer the challenge response",
+  AWAIT_ARCHIVE_ID_RESPONSE: 'the archive did not send its id: it is overloaded',
+  DONE: '',
+} as const;
+
+/** Name of a step. */
+export type ConnectStep = keyof typeof CONNECT_STEPS;
+
+// Adds the two streams of a control session without waiting for the media driver.
+//
+// The driver gives the request publication a session id that is unique on its stream. The response channel carries the
+// same id, so clients that share a response channel get only their own responses. With `control-mode=response` the
+// archive answers at the address that the requests come from. Then the subscription comes first, because the request
+// channel names it.
+
+class ControlStreams {
+  readonly #aeron: Aeron;
+  readonly #config: ArchiveClientConfig;
+  readonly #isResponseMode: boolean;
+  #pendingPublication: PendingResource<ExclusivePublication> | undefined;
+  #pendingSubscription: PendingResource<Subscription> | undefined;
+  #publication: ExclusivePublication | undefined;
+  #subscription: Subscription | undefined;
+
+  constructor(aeron: Aeron, config: ArchiveClientConfig) {
+    this.#aeron = aeron;
+    this.#config = config;
+    this.#isResponseMode = ChannelUri.isControlModeResponse(config.channels.response);
+  }
+
+  get publication(): ExclusivePublication | undefined {
+    return this.#publication;
+  }
+
+  get subscription(): Subscription | undefined {
+    return this.#subscription;
+  }
+
+  /** Asks for the second stream as soon as the first is there. @throws RegistrationError if the driver refuses one. */
+  poll(): void {
+    const nowNs = this.#config.platform.clock.nanoTime();
+    if (this.#isResponseMode) {
+      this.#pollSubscription(nowNs);
+    }
+    if (this.#publication === undefined && (!this.#isResponseMode || this.#subscription !== undefined)) {
+      this.#pendingPublication ??= this.#addPublication();
+      this.#publication = this.#pendingPublication.poll(nowNs);
+    }
+    if (this.#publication !== undefined) {
+      this.#pollSubscription(nowNs);
+    }
+  }
+
+  /** Closes both streams, or cancels the requests for them. */
+  close(): void {
+    this.#pendingPublication?.cancel();
+    this.#pendingSubscription?.cancel();
+  }
+
+  #pollSubscription(nowNs: number): void {
+    this.#pendingSubscription ??= this.#addSubscription();
+    this.#subscription ??= this.#pendingSubscription.poll(nowNs);
+  }
+
+  #addPublication(): PendingResource<ExclusivePublication> {
+    const { channels, settings } = this.#config;
+    const uri = ChannelUri.parse(channels.request);
+    if (this.#subscription !== undefined) {
+      uri.put('response-correlation-id', String(this.#subscription.registrationId));
+    }
+    return addPublication(this.#aeron, uri.toString(), settings.controlRequestStreamId);
+  }
+
+  #addSubscription(): PendingResource<Subscription> {
+    const { channels, settings } = this.#config;
+    const uri = ChannelUri.parse(channels.response);
+    if (this.#publication !== undefined) {
+      uri.put('session-id', String(this.#publication.sessionId));
+    }
+    return addSubscription(this.#aeron, uri.toString(), settings.controlResponseStreamId);
+  }
+}
+
+// Asks an archive for a control session, and answers its challenges.
+
+class Handshake {
+  step: ConnectStep = 'AWAIT_PUBLICATION_CONNECTED';
+  /** Protocol version of the archive; 0 until the session is open, and if the archive is too old to report it. */
+  archiveVersion = 0;
+  readonly proxy: ArchiveProxy;
+  readonly #config: ArchiveClientConfig;
+  readonly #responses: ControlStream;
+  /** Correlation id of the connect request, or of the last response to a challenge. */
+  #correlationId = 0;
+  #encodedCredentials: Uint8Array | undefined;
+  #refusal: ArchiveError | undefined;
+
+  constructor(config: ArchiveClientConfig, proxy: ArchiveProxy, subscription: Subscription) {
+    this.#config = config;
+    this.proxy = proxy;
+    this.#responses = new ControlStream(subscription, {
+      ControlResponse: (message) => (this.#isExpected(message) ? this.#onResponse(message) : undefined),
+      Challenge: (message) => (this.#isExpected(message) ? this.#onChallenge(message) : undefined),
+    });
+  }
+
+  /**
+   * One step.
+   *
+   * @param nextCorrelationId gives an id for a request.
+   * @returns whether the session is open. Its id is that of the proxy then.
+   * @throws ArchiveError if the archive refuses.
+   */
+  poll(nextCorrelationId: () => number): boolean {
+    switch (this.step) {
+      case 'AWAIT_PUBLICATION_CONNECTED':
+        this.step = this.proxy.publication.isConnected ? 'SEND_CONNECT_REQUEST' : this.step;
+        return false;
+      case 'SEND_CONNECT_REQUEST':
+        this.#sendConnectRequest(nextCorrelationId());
+        return false;
+      case 'SEND_CHALLENGE_RESPONSE':
+        this.#sendChallengeResponse(nextCorrelationId());
+        return false;
+      default:
+        this.#responses.poll();
+        if (this.#refusal !== undefined) {
+          throw this.#refusal;
+        }
+        return this.step === 'DONE';
+    }
+  }
+
+  #sendConnectRequest(correlationId: number): void {
+    const { settings, credentialsSupplier } = this.#config;
+    const responseChannel = this.#responses.subscription.tryResolveChannelEndpointPort();
+    if (responseChannel === undefined) {
+      return;
+    }
+    const result = this.proxy.offer('AuthConnectRequest', {
+      correlationId,
+      responseStreamId: settings.controlResponseStreamId,
+      version: PROTOCOL_VERSION,
+      responseChannel,
+      encodedCredentials: credentialsSupplier.encodedCredentials(),
+      clientInfo: `name=${settings.clientName} version=${VERSION} commit=${COMMIT}`,
+    });
+    this.#onSent(result, correlationId, 'AWAIT_CONNECT_RESPONSE');
+  }
+
+  #sendChallengeResponse(correlationId: number): void {
+    const encodedCredentials = this.#encodedCredentials ?? new Uint8Array(0);
+    const result = this.proxy.offer('ChallengeResponse', { correlationId, encodedCredentials });
+    this.#onSent(result, correlationId, 'AWAIT_CHALLENGE_RESPONSE');
+  }
+
+  #onSent(result: number, correlationId: number, next: ConnectStep): void {
+    if (result > 0) {
+      this.#correlationId = correlationId;
+      this.step = next;
+    }
+  }
+
+  #isExpected({ correlationId }: ChallengeFlyweight | ControlResponseFlyweight): boolean {
+    const isWaiting = this.step === 'AWAIT_CONNECT_RESPONSE' || this.step === 'AWAIT_CHALLENGE_RESPONSE';
+    return isWaiting && correlationId === this.#correlationId;
+  }
+
+  #onChallenge(message: ChallengeFlyweight): ControlledAction {
+    this.proxy.controlSessionId = message.controlSessionId;
+    this.#encodedCredentials = this.#config.credentialsSupplier.onChallenge(message.encodedChallenge.slice());
+    this.step = 'SEND_CHALLENGE_RESPONSE';
+    return ControlledAction.BREAK;
+  }
+
+  #onResponse(message: ControlResponseFlyweight): ControlledAction {
+    const { code, relevantId, errorMessage, correlationId } = message;
+    this.proxy.controlSessionId = message.controlSessionId;
+    if (code === ControlResponseCode.OK) {
+      this.archiveVersion = message.version;
+      this.step = 'DONE';
+    } else {
+      this.#refusal = new ArchiveError(archiveErrorCode(relevantId), `connect: ${errorMessage}`, { correlationId });
+    }
+    return ControlledAction.BREAK;
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Descriptions of recordings and recording subscriptions, as a client gets them. The catalog's own RecordingDescriptor
+ * also has the state.
+ */
+import {
+  type RecordingDescriptorFields,
+  type RecordingDescriptorFlyweight,
+  RecordingSignal,
+  type RecordingSignalEventFlyweight,
+  type RecordingSubscriptionDescriptorFields,
+  type RecordingSubscriptionDescriptorFlyweight,
+} from '@aeron/codecs/archive';
+
+/** Fields of a message that only serve to find its request. */
+type RequestFields = 'controlSessionId' | 'correlationId';
+
+/**
+ * A recording. Stop position and stop timestamp are -1 while it is active. Lengths are in bytes, timestamps in ms since
+ * 1970.
+ *
+ * @source aeron-archive/RecordingDescriptorConsumer
+ */
+export type RecordingDescriptor = Omit<RecordingDescriptorFields, RequestFields>;
+
+/**
+ * A subscription by which the archive records.
+ *
+ * @source aeron-archive/RecordingSubscriptionDescriptorConsumer
+ */
+export type RecordingSubscriptionDescriptor = Omit<RecordingSubscriptionDescriptorFields, RequestFields>;
+
+/** A copy of the message, without the ids of the request. */
+export function descriptorOf(message: RecordingDescriptorFlyweight): RecordingDescriptor;
+export function descriptorOf(message: RecordingSubscriptionDescriptorFlyweight): RecordingSubscriptionDescriptor;
+export function descriptorOf(
+  message: RecordingDescriptorFlyweight | RecordingSubscriptionDescriptorFlyweight,
+): RecordingDescriptor | RecordingSubscriptionDescriptor {
+  const { controlSessionId, correlationId, ...descriptor } = message.toObject();
+  return descriptor;
+}
+
+// Signals of an archive about the recordings and replications of a client.
+
+/** Name of a signal, such as `START`. */
+export type RecordingSignalName = keyof typeof RecordingSignal;
+
+/** A change of a recording or a replication that this client has requested. */
+export interface RecordingSignalEvent {
+  /** UNKNOWN for a signal that only newer versions know. */
+  readonly signal: RecordingSignalName | 'UNKNOWN';
+  readonly recordingId: number;
+  /** The archive's subscription; -1 if none is involved. */
+  readonly subscriptionId: number;
+  /** Position of the recording; -1 if none is involved. */
+  readonly position: number;
+  /** Correlation id of the request that caused the signal. For a replication it is the replication id. */
+  readonly correlationId: number | bigint;
+}
+
+const NAMES: ReadonlyMap<number, RecordingSignalName> = new Map(
+  Object.entries(RecordingSignal).map(([name, value]) => [value, name as RecordingSignalName]),
+);
+
+export function signalEventOf(message: RecordingSignalEventFlyweight): RecordingSignalEvent {
+  const { recordingId, subscriptionId, position, correlationId } = message;
+  return { signal: NAMES.get(message.signal) ?? 'UNKNOWN', recordingId, subscriptionId, position, correlationId };
+}

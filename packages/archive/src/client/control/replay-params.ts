@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Optional parameters of replay and replication requests, and the request fields that they become. */
+import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
+import { parseDurationNs } from '@aeron/core/internal';
+import type { ArchiveRequestFields } from './archive-proxy.ts';
+
+/** Start position: the oldest message that the recording has. */
+export const FROM_START = -1;
+/** Length of a replay that goes on while the recording grows. */
+export const REPLAY_ALL_AND_FOLLOW = -1;
+/** Length of a replay that ends where the recording ends at the moment. */
+export const REPLAY_ALL_AND_STOP = -2;
+
+/**
+ * The range and the options of a replay. Each field has a default.
+ *
+ * @source aeron-archive/ReplayParams
+ */
+export interface ReplayParams {
+  /** Position to start at; the start of a frame. By default the start of the recording. */
+  readonly position?: number | undefined;
+  /** Bytes to replay, {@link REPLAY_ALL_AND_FOLLOW} (the default) or {@link REPLAY_ALL_AND_STOP}. */
+  readonly length?: number | undefined;
+  /** The replay never passes the value of this counter of the archive's media driver. */
+  readonly boundingLimitCounterId?: number | undefined;
+  /** Most bytes that the archive reads at once. By default its own setting. */
+  readonly fileIoMaxLength?: number | undefined;
+  /** The token for a replay over a response channel; see `ArchiveSession`. By default none. */
+  readonly replayToken?: bigint | undefined;
+}
+
+/**
+ * The options of a replication. Each field has a default.
+ *
+ * @source aeron-archive/ReplicationParams
+ */
+export interface ReplicationParams {
+  /** The position at which to stop. By default it is the end of the source recording, which may still grow. */
+  readonly stopPosition?: number | undefined;
+  /** The recording to extend. By default a new one. */
+  readonly dstRecordingId?: number | undefined;
+  /** Destination of the live stream to join once the copy has caught up. By default none. */
+  readonly liveDestination?: string | undefined;
+  /** Channel on which the copying archive receives. By default its own setting. */
+  readonly replicationChannel?: string | undefined;
+  /** Tags of the copying archive's subscription. By default it chooses them. */
+  readonly channelTagId?: bigint | number | undefined;
+  readonly subscriptionTagId?: bigint | number | undefined;
+  /** Most bytes that the source archive reads at once. By default its own setting. */
+  readonly fileIoMaxLength?: number | undefined;
+  /**
+   * Session id of the copy on its way. Not together with `liveDestination`. By default that of the source recording.
+   */
+  readonly replicationSessionId?: number | undefined;
+  /** The credentials for the source archive. */
+  readonly encodedCredentials?: Uint8Array | undefined;
+  /** Channel on which the source archive answers. By default a setting of the copying archive. */
+  readonly srcResponseChannel?: string | undefined;
+}
+
+const WITHOUT_LIMIT = -1;
+const NO_BYTES = new Uint8Array(0);
+
+type ReplayFields = Omit<ArchiveRequestFields<'BoundedReplayRequest'>, 'correlationId'>;
+
+/** The fields of a replay request, for both its kinds: with and without a limit counter. */
+export function replayFields(
+  recordingId: number,
+  replayChannel: string,
+  replayStreamId: number,
+  params: ReplayParams,
+): ReplayFields {
+  return {
+    recordingId,
+    replayChannel: withPlainLinger(replayChannel),
+    replayStreamId,
+    position: params.position ?? NULL_VALUE,
+    length: params.length ?? REPLAY_ALL_AND_FOLLOW,
+    limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
+    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    replayToken: params.replayToken ?? BigInt(NULL_VALUE),
+  };
+}
+
+/** The reference's archive reads no units in `linger`: a number of ns is understood by all. */
+function withPlainLinger(replayChannel: string): string {
+  const uri = ChannelUri.parse(replayChannel);
+  const lingerNs = parseDurationNs(uri.get('linger') ?? '');
+  if (lingerNs === undefined) {
+    return replayChannel;
+  }
+  uri.put('linger', String(lingerNs));
+  return uri.toString();
+}
+
+/** The name of the request for these fields. */
+export function replayRequestName({ limitCounterId }: ReplayFields): 'ReplayRequest' | 'BoundedReplayRequest' {
+  return limitCounterId === WITHOUT_LIMIT ? 'ReplayRequest' : 'BoundedReplayRequest';
+}
+
+/** The fields of a replication request, apart from the source. */
+export function replicationFields(params: ReplicationParams) {
+  return {
+    dstRecordingId: params.dstRecordingId ?? NULL_VALUE,
+    stopPosition: params.stopPosition ?? NULL_VALUE,
+    channelTagId: BigInt(params.channelTagId ?? NULL_VALUE),
+    subscriptionTagId: BigInt(params.subscriptionTagId ?? NULL_VALUE),
+    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    replicationSessionId: params.replicationSessionId ?? NULL_VALUE,
+    liveDestination: params.liveDestination ?? '',
+    replicationChannel: params.replicationChannel ?? '',
+    encodedCredentials: params.encodedCredentials ?? NO_BYTES,
+    srcResponseChannel: params.srcResponseChannel ?? '',
+  };
+}

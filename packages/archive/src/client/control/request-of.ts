@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Promises for the requests of a session. */
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { ArchiveWaitOptions } from './archive-operations.ts';
+import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
+import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
+import type { ArchiveSession } from './archive-session.ts';
+import type { DescriptorOf } from './listing-requests.ts';
+
+/** Makes a request. @returns the request when it has succeeded. Rejects with its error or the reason of the signal. */
+export function requestOf<Name extends ArchiveRequestName>(
+  session: ArchiveSession,
+  name: Name,
+  fields: Omit<ArchiveRequestFields<Name>, 'correlationId'>,
+  { signal, timeoutMs, ...follower }: ArchiveWaitOptions & RequestFollower,
+): Promise<ArchiveRequest<DescriptorOf<Name>>> {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const onAbort = (): void => {
+      session.abandon(request);
+      reject(signal?.reason);
+    };
+    const onDone = (done: ArchiveRequest<unknown>): void => {
+      signal?.removeEventListener('abort', onAbort);
+      if (done.error === undefined) {
+        resolve(done as ArchiveRequest<DescriptorOf<Name>>);
+      } else {
+        reject(done.error);
+      }
+    };
+    signal?.addEventListener('abort', onAbort, { once: true });
+    const timeoutNs = timeoutMs === undefined ? undefined : timeoutMs * NS_PER_MS;
+    const request = session.request(name, fields, { ...follower, timeoutNs, onDone });
+  });
+}

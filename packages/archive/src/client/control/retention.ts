@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Options and results of `applyRetention`. */
+import { NULL_VALUE } from '@aeron/client';
+import type { RetentionResultFlyweight } from '@aeron/codecs/archive';
+import { AeronError } from '@aeron/core/internal';
+import type { ArchiveRequestFields } from './archive-proxy.ts';
+
+/** The limits of an archive's data. Give at least one. */
+export interface RetentionOptions {
+  /** Segments that were last written longer ago are deleted. */
+  readonly maxAgeMs?: number | undefined;
+  /** The oldest segments are deleted while all recordings together have more bytes. */
+  readonly maxBytes?: number | undefined;
+  /** The recordings that stopped first are deleted while there are more. */
+  readonly maxCount?: number | undefined;
+  /** Only recordings of this stream are counted and deleted. Default: all streams. */
+  readonly streamId?: number | undefined;
+  /** Deletes nothing, and only returns what is beyond the limits. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** The part of one recording that is beyond the limits. */
+export interface RetentionResult {
+  readonly recordingId: number;
+  /** The position at which the part ends. Undefined if it is the whole recording. */
+  readonly newStartPosition: number | undefined;
+  /** Recorded bytes in the part. */
+  readonly length: number;
+  /** False in a dry run, and if a replay or another deletion still uses the recording. */
+  readonly isDeleted: boolean;
+}
+
+const LIMITS = ['maxAgeMs', 'maxBytes', 'maxCount'] as const;
+const OPTIONS: readonly string[] = [...LIMITS, 'streamId', 'dryRun'];
+
+/** Strict, because a misspelt `dryRun` or a NaN would delete data. @throws AeronError INVALID_ARGUMENT. */
+export function retentionFields(
+  options: RetentionOptions,
+): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {
+  const { maxAgeMs = NULL_VALUE, maxBytes = NULL_VALUE, maxCount = NULL_VALUE, streamId = 0, dryRun } = options;
+  for (const name of Object.keys(options)) {
+    check(OPTIONS.includes(name), `unknown option: name=${name} known=${OPTIONS.join(',')}`);
+  }
+  for (const name of LIMITS) {
+    const { [name]: limit = 0 } = options;
+    check(Number.isSafeInteger(limit) && limit >= 0, `limit must be a whole number, 0 or more: ${name}=${limit}`);
+  }
+  check(
+    LIMITS.some((name) => options[name] !== undefined),
+    `give at least one of ${LIMITS.join(', ')}`,
+  );
+  check(streamId === (streamId | 0), `stream id must be an int32: streamId=${streamId}`);
+  const applyStreamId = options.streamId !== undefined;
+  return { maxAgeMs, maxBytes, maxCount, applyStreamId, streamId, isDryRun: Boolean(dryRun) };
+}
+
+export function retentionResultOf(message: RetentionResultFlyweight): RetentionResult {
+  const { recordingId, newStartPosition, length, isDeleted } = message;
+  return {
+    recordingId,
+    newStartPosition: newStartPosition === NULL_VALUE ? undefined : newStartPosition,
+    length,
+    isDeleted,
+  };
+}
+
+function check(isValid: boolean, problem: string): void {
+  if (!isValid) {
+    throw new AeronError('INVALID_ARGUMENT', `applyRetention: ${problem}`);
+  }
+}

@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads a recording and then the live stream that it is a recording of, without a gap. If the live stream is lost, it
+ * continues in the recording and joins the live stream again. It works only while it is polled, and never waits.
+ * Applications that run in the event loop use `ArchiveClient.replay` instead.
+ *
+ * @source aeron-archive/PersistentSubscription
+ */
+import {
+  Aeron,
+  ControlledAction,
+  type ControlledFragmentHandler,
+  type Counter,
+  type FragmentHandler,
+  MAX_COUNTER_LABEL_LENGTH,
+} from '@aeron/client';
+import { addCounter, type PendingResource } from '@aeron/client/internal';
+import {
+  ARCHIVE_COUNTERS,
+  type ArchiveCounterName,
+  archiveEvents,
+  ChannelUri,
+  findEvents,
+} from '@aeron/codecs/internal';
+import { AeronError, type Task, toError } from '@aeron/core/internal';
+import type { ArchiveEvents } from '../../common/archive-events.ts';
+import {
+  type ArchiveClientConfig,
+  type ArchiveClientOptions,
+  resolveArchiveClientOptions,
+} from '../control/archive-client-options.ts';
+import { ArchiveLink } from '../control/archive-link.ts';
+import { FollowError, finalFailure } from './follow-error.ts';
+import {
+  FOLLOW_STATES,
+  type FollowListener,
+  type FollowState,
+  FROM_LIVE,
+  RecordingFollower,
+} from './follow-recording.ts';
+import { checkReplayChannel } from './replay-channel.ts';
+import { PolledStream } from './spliced-stream.ts';
+
+/** Reads a recording, joins its live stream, and returns to the recording when it falls behind. */
+export class PersistentSubscription {
+  readonly #aeron: Aeron;
+  readonly #config: ArchiveClientConfig;
+  readonly #link: ArchiveLink;
+  readonly #stream: PolledStream;
+  readonly #task: Task<void, FollowState>;
+  readonly #counters;
+  readonly #events: ArchiveEvents;
+  /** The option values that each event carries. */
+  readonly #facts;
+  #state: FollowState = 'AWAIT_ARCHIVE_CONNECTION';
+  #failure: FollowError | undefined;
+  #isAtWork = false;
+  #isClosed = false;
+
+  private constructor(options: PersistentSubscriptionOptions, aeron: Aeron, config: ArchiveClientConfig) {
+    const { listener = {}, startPosition = FROM_LIVE, liveChannel, liveStreamId, ...recording } = options;
+    this.#aeron = aeron;
+    this.#config = config;
+    // The live subscription belongs to this Aeron client, so the link must not replace it.
+    this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: (error) => listener.onError?.(error) });
+    this.#stream = new PolledStream(startPosition);
+    this.#events = findEvents(archiveEvents, config.platform);
+    const { recordingId, replayChannel, replayStreamId } = recording;
+    this.#facts = { recordingId, replayChannel, replayStreamId, liveChannel, liveStreamId };
+    this.#counters = {
+      state: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_STATE', options),
+      joinDifference: new PersistentCounter(
+        aeron,
+        'PERSISTENT_SUBSCRIPTION_JOIN_DIFFERENCE',
+        options,
+        NO_JOIN_DIFFERENCE,
+      ),
+      liveLeft: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_LEFT_COUNT', options),
+      liveJoined: new PersistentCounter(aeron, 'PERSISTENT_SUBSCRIPTION_LIVE_JOINED_COUNT', options),
+    };
+    const link = this.#link;
+    const client = {
+      aeron,
+      config,
+      get session() {
+        return link.session;
+      },
+    };
+    this.#task = new RecordingFollower(
+      client,
+      { ...recording, live: { channel: liveChannel, streamId: liveStreamId } },
+      this.#stream,
+      this.#counting(listener),
+    ).run();
+  }
+
+  /**
+   * Prepares to read. Nothing happens until `poll` is called.
+   *
+   * @throws AeronError INVALID_ARGUMENT or INVALID_URI; ConfigurationError; DriverTimeoutError if there is no media
+   * driver.
+   */
+  static create(options: PersistentSubscriptionOptions): PersistentSubscription {
+    const config = resolveArchiveClientOptions(options.archive);
+    checkPersistentOptions(options, config);
+    const { aeronDirectoryName } = config.settings;
+    const aeron =
+      config.aeron ??
+      Aeron.connectNow({
+        aeronDirectoryName,
+        clientName: 'PersistentSubscription',
+        platform: config.platform,
+        useConductorAgentInvoker: true,
+      });
+    return new PersistentSubscription(options, aeron, config);
+  }
+
+  /** The current state. */
+  get state(): FollowState {
+    return this.#state;
+  }
+
+  /** Whether messages come from the live stream. */
+  get isLive(): boolean {
+    return this.#state === 'LIVE';
+  }
+
+  /** Whether messages come from the recording. */
+  get isReplaying(): boolean {
+    return this.#state === 'REPLAY' || this.#state === 'ATTEMPT_SWITCH';
+  }
+
+  /** Whether it has failed for good; see `failureReason`. */
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
+  /** The reason why it has failed; undefined if it has not. */
+  get failureReason(): FollowError | undefined {
+    return this.#failure;
+  }
+
+  /** The end position of the last fragment that was read. */
+  get position(): number {
+    return this.#stream.position;
+  }
+
+  /** Advances the state, and delivers whole messages. @returns the number of fragments read. */
+  poll(handler: FragmentHandler, fragmentLimit: number): number {
+    return this.controlledPoll((buffer, offset, length, header) => {
+      handler(buffer, offset, length, header);
+      return ControlledAction.CONTINUE;
+    }, fragmentLimit);
+  }
+
+  /** Like `poll`, with a handler that controls the poll. */
+  controlledPoll(handler: ControlledFragmentHandler, fragmentLimit: number): number {
+    if (this.hasFailed || this.#isClosed) {
+      return 0;
+    }
+    this.#aeron.conductorAgentInvoker?.invoke();
+    this.#events.refresh();
+    this.#link.poll();
+    for (const counter of Object.values(this.#counters)) {
+      counter.poll(this.#config.platform.clock.nanoTime());
+    }
+    const fragmentsRead = this.#stream.poll(handler, fragmentLimit);
+    this.#work();
+    return fragmentsRead;
+  }
+
+  /** Closes everything without waiting. Idempotent. */
+  close(): void {
+    if (!this.#isClosed) {
+      this.#isClosed = true;
+      if (!this.#isAtWork) {
+        this.#release();
+      }
+    }
+  }
+
+  /** Like `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #work(): void {
+    this.#isAtWork = true;
+    try {
+      this.#setState(this.#task.next().value ?? 'FAILED');
+    } catch (error) {
+      this.#failure = finalFailure(error) ?? new FollowError('GENERIC', toError(error).message, { cause: error });
+      this.#setState('FAILED');
+      this.#link.close();
+    }
+    this.#isAtWork = false;
+    if (this.#isClosed) {
+      this.#release(); // closed by the listener
+    }
+  }
+
+  #release(): void {
+    this.#task.return();
+    this.#link.close();
+    if (!this.#aeron.isClosed) {
+      for (const counter of Object.values(this.#counters)) {
+        counter.close();
+      }
+    }
+    if (this.#config.aeron === undefined) {
+      this.#aeron.close().catch(this.#config.errorHandler);
+    }
+  }
+
+  #setState(state: FollowState): void {
+    if (state !== this.#state) {
+      if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_STATE_CHANGE) {
+        const transition = { oldState: this.#state, newState: state };
+        this.#events.log('PERSISTENT_SUBSCRIPTION_STATE_CHANGE', { ...transition, ...this.#facts });
+      }
+      this.#state = state;
+      this.#counters.state.set(FOLLOW_STATES[state]);
+    }
+  }
+
+  #counting(listener: FollowListener): FollowListener {
+    return {
+      onLiveJoined: (joinDifference) => {
+        this.#counters.joinDifference.set(joinDifference);
+        this.#counters.liveJoined.increment();
+        if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_JOINED_LIVE) {
+          const { live, position } = this.#stream;
+          const joined = { liveSessionId: live?.sessionId ?? 0, joinPosition: position };
+          this.#events.log('PERSISTENT_SUBSCRIPTION_JOINED_LIVE', { ...this.#facts, ...joined });
+        }
+        listener.onLiveJoined?.(joinDifference);
+      },
+      onLiveLeft: () => {
+        this.#counters.liveLeft.increment();
+        if (this.#events.isOn.PERSISTENT_SUBSCRIPTION_LEFT_LIVE) {
+          const livePosition = this.#stream.position;
+          this.#events.log('PERSISTENT_SUBSCRIPTION_LEFT_LIVE', { ...this.#facts, livePosition });
+        }
+        listener.onLiveLeft?.();
+      },
+      onError: (error) => listener.onError?.(error),
+    };
+  }
+}
+
+// Counters with the state of a PersistentSubscription. It starts to work before the media driver has added them.
+
+const NO_KEY = new Uint8Array(0);
+
+/** Value of the join difference before the live stream was joined. */
+const NO_JOIN_DIFFERENCE = -(2n ** 63n);
+
+class PersistentCounter {
+  readonly #pending: PendingResource<Counter>;
+  #counter: Counter | undefined;
+  #value: bigint;
+
+  constructor(aeron: Aeron, name: ArchiveCounterName, options: PersistentSubscriptionOptions, value = 0n) {
+    const { replayStreamId, replayChannel, liveStreamId, liveChannel } = options;
+    const { typeId, label } = ARCHIVE_COUNTERS[name];
+    const text = `${label}: ${replayStreamId} ${replayChannel} ${liveStreamId} ${liveChannel}`;
+    this.#value = value;
+    this.#pending = addCounter(aeron, { typeId, label: text.slice(0, MAX_COUNTER_LABEL_LENGTH), key: NO_KEY });
+  }
+
+  set(value: number | bigint): void {
+    this.#value = BigInt(value);
+    this.#counter?.setBigInt(this.#value);
+  }
+
+  increment(): void {
+    this.set(this.#value + 1n);
+  }
+
+  /** Checks whether the media driver has added the counter. */
+  poll(nowNs: number): void {
+    if (this.#counter === undefined) {
+      this.#counter = this.#pending.poll(nowNs);
+      this.#counter?.setBigInt(this.#value);
+    }
+  }
+
+  close(): void {
+    this.#pending.cancel();
+  }
+}
+
+// The options of a PersistentSubscription, and their checks.
+
+/** The options of a persistent subscription. */
+export interface PersistentSubscriptionOptions {
+  /** The options of the archive client, including the Aeron client to use. */
+  readonly archive: ArchiveClientOptions;
+  readonly recordingId: number;
+  /** `FROM_START`, `FROM_LIVE` (the default), or the end position of the last message that was read. */
+  readonly startPosition?: number | undefined;
+  readonly liveChannel: string;
+  readonly liveStreamId: number;
+  /** Channel on which the archive replays; see `AeronArchive.replay`. */
+  readonly replayChannel: string;
+  readonly replayStreamId: number;
+  readonly listener?: FollowListener | undefined;
+}
+
+/** @throws AeronError INVALID_ARGUMENT, INVALID_URI. */
+function checkPersistentOptions(options: PersistentSubscriptionOptions, { channels }: ArchiveClientConfig): void {
+  const { recordingId, startPosition = FROM_LIVE, replayChannel, liveChannel } = options;
+  ChannelUri.parse(liveChannel);
+  if (!(recordingId >= 0)) {
+    throw new AeronError('INVALID_ARGUMENT', `recordingId must be 0 or more: recordingId=${recordingId}`);
+  }
+  if (!(startPosition >= FROM_LIVE)) {
+    throw new AeronError('INVALID_ARGUMENT', `startPosition must be -2 or more: startPosition=${startPosition}`);
+  }
+  checkReplayChannel(replayChannel, channels);
+}

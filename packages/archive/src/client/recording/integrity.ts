@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tasks by which a cluster member has its recordings protected, and learns of damage. The caller polls the session.
+ * An archive of the reference protects nothing, and knows of no damage.
+ */
+import { type Task, until } from '@aeron/core/internal';
+import type { RecordingDamage } from '../../common/recording-damage.ts';
+import type { ArchiveRequest } from '../control/archive-request.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+
+const MAX_LISTED_COUNT = 100;
+
+const support = new WeakMap<ArchiveSession, boolean>();
+
+/**
+ * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the sync level was set to 0.
+ *
+ * @returns the sync level of these recordings; undefined if the archive can't protect them.
+ */
+export function* protectRecordings(session: ArchiveSession): Task<number | undefined> {
+  return yield* probe(session, () => session.request('ProtectRecordingsRequest', {}));
+}
+
+/** Lists the damage that the archive's start, replays, verifications and scrub have found, newest recordings first. */
+export function* listDamage(session: ArchiveSession): Task<readonly RecordingDamage[]> {
+  return (yield* canVerify(session))
+    ? (yield* answered(session.request('ListDamageRequest', { maxCount: MAX_LISTED_COUNT }))).descriptors
+    : [];
+}
+
+/**
+ * Reads a recording from a frame to its end.
+ *
+ * @returns the first damage from there on, or a damaged end.
+ * @throws ArchiveError UNKNOWN_RECORDING, INVALID_POSITION.
+ */
+export function* verifyRecording(
+  session: ArchiveSession,
+  recordingId: number,
+  fromPosition = 0,
+): Task<RecordingDamage | undefined> {
+  for (let position = fromPosition; position >= 0 && (yield* canVerify(session)); ) {
+    const { descriptors, relevantId } = yield* answered(
+      session.request('VerifyRecordingRequest', { recordingId, position }),
+    );
+    if (descriptors.length > 0) {
+      return descriptors[0];
+    }
+    position = relevantId;
+  }
+  return undefined;
+}
+
+/** Whether the archive verifies recordings. That of the reference does not. */
+export function* canVerify(session: ArchiveSession): Task<boolean> {
+  if (!support.has(session)) {
+    yield* probe(session, () => session.request('ListDamageRequest', { maxCount: 0 }));
+  }
+  return support.get(session) === true;
+}
+
+/**
+ * An archive that does not know a request ignores it, and answers the next one.
+ *
+ * @returns the number in the answer; undefined if the archive does not know the request.
+ */
+function* probe<Descriptor>(session: ArchiveSession, send: () => ArchiveRequest<Descriptor>): Task<number | undefined> {
+  if (session.archiveId === -1n) {
+    return undefined; // too old for the second request too
+  }
+  const request = send();
+  yield* answered(session.request('ArchiveIdRequest', {}));
+  session.abandon(request);
+  if (request.error !== undefined) {
+    throw request.error;
+  }
+  support.set(session, request.isDone);
+  return request.isDone ? request.relevantId : undefined;
+}
+
+function* answered<Descriptor>(request: ArchiveRequest<Descriptor>): Task<ArchiveRequest<Descriptor>> {
+  yield* until('AWAIT_ARCHIVE', () => request.isDone || undefined);
+  if (request.error !== undefined) {
+    throw request.error;
+  }
+  return request;
+}

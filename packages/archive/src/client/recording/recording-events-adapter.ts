@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads the events that an archive publishes about its recordings. An archive drops events that it can't send, so they
+ * are only hints: ask for the position of a recording to be sure that something is stored.
+ */
+import type { Subscription } from '@aeron/client';
+import type { RecordingProgressFields, RecordingStartedFields, RecordingStoppedFields } from '@aeron/codecs/archive';
+import { ControlStream } from '../control/archive-proxy.ts';
+
+/**
+ * Receives the events that an archive publishes about all of its recordings.
+ *
+ * @source aeron-archive/RecordingEventsListener
+ */
+export interface RecordingEventsListener {
+  /** A recording has begun, or was extended. */
+  onStart?(event: RecordingStartedFields): void;
+  /** The archive has written up to a position. Events may be missing; the last one counts. */
+  onProgress?(event: RecordingProgressFields): void;
+  /** A recording has ended. */
+  onStop?(event: RecordingStoppedFields): void;
+}
+
+/** Calls a listener for each event when it is polled. @source aeron-archive/RecordingEventsAdapter */
+export class RecordingEventsAdapter extends ControlStream {
+  /** @param subscription to `recordingEventsChannel` and `recordingEventsStreamId` of the archive. */
+  constructor(listener: RecordingEventsListener, subscription: Subscription, fragmentLimit?: number) {
+    super(
+      subscription,
+      {
+        RecordingStarted: (message) => listener.onStart?.(message.toObject()),
+        RecordingProgress: (message) => listener.onProgress?.(message.toObject()),
+        RecordingStopped: (message) => listener.onStop?.(message.toObject()),
+      },
+      fragmentLimit,
+    );
+  }
+}

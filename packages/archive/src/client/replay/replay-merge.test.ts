@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import type { ExclusivePublication, Subscription } from '@aeron/client';
+import { FragmentAssembler } from '@aeron/client';
+import { ARCHIVE_COUNTERS } from '@aeron/codecs/internal';
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { ArchiveClient } from '../archive-client.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import { replayFields } from '../control/replay-params.ts';
+import { ReplayMerge, type ReplayMergeOptions } from './replay-merge.ts';
+
+const CONTROL = 'control=localhost:20200';
+const CHANNEL = `aeron:udp?${CONTROL}|control-mode=dynamic|term-length=64k|fc=min`;
+const STREAM_ID = 1001;
+const MERGE_COUNT = 3;
+const MESSAGE_LENGTH = 2000;
+const REPLAY_STREAM_ID = 2000;
+
+describe('a ReplayMerge', () => {
+  let stage: ArchiveStage;
+  let archive: ArchiveClient;
+  let publication: ExclusivePublication;
+  let recordingId: number;
+  let published = 0;
+
+  beforeEach(async () => {
+    stage = await ArchiveStage.open({ maxConcurrentReplays: MERGE_COUNT });
+    archive = await stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+    const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    ({ publication } = recorded);
+    ({ recordingId } = recorded.recording);
+    published = 0;
+  });
+
+  const subscribe = (): Promise<Subscription> =>
+    stage.settle(archive.aeron.addSubscription('aeron:udp?control-mode=manual', STREAM_ID));
+
+  const merge = (subscription: Subscription, more: Partial<ReplayMergeOptions> = {}): ReplayMerge =>
+    new ReplayMerge({
+      subscription,
+      session: archive.session as ArchiveSession,
+      replayChannel: `aeron:udp?session-id=${publication.sessionId}`,
+      replayDestination: 'aeron:udp?endpoint=localhost:0',
+      liveDestination: `aeron:udp?endpoint=localhost:0|${CONTROL}`,
+      recordingId,
+      startPosition: 0,
+      ...more,
+    });
+
+  /** Replays that the archive has open. */
+  const replayCount = (): number => {
+    const { countersReader } = archive.aeron;
+    let count = -1;
+    countersReader.forEachMetadata((counterId, typeId) => {
+      if (typeId === ARCHIVE_COUNTERS.REPLAY_SESSIONS.typeId) {
+        count = countersReader.getCounterValue(counterId);
+      }
+    });
+    return count;
+  };
+
+  const publish = (): void => {
+    published += publication.offer(`${published} `.padEnd(MESSAGE_LENGTH, '.')) > 0 ? 1 : 0;
+  };
+
+  it('gets from the recording to the live stream without a gap, however many run at once', async () => {
+    stage.world.network.setLoopback({ lossRate: 0.01, jitterNs: 50_000 });
+    await stage.until(() => {
+      publish();
+      return published === 100;
+    });
+    const subscriptions: Subscription[] = [];
+    for (let i = 0; i < MERGE_COUNT; i++) {
+      subscriptions.push(await subscribe());
+    }
+    const readers = subscriptions.map((subscription) => {
+      const reader = { merge: merge(subscription), count: 0, poll: (): void => undefined };
+      const assembler = new FragmentAssembler((buffer, offset, length) => {
+        expect(Number.parseInt(buffer.getUtf8(offset, length), 10)).toBe(reader.count);
+        reader.count++;
+      });
+      reader.poll = () => void reader.merge.poll(assembler.onFragment, 10);
+      return reader;
+    });
+    await stage.until(() => {
+      publish();
+      for (const reader of readers) {
+        reader.poll();
+      }
+      return readers.every(({ merge: { isMerged } }) => isMerged);
+    });
+    const end = published;
+    await stage.until(() => {
+      for (const reader of readers) {
+        reader.poll();
+      }
+      return readers.every(({ count }) => count === end);
+    });
+    for (const { merge: merged } of readers) {
+      merged.close();
+      expect(merged.subscription.isClosed).toBe(false);
+    }
+  });
+
+  it('fails if the archive refuses the replay, and can be closed then', async () => {
+    const refused = merge(await subscribe(), { startPosition: 31 });
+    await expect(
+      stage.until(() => {
+        refused.doWork();
+        return false;
+      }),
+    ).rejects.toMatchObject({ code: 'ARCHIVE' });
+    expect(refused.hasFailed).toBe(true);
+    refused.close();
+    refused.close();
+    expect(refused.doWork()).toBe(0);
+  });
+
+  it('fails if the archive replays too much already, and can be closed then', async () => {
+    await stage.settle(archive.aeron.addSubscription('aeron:ipc', REPLAY_STREAM_ID));
+    const { limitCounterId, ...fields } = replayFields(recordingId, 'aeron:ipc', REPLAY_STREAM_ID, {});
+    for (let i = 0; i < MERGE_COUNT; i++) {
+      await stage.settle(archive.request('ReplayRequest', fields));
+    }
+    const refused = merge(await subscribe());
+    await expect(
+      stage.until(() => {
+        refused.doWork();
+        return false;
+      }),
+    ).rejects.toMatchObject({ errorCode: 'MAX_REPLAYS' });
+    refused.close();
+    expect(refused.state).toBe('CLOSED');
+  });
+
+  it('can be closed at any time, and leaves no replay behind', async () => {
+    await stage.until(() => {
+      publish();
+      return published === 20;
+    });
+    let lastState = '';
+    for (let steps = 0; lastState !== 'MERGED'; steps += 1 + (steps >> 1)) {
+      const subscription = await subscribe();
+      const abandoned = merge(subscription);
+      for (let i = 0; i < steps; i++) {
+        abandoned.poll(() => undefined, 10);
+        await stage.tick();
+      }
+      lastState = abandoned.state;
+      abandoned.close();
+      subscription.close();
+    }
+    await stage.until(() => replayCount() === 0);
+  });
+
+  it('fails if it makes no progress', async () => {
+    const stuck = merge(await subscribe(), { replayDestination: 'aeron:udp?endpoint=localhost:20201' });
+    stage.killArchive();
+    await expect(
+      stage.until(() => {
+        stuck.doWork();
+        return false;
+      }),
+    ).rejects.toMatchObject({ code: expect.stringMatching(/TIMEOUT|ARCHIVE_DISCONNECTED/) });
+    stuck.close();
+  });
+
+  it('refuses channels with which it could not work', async () => {
+    const subscription = await subscribe();
+    expect(() => merge(subscription, { replayChannel: 'aeron:ipc' })).toThrow('needs UDP');
+    const automatic = await stage.settle(archive.aeron.addSubscription('aeron:udp?endpoint=localhost:0', 1));
+    expect(() => merge(automatic)).toThrow('control-mode=manual');
+  });
+});

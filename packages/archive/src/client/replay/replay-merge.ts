@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Replays a recording into a subscription and then continues with the live stream, without a gap. Both arrive in one
+ * image, because they have the same session and stream id.
+ *
+ * ```text
+ *   subscription (control-mode=manual) ◄─┬─ replay destination ◄── archive          removed at the end
+ *                                        └─ live destination   ◄── publisher        added when the replay is near it
+ * ```
+ */
+import type { FragmentHandler, Image, Subscription } from '@aeron/client';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
+import type { ArchiveRequest } from '../control/archive-request.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
+import { RecordedPosition } from '../control/recorded-position.ts';
+import { replayFields } from '../control/replay-params.ts';
+import { stopReplay } from './replay.ts';
+
+const DEFAULT_PROGRESS_TIMEOUT_MS = 5000;
+/** The live stream is added when the replay lags by at most this many bytes, or by at most a quarter of a term. */
+const LIVE_ADD_MAX_WINDOW = 32 * 1024 * 1024;
+/** Replay and live stream. */
+const MERGED_TRANSPORT_COUNT = 2;
+
+/** The recording to replay, and its live stream. */
+export interface ReplayMergeOptions {
+  /** Has `control-mode=manual` and no destinations. */
+  readonly subscription: Subscription;
+  readonly session: ArchiveSession;
+  /** Channel of the replay, with the `session-id` of the live stream. It gets the endpoint of `replayDestination`. */
+  readonly replayChannel: string;
+  /** The destination at which this client receives the replay, such as `aeron:udp?endpoint=localhost:0`. */
+  readonly replayDestination: string;
+  /** The destination at which this client receives the live stream. */
+  readonly liveDestination: string;
+  readonly recordingId: number;
+  /** First position to read. */
+  readonly startPosition: number;
+  /** Most bytes that the archive reads at once. By default its own setting. */
+  readonly fileIoMaxLength?: number | undefined;
+  /** The merge fails if it makes no progress for so long. Default 5000. */
+  readonly mergeProgressTimeoutMs?: number | undefined;
+}
+
+/**
+ * Replays a recording until it meets the live stream, and then continues with that.
+ *
+ * @source aeron-archive/ReplayMerge
+ */
+export class ReplayMerge {
+  readonly #options: ReplayMergeOptions;
+  readonly #state: StateMachine<MergeState>;
+  readonly #recorded: RecordedPosition;
+  readonly #progressTimeoutNs: number;
+  #progressDeadlineNs: number;
+  #hasProgressed = false;
+  #lastPosition = -1;
+  #replay: ArchiveRequest | undefined;
+  #replayError: AeronError | undefined;
+  #image: Image | undefined;
+  #isLiveAdded = false;
+  /** Whether both streams had arrived before the last request for the recorded position. */
+  #isLiveActive = false;
+
+  /** @throws AeronError INVALID_ARGUMENT for IPC, or a subscription without `control-mode=manual`. */
+  constructor(options: ReplayMergeOptions) {
+    checkChannels(options);
+    const { recordingId, session, mergeProgressTimeoutMs = DEFAULT_PROGRESS_TIMEOUT_MS } = options;
+    this.#options = options;
+    this.#state = new StateMachine<MergeState>(`merge-${recordingId}`, MERGE_STATES, 'RESOLVE_REPLAY_PORT');
+    this.#recorded = new RecordedPosition(session, recordingId);
+    this.#progressTimeoutNs = mergeProgressTimeoutMs * NS_PER_MS;
+    this.#progressDeadlineNs = session.config.platform.clock.nanoTime() + this.#progressTimeoutNs;
+    options.subscription.asyncAddDestination(options.replayDestination);
+  }
+
+  /** The current state. */
+  get state(): MergeState {
+    return this.#state.current;
+  }
+
+  /** Whether only the live stream is left. */
+  get isMerged(): boolean {
+    return this.state === 'MERGED';
+  }
+
+  /** Whether it cannot reach the live stream any more. Close it then. */
+  get hasFailed(): boolean {
+    return this.state === 'FAILED';
+  }
+
+  /** Whether the live stream has been added. */
+  get isLiveAdded(): boolean {
+    return this.#isLiveAdded;
+  }
+
+  /** The image of replay and live stream; undefined until it is there. */
+  get image(): Image | undefined {
+    return this.#image;
+  }
+
+  /** The subscription that receives replay and live stream. */
+  get subscription(): Subscription {
+    return this.#options.subscription;
+  }
+
+  /**
+   * Advances the merge, and delivers up to `fragmentLimit` fragments.
+   *
+   * @returns the number of fragments delivered.
+   * @throws as `doWork`.
+   */
+  poll(handler: FragmentHandler, fragmentLimit: number): number {
+    this.doWork();
+    return this.#image?.poll(handler, fragmentLimit) ?? 0;
+  }
+
+  /**
+   * Advances the merge.
+   *
+   * @returns the work count; 0 once it has ended.
+   * @throws AeronError when it fails: TIMEOUT without progress, ARCHIVE_DISCONNECTED, or what the archive says.
+   */
+  doWork(): number {
+    const stateBefore = this.state;
+    if (MERGE_STATES[stateBefore].length < 2) {
+      return 0;
+    }
+    const { session } = this.#options;
+    const nowNs = session.config.platform.clock.nanoTime();
+    try {
+      const workCount = session.poll();
+      this.#step(nowNs);
+      this.#checkProgress(nowNs);
+      return workCount + (this.state === stateBefore ? 0 : 1);
+    } catch (error) {
+      this.#state.transition('FAILED');
+      throw error;
+    }
+  }
+
+  /** Ends the merge without waiting. A merged subscription goes on with the live stream. Idempotent. */
+  close(): void {
+    if (this.state === 'CLOSED') {
+      return;
+    }
+    if (!this.isMerged) {
+      this.#endReplay();
+    }
+    this.#recorded.close();
+    this.#state.transition('CLOSED');
+  }
+
+  #step(nowNs: number): void {
+    if (this.#replayError !== undefined) {
+      throw this.#replayError;
+    }
+    switch (this.state) {
+      case 'RESOLVE_REPLAY_PORT':
+        if (this.#replayEndpoint !== undefined) {
+          this.#state.transition('GET_RECORDING_POSITION');
+        }
+        break;
+      case 'GET_RECORDING_POSITION':
+        if (this.#recorded.poll(nowNs)) {
+          this.#hasProgressed = true;
+          this.#startReplay();
+          this.#state.transition('REPLAY');
+        }
+        break;
+      case 'REPLAY':
+        if (this.#replay?.error !== undefined) {
+          throw this.#replay.error;
+        }
+        if (this.#replay?.isDone) {
+          this.#hasProgressed = true;
+          this.#state.transition('CATCHUP');
+        }
+        break;
+      case 'CATCHUP':
+        this.#catchUp();
+        break;
+      default:
+        if (this.#recorded.poll(nowNs)) {
+          this.#attemptLiveJoin();
+        }
+    }
+  }
+
+  /** Address to which the archive sends; undefined while a free port is being bound. */
+  get #replayEndpoint(): string | undefined {
+    const endpoint = ChannelUri.parse(this.#options.replayDestination).get('endpoint');
+    return endpoint?.endsWith(':0') ? this.subscription.resolvedEndpoint : endpoint;
+  }
+
+  #startReplay(): void {
+    const { session, recordingId, startPosition, replayChannel, fileIoMaxLength } = this.#options;
+    const uri = ChannelUri.parse(replayChannel);
+    uri.put('endpoint', this.#replayEndpoint ?? '');
+    // The end of the replay must not end the image that the live stream shares.
+    uri.put('linger', '0');
+    uri.put('eos', 'false');
+    const { limitCounterId, ...fields } = replayFields(recordingId, uri.toString(), this.subscription.streamId, {
+      position: startPosition,
+      fileIoMaxLength,
+    });
+    this.#replay = session.request('ReplayRequest', fields, {
+      onLaterError: (error) => {
+        this.#replayError = error;
+      },
+    });
+  }
+
+  #catchUp(): void {
+    this.#image ??= this.#findImage();
+    if (this.#image?.isClosed) {
+      throw new AeronError('AERON', `the image of the replay was lost: ${this.#facts}`);
+    }
+    if (this.#image === undefined || this.#image.position < this.#recorded.position) {
+      return;
+    }
+    if (this.#isLiveActive && this.#hasLiveTransport) {
+      this.#endReplay();
+      this.#state.transition('MERGED');
+    } else {
+      this.#isLiveActive = this.#isLiveAdded && this.#hasLiveTransport;
+      this.#state.transition('ATTEMPT_LIVE_JOIN'); // asks the archive
+    }
+  }
+
+  #findImage(): Image | undefined {
+    const sessionId = Number(BigInt.asIntN(32, this.#replay?.relevantIdExact ?? 0n));
+    const image = this.subscription.imageBySessionId(sessionId);
+    const { startPosition } = this.#options;
+    if (image !== undefined && image.joinPosition !== startPosition) {
+      throw new AeronError(
+        'AERON',
+        `unexpected join position of the image: joinPosition=${image.joinPosition} ${this.#facts}`,
+      );
+    }
+    return image;
+  }
+
+  /**
+   * Adds the live stream as soon as the image is near the end of the recording. Once both arrive, the replay is needed
+   * only up to the position that the recording has then: all that follows comes from the live stream.
+   */
+  #attemptLiveJoin(): void {
+    const image = this.#image;
+    const missingLength = image === undefined ? Number.POSITIVE_INFINITY : this.#recorded.position - image.position;
+    const addWindow = Math.min((image?.termBufferLength ?? 0) >> 2, LIVE_ADD_MAX_WINDOW);
+    if (!this.#isLiveAdded && missingLength <= addWindow) {
+      this.subscription.asyncAddDestination(this.#options.liveDestination);
+      this.#isLiveAdded = true;
+      this.#hasProgressed = true;
+    }
+    this.#state.transition('CATCHUP');
+  }
+
+  get #hasLiveTransport(): boolean {
+    return (this.#image?.activeTransportCount ?? 0) >= MERGED_TRANSPORT_COUNT;
+  }
+
+  #endReplay(): void {
+    if (!this.subscription.isClosed) {
+      this.subscription.asyncRemoveDestination(this.#options.replayDestination);
+    }
+    if (this.#replay !== undefined) {
+      stopReplay(this.#options.session, this.#replay);
+    }
+  }
+
+  #checkProgress(nowNs: number): void {
+    const position = this.#image?.position ?? -1;
+    if (this.#hasProgressed || position > this.#lastPosition) {
+      this.#hasProgressed = false;
+      this.#lastPosition = position;
+      this.#progressDeadlineNs = nowNs + this.#progressTimeoutNs;
+    } else if (nowNs >= this.#progressDeadlineNs) {
+      const timeoutMs = this.#progressTimeoutNs / NS_PER_MS;
+      throw new AeronError(
+        'TIMEOUT',
+        `the merge makes no progress: mergeProgressTimeoutMs=${timeoutMs} ${this.#facts}`,
+      );
+    }
+  }
+
+  get #facts(): string {
+    const { recordingId, startPosition } = this.#options;
+    return (
+      `state=${this.state} recordingId=${recordingId} startPosition=${startPosition} position=${this.#image?.position ?? -1} ` +
+      `recordedPosition=${this.#recorded.position} isLiveAdded=${this.#isLiveAdded} ` +
+      `activeTransportCount=${this.#image?.activeTransportCount ?? 0}`
+    );
+  }
+}
+
+function checkChannels(options: ReplayMergeOptions): void {
+  const { subscription, replayChannel, replayDestination, liveDestination } = options;
+  for (const channel of [subscription.channel, replayChannel, replayDestination, liveDestination]) {
+    if (!ChannelUri.parse(channel).isUdp) {
+      throw new AeronError('INVALID_ARGUMENT', `a merge needs UDP channels: channel=${channel}`);
+    }
+  }
+  if (ChannelUri.parse(subscription.channel).get('control-mode') !== 'manual') {
+    const problem = 'the subscription of a merge needs control-mode=manual';
+    throw new AeronError('INVALID_ARGUMENT', `${problem}: channel=${subscription.channel}`);
+  }
+}
+
+/**
+ * The states of a merge and what may follow each of them.
+ *
+ * @source aeron-archive/ReplayMerge
+ */
+const MERGE_STATES = {
+  /** The replay destination has a free port, which is not known yet. */
+  RESOLVE_REPLAY_PORT: ['GET_RECORDING_POSITION', 'FAILED', 'CLOSED'],
+  /** Asking for the recorded position. */
+  GET_RECORDING_POSITION: ['REPLAY', 'FAILED', 'CLOSED'],
+  /** Asking for the replay. */
+  REPLAY: ['CATCHUP', 'FAILED', 'CLOSED'],
+  /** Reading the replay up to the position that the recording had when it was last asked for. */
+  CATCHUP: ['ATTEMPT_LIVE_JOIN', 'MERGED', 'FAILED', 'CLOSED'],
+  /** Asking for the recorded position again, and adding or using the live stream if the replay is near it. */
+  ATTEMPT_LIVE_JOIN: ['CATCHUP', 'FAILED', 'CLOSED'],
+  /** Only the live stream is left. */
+  MERGED: ['CLOSED'],
+  FAILED: ['CLOSED'],
+  CLOSED: [],
+} as const satisfies Transitions<string>;
+
+/** Name of a state. */
+export type MergeState = keyof typeof MERGE_STATES;

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The labels and keys of an archive's counters, and the counters of its file I/O. */
+import { ARCHIVE_COUNTERS, type ArchiveCounterName, RECORDING_KEY } from '@aeron/codecs/internal';
+import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
+import { AtomicCounter, type CountersReader } from '@aeron/core/internal';
+
+// Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it,
+// since several archives may use one media driver.
+//
+// @source aeron-archive/ArchiveCounters, aeron-archive/RecordingPos, aeron-archive/ControlSessionCounter
+
+/** The arguments of `aeron.asyncAddCounter(typeId, { label, key })`. */
+export interface ArchiveCounterDetails {
+  readonly typeId: number;
+  readonly label: string;
+  readonly key: Uint8Array;
+}
+
+const INT64_LENGTH = 8;
+const MAX_SOURCE_IDENTITY_LENGTH = MAX_COUNTER_KEY_LENGTH - RECORDING_KEY.sourceIdentity - INT64_LENGTH;
+
+/** @param label replaces the label of the table, and contains it. */
+export function archiveCounter(
+  name: ArchiveCounterName,
+  archiveId: bigint,
+  label: string = ARCHIVE_COUNTERS[name].label,
+): ArchiveCounterDetails {
+  const key = AtomicBuffer.allocate(INT64_LENGTH);
+  key.putBigInt64(0, archiveId);
+  return { typeId: ARCHIVE_COUNTERS[name].typeId, label: labelOf(label, archiveId), key: key.bytes };
+}
+
+/** A recording while it is active. */
+export interface RecordingCounterFacts {
+  readonly recordingId: number;
+  readonly sessionId: number;
+  readonly streamId: number;
+  readonly strippedChannel: string;
+  readonly sourceIdentity: string;
+}
+
+/** The counter with the recorded position. */
+export function recordingCounter(facts: RecordingCounterFacts, archiveId: bigint): ArchiveCounterDetails {
+  const { recordingId, sessionId, streamId, strippedChannel } = facts;
+  const sourceIdentity = facts.sourceIdentity.slice(0, MAX_SOURCE_IDENTITY_LENGTH);
+  const archiveIdOffset = RECORDING_KEY.sourceIdentity + sourceIdentity.length;
+  const key = AtomicBuffer.allocate(archiveIdOffset + INT64_LENGTH);
+  key.putBigInt64(RECORDING_KEY.recordingId, BigInt(recordingId));
+  key.putInt32(RECORDING_KEY.sessionId, sessionId);
+  key.putInt32(RECORDING_KEY.sourceIdentityLength, sourceIdentity.length);
+  key.putAscii(RECORDING_KEY.sourceIdentity, sourceIdentity);
+  key.putBigInt64(archiveIdOffset, archiveId);
+  const { typeId, label } = ARCHIVE_COUNTERS.RECORDING_POSITION;
+  const text = `${label}: ${recordingId} ${sessionId} ${streamId} ${strippedChannel}`;
+  return { typeId, label: labelOf(text, archiveId), key: key.bytes };
+}
+
+/** The counter that shows a connected client. @param clientInfo the client's name and address. */
+export function controlSessionCounter(
+  controlSessionId: number,
+  clientInfo: string,
+  archiveId: bigint,
+): ArchiveCounterDetails {
+  const key = AtomicBuffer.allocate(2 * INT64_LENGTH);
+  key.putBigInt64(0, archiveId);
+  key.putBigInt64(INT64_LENGTH, BigInt(controlSessionId));
+  const { typeId, label } = ARCHIVE_COUNTERS.CONTROL_SESSION;
+  return { typeId, label: labelOf(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
+}
+
+/** Shortens the text, but never the id that follows it. */
+function labelOf(text: string, archiveId: bigint): string {
+  const suffix = ` - archiveId=${archiveId}`;
+  return text.slice(0, MAX_COUNTER_LABEL_LENGTH - suffix.length) + suffix;
+}
+
+// Shows in counters how much the recorder writes or the replayer reads, and how long that takes.
+
+/** Plain data: it goes to another thread. */
+export interface FileIoCounterIds {
+  readonly maxTime: number;
+  readonly totalBytes: number;
+  readonly totalTime: number;
+}
+
+/** Accumulates locally, to avoid three atomic stores per call. */
+export class FileIoCounters {
+  readonly #counters: Readonly<Record<keyof FileIoCounterIds, AtomicCounter>>;
+  #maxTimeNs = 0;
+  #totalBytes = 0;
+  #totalTimeNs = 0;
+  #hasChanged = false;
+
+  constructor({ valuesBuffer }: CountersReader, ids: FileIoCounterIds) {
+    this.#counters = {
+      maxTime: new AtomicCounter(valuesBuffer, ids.maxTime),
+      totalBytes: new AtomicCounter(valuesBuffer, ids.totalBytes),
+      totalTime: new AtomicCounter(valuesBuffer, ids.totalTime),
+    };
+  }
+
+  add(length: number, durationNs: number): void {
+    this.#maxTimeNs = Math.max(this.#maxTimeNs, durationNs);
+    this.#totalBytes += length;
+    this.#totalTimeNs += durationNs;
+    this.#hasChanged = true;
+  }
+
+  /** Makes the sums visible to others. */
+  publish(): void {
+    if (this.#hasChanged) {
+      this.#hasChanged = false;
+      this.#counters.maxTime.set(this.#maxTimeNs);
+      this.#counters.totalBytes.set(this.#totalBytes);
+      this.#counters.totalTime.set(this.#totalTimeNs);
+    }
+  }
+}

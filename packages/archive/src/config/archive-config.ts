@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * All settings of the archive: the groups together, the rules between settings, and the values that follow from others.
+ *
+ * @source aeron-archive/Archive.Context
+ */
+import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
+import {
+  type Files,
+  type Host,
+  joinSettings,
+  resolveSettings,
+  type SettingsConfig,
+  type SettingsOptions,
+  type SettingsRule,
+  type SettingsSources,
+} from '@aeron/core/internal';
+import { controlSettings } from './control-settings.ts';
+import { IDLE_STRATEGY_RULES } from './idle-strategies.ts';
+import { directorySettings, recordingSettings, retentionSettings } from './recording-settings.ts';
+import { threadSettings } from './thread-settings.ts';
+
+/** Every setting of the archive, in the order of the documentation. */
+export const archiveSettings = joinSettings(
+  directorySettings,
+  controlSettings,
+  recordingSettings,
+  retentionSettings,
+  threadSettings,
+);
+
+/**
+ * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * well.
+ */
+export type ArchiveSettingsOptions = SettingsOptions<typeof archiveSettings>;
+
+type Settings = SettingsConfig<typeof archiveSettings>;
+
+/** Settings that are unset in the table and follow from others. */
+interface Derived {
+  /** Absolute path. */
+  readonly markFileDirectoryName: string;
+  /** Absolute path. */
+  readonly aeronDirectoryName: string;
+  readonly fileSyncLevel: number;
+  /** The sync level of protected recordings. */
+  readonly protectedSyncLevel: number;
+  readonly catalogFileSyncLevel: number;
+  readonly replicationChannel: string;
+  readonly replicationResponseChannel: string;
+}
+
+/** Every setting, resolved and checked. */
+export type ArchiveConfig = Omit<Settings, keyof Derived> & Derived;
+
+const ANY_PORT_OF_THIS_MACHINE = 'aeron:udp?endpoint=localhost:0';
+const WILDCARD_HOST = /^(0\.0\.0\.0|\[::\]):/;
+
+const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
+  ['control channel', (c) => (c.controlChannelEnabled ? mediaProblem(c.controlChannel, 'udp') : undefined)],
+  ['local control channel', (c) => mediaProblem(c.localControlChannel, 'ipc')],
+  ['recording events channel', recordingEventsProblem],
+  ['catalog sync level', catalogSyncProblem],
+  ['retention streams', retentionStreamsProblem],
+  ...IDLE_STRATEGY_RULES,
+];
+
+/**
+ * Resolves the settings of an archive.
+ *
+ * @throws ConfigurationError with everything that is wrong.
+ */
+export function resolveArchiveConfig(
+  sources: SettingsSources<typeof archiveSettings>,
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
+): ArchiveConfig {
+  const settings = resolveSettings(archiveSettings, sources, ARCHIVE_RULES);
+  const archiveDirectoryName = files.canonical(settings.archiveDirectoryName);
+  const anyPort = anyPortOf(settings);
+  const { fileSyncLevel = Number(settings.protectRecordings) } = settings;
+  return Object.freeze({
+    ...settings,
+    archiveDirectoryName,
+    markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? archiveDirectoryName),
+    aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
+    fileSyncLevel,
+    protectedSyncLevel: settings.fileSyncLevel ?? 1,
+    catalogFileSyncLevel: settings.catalogFileSyncLevel ?? fileSyncLevel,
+    replicationChannel: settings.replicationChannel ?? anyPort,
+    replicationResponseChannel: settings.replicationResponseChannel ?? anyPort,
+  });
+}
+
+/** The channel at which other archives can reach this one: the host of the control channel, if it names one. */
+function anyPortOf({ controlChannelEnabled, controlChannel }: Settings): string {
+  const endpoint = controlChannelEnabled ? ChannelUri.parse(controlChannel).get('endpoint') : undefined;
+  const anyPort = ChannelUri.replacePortWithWildcard(endpoint);
+  return anyPort === undefined || WILDCARD_HOST.test(anyPort)
+    ? ANY_PORT_OF_THIS_MACHINE
+    : `aeron:udp?endpoint=${anyPort}`;
+}
+
+function mediaProblem(channel: string, media: 'udp' | 'ipc'): string | undefined {
+  const uri = parsed(channel);
+  if (typeof uri === 'string') {
+    return uri;
+  }
+  return uri.media === media && !uri.isSpy
+    ? undefined
+    : `expected a channel that begins with aeron:${media}: channel=${channel}`;
+}
+
+function recordingEventsProblem({ recordingEventsEnabled, recordingEventsChannel }: Settings): string | undefined {
+  if (!recordingEventsEnabled) {
+    return undefined;
+  }
+  if (recordingEventsChannel === undefined) {
+    return 'aeron.archive.recording.events.enabled=true needs aeron.archive.recording.events.channel';
+  }
+  const uri = parsed(recordingEventsChannel);
+  return typeof uri === 'string' ? uri : undefined;
+}
+
+/** @returns a description of the fault, if the channel can't be parsed. */
+function parsed(channel: string): ChannelUri | string {
+  try {
+    return ChannelUri.parse(channel);
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+/** A recording's catalog entry must never be older than its data on disk. */
+function catalogSyncProblem({ catalogFileSyncLevel, fileSyncLevel = 0 }: Settings): string | undefined {
+  return catalogFileSyncLevel === undefined || catalogFileSyncLevel >= fileSyncLevel
+    ? undefined
+    : `aeron.archive.catalog.file.sync.level=${catalogFileSyncLevel} must not be less than aeron.archive.file.sync.level=${fileSyncLevel}`;
+}
+
+function retentionStreamsProblem({ retentionStreamIds = [] }: Settings): string | undefined {
+  const wrong = retentionStreamIds.find((text) => !/^-?\d{1,10}$/.test(text));
+  return wrong === undefined ? undefined : `aeron.archive.retention.stream.ids has no stream id in ${wrong}`;
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Names of the archive's threads, as tools of the operating system and the reference's users know them. */
+import type { ArchiveConfig } from './archive-config.ts';
+
+const CONDUCTOR = { classic: 'archive-conductor', new: 'aeron-ar-cnd' } as const;
+const SHARED = { classic: 'archive-conductor', new: 'aeron-ar-shd' } as const;
+const AGENTS = {
+  recorder: { classic: 'archive-recorder', new: 'aeron-ar-rec' },
+  replayer: { classic: 'archive-replayer', new: 'aeron-ar-rep' },
+} as const;
+
+type ThreadConfig = Pick<ArchiveConfig, 'threadingMode' | 'threadNaming'>;
+
+/** Names the thread of the conductor. It runs the other agents as well except in DEDICATED mode. */
+export function conductorThreadName({ threadingMode, threadNaming }: ThreadConfig): string {
+  return (threadingMode === 'DEDICATED' ? CONDUCTOR : SHARED)[threadNaming];
+}
+
+export function agentThreadName(agent: keyof typeof AGENTS, { threadNaming }: ThreadConfig): string {
+  return AGENTS[agent][threadNaming];
+}

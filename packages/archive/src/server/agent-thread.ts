@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Starts recorder and replayer in threads of their own, for DEDICATED mode. */
+import { CncFile, cncFilePath } from '@aeron/codecs/internal';
+import { CountersReader, type ErrorHandler } from '@aeron/core';
+import {
+  type Platform,
+  type RingQueueMemory,
+  type RunningAgent,
+  runAgent,
+  type ThreadPlan,
+  threadPlatform,
+  WakeFile,
+} from '@aeron/core/internal';
+import type { ArchiveConfig } from '../config/archive-config.ts';
+import { threadIdleStrategy } from '../config/idle-strategies.ts';
+import { agentThreadName } from '../config/thread-names.ts';
+import { agentThreadModule } from './archive-setup.ts';
+import type { CycleCounterIds, ServerCounters } from './base/server-counters.ts';
+import { cycleTracker } from './base/server-counters.ts';
+import { type ArchiveQueueContents, createRecorder, createReplayer, threadQueues } from './conductor/archive-agents.ts';
+
+type ThreadName = 'recorder' | 'replayer';
+
+/** Plain data: it goes to another thread. */
+export interface AgentThreadData {
+  readonly thread: ThreadName;
+  readonly config: ArchiveConfig;
+  readonly queues: RingQueueMemory<ArchiveQueueContents>;
+  readonly cycles: ServerCounters['cycles'];
+  readonly fileIoCounterIds: ServerCounters['fileIo'];
+}
+
+/** Returns the plans in the order in which the threads are closed. */
+export function agentThreadPlans(
+  config: ArchiveConfig,
+  queues: RingQueueMemory<ArchiveQueueContents>,
+  { cycles, fileIo }: ServerCounters,
+): readonly ThreadPlan[] {
+  return (['recorder', 'replayer'] as const).map((thread) => {
+    const data = { thread, config, queues, cycles, fileIoCounterIds: fileIo };
+    return { name: agentThreadName(thread, config), module: agentThreadModule(), data };
+  });
+}
+
+/** Starts the agent of the calling thread. @throws AeronError if the files of the media driver can't be mapped. */
+export function startThreadAgent(data: AgentThreadData, ownPlatform: Platform, onError: ErrorHandler): RunningAgent {
+  const { thread, config, cycles, fileIoCounterIds } = data;
+  const platform = threadPlatform(ownPlatform);
+  const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
+  const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+  const common = { platform, counters, wakeFile: WakeFile.open(platform, config.aeronDirectoryName) };
+  const dependencies = {
+    ...common,
+    config,
+    fileIoCounterIds,
+    queues: threadQueues(data.queues, cycles, common),
+    tracker: cycleTracker(counters, cycles[thread] as CycleCounterIds, config[`${thread}CycleThresholdNs`]),
+    onError,
+  };
+  const agent = thread === 'recorder' ? createRecorder(dependencies, () => true) : createReplayer(dependencies);
+  const idleStrategy = threadIdleStrategy(thread, config, 'owner');
+  const running = runAgent({ agent, idleStrategy, errorHandler: onError }, platform, 'owner');
+  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
+  const unmap = (): void => {
+    common.wakeFile?.close();
+    cnc.close();
+  };
+  running.closed.then(unmap, unmap);
+  return running;
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Assembles an archive for the calling thread: all agents, or the conductor alone with recorder and replayer in threads
+ * of their own. Each step needs the ones before it, and a step that fails undoes them:
+ *
+ *     mark file ─▶ catalog and repairs ─▶ Aeron client ─▶ counters ─▶ control channels ─▶ other agents ─▶ conductor
+ */
+import { Aeron, type Subscription } from '@aeron/client';
+import { failClosed, peerWarner } from '@aeron/client/internal';
+import { archiveEvents, ChannelUri, findEvents, Ledger, ServedDirectory } from '@aeron/codecs/internal';
+import type { ErrorHandler } from '@aeron/core';
+import {
+  AgentOutbox,
+  type AgentQueues,
+  AgentThreads,
+  createRingQueueMemory,
+  INT32_MAX,
+  type MarkFile,
+  type Server,
+  ServerErrors,
+  startWithMarkFile,
+  ThreadLocalQueues,
+  toError,
+  updateMarkFileLink,
+  VERSION,
+} from '@aeron/core/internal';
+import type { ArchiveEvents } from '../common/archive-events.ts';
+import type { ArchiveConfig } from '../config/archive-config.ts';
+import { threadIdleStrategy } from '../config/idle-strategies.ts';
+import { ARCHIVE_FILES_VERSION } from '../storage/catalog-layout.ts';
+import { agentThreadPlans } from './agent-thread.ts';
+import type { ArchiveSetup } from './archive-setup.ts';
+import { MARK_LINK_NAME, markFileOptions, writeMarkFileHeader } from './base/archive-mark-file.ts';
+import type { ConductorDependencies } from './base/conductor-dependencies.ts';
+import { Durability } from './base/durability.ts';
+import { RecordingEvents } from './base/recording-events.ts';
+import { addServerCounters } from './base/server-counters.ts';
+import { Sessions } from './base/sessions.ts';
+import {
+  ARCHIVE_QUEUE_NAMES,
+  type ArchiveQueueContents,
+  createSharedAgent,
+  threadQueues,
+} from './conductor/archive-agents.ts';
+import { ArchiveConductor } from './conductor/archive-conductor.ts';
+import { ControlSessions } from './conductor/control-sessions.ts';
+import { hasRetention, Retention } from './conductor/retention.ts';
+import { Scrub } from './conductor/scrub.ts';
+import { createOperations } from './conductor/server-operations.ts';
+import { ArchiveIdCheck, checkEndpoints } from './conductor/start-checks.ts';
+import { type ArchiveStorage, hasOwnVersion, openStorage } from './open-storage.ts';
+
+export interface ArchiveServer extends Server {
+  readonly archiveId: bigint;
+}
+
+/** Resources of a running archive that must be closed, besides its agents. */
+interface Resources {
+  readonly markFile: MarkFile;
+  readonly errors: ServerErrors;
+  readonly events: ArchiveEvents;
+  readonly servedDirectory: ServedDirectory;
+  readonly storage: ArchiveStorage;
+  readonly aeron: Aeron;
+}
+
+/**
+ * Resolves when the archive can serve clients.
+ *
+ * @throws AeronError ACTIVE_MARK_FILE if another archive uses the directory; DRIVER_TIMEOUT without a media driver;
+ * REGISTRATION if that refuses the control channels; ARCHIVE if the directory has an incompatible version; or what the
+ * file system reports.
+ */
+export async function assembleArchiveServer(setup: ArchiveSetup): Promise<ArchiveServer> {
+  const { platform, config, hooks, signal } = setup;
+  platform.files.createDirectories(config.archiveDirectoryName);
+  platform.files.createDirectories(config.markFileDirectoryName);
+  return startWithMarkFile(
+    platform,
+    markFileOptions(config, { notice: hooks.notice, signal }, hasOwnVersion(platform.files, config)),
+    async (markFile) => {
+      updateMarkFileLink(
+        platform.files,
+        `${config.archiveDirectoryName}/${MARK_LINK_NAME}`,
+        config.archiveDirectoryName,
+        config.markFileDirectoryName,
+      );
+      const errors = new ServerErrors(markFile, platform.clock, hooks);
+      const events = findEvents(archiveEvents, platform);
+      const storage = openStorage(platform, config, { notice: hooks.notice, events });
+      try {
+        const aeron = await connectToDriver(setup, errors.onError);
+        const servedDirectory = new ServedDirectory(platform);
+        return await assemble(setup, { markFile, errors, events, servedDirectory, storage, aeron });
+      } catch (error) {
+        storage.catalog.close();
+        throw error;
+      }
+    },
+  );
+}
+
+async function assemble(setup: ArchiveSetup, resources: Resources): Promise<ArchiveServer> {
+  const { platform, config } = setup;
+  const { markFile, errors, events, servedDirectory, aeron } = resources;
+  const { onError } = errors;
+  try {
+    const archiveId = config.archiveId ?? BigInt(aeron.clientId);
+    const counters = await addServerCounters(aeron, archiveId, config);
+    errors.counter = counters.errors;
+    counters.repairedRecordings.set(resources.storage.repairCount);
+    const queueMemory = createRingQueueMemory<ArchiveQueueContents>(ARCHIVE_QUEUE_NAMES);
+    const isDedicated = config.threadingMode === 'DEDICATED';
+    const thread = { platform, wakeFile: aeron.waits.file, counters: aeron.countersReader };
+    const queues = isDedicated
+      ? threadQueues(queueMemory, counters.cycles, thread)
+      : new ThreadLocalQueues<ArchiveQueueContents>();
+    const recordingEvents = await addRecordingEvents(aeron, config);
+    const operations = createOperations(
+      newDependencies(setup, resources, { archiveId, counters, queues, recordingEvents }),
+    );
+    operations.dependencies.sessions.add(new Scrub(operations));
+    if (hasRetention(config)) {
+      operations.dependencies.sessions.add(new Retention(operations, setup.hooks.notice));
+    }
+    const subscriptions = await addControlSubscriptions(aeron, config);
+    const controlSessions = new ControlSessions(operations, subscriptions);
+    checkEndpoints(operations.dependencies, setup.hooks.notice);
+    operations.dependencies.sessions.add(new ArchiveIdCheck(operations.dependencies));
+    const conductor = new ArchiveConductor(operations, controlSessions, queues, setup.threadUse);
+    const threads = isDedicated
+      ? await AgentThreads.start(platform, agentThreadPlans(config, queueMemory, counters), onError)
+      : undefined;
+    writeMarkFileHeader(markFile, config, archiveId);
+    markFile.signalReady(ARCHIVE_FILES_VERSION, platform.clock.epochMs());
+    servedDirectory.open(config.archiveDirectoryName);
+    if (events.isAnyOn) {
+      events.log('START', { version: VERSION });
+    }
+    const agentDependencies = {
+      ...thread,
+      config,
+      fileIoCounterIds: counters.fileIo,
+      queues,
+      onError,
+    };
+    return {
+      archiveId,
+      agent: isDedicated ? conductor : createSharedAgent(agentDependencies, conductor),
+      idleStrategy: threadIdleStrategy('conductor', config, setup.threadUse),
+      threads,
+      onError,
+      close: () => release(resources),
+    };
+  } catch (error) {
+    await aeron.close();
+    throw error;
+  }
+}
+
+type NewDependencies = Pick<ConductorDependencies, 'archiveId' | 'counters' | 'recordingEvents'> & {
+  readonly queues: AgentQueues<ArchiveQueueContents>;
+};
+
+function newDependencies(
+  { platform, config, authenticator, authorisationService }: ArchiveSetup,
+  { markFile, errors, events, storage, aeron }: Resources,
+  { archiveId, counters, queues, recordingEvents }: NewDependencies,
+): ConductorDependencies {
+  const { onError } = errors;
+  const sessions = new Sessions(onError);
+  if (recordingEvents !== undefined) {
+    sessions.add(recordingEvents);
+  }
+  let nextSessionId = platform.host.randomInt32() & INT32_MAX;
+  const recorder = new AgentOutbox(queues.proxy('to-recorder'));
+  return Object.freeze({
+    config,
+    platform,
+    archiveId,
+    aeron,
+    counters,
+    markFile,
+    catalog: storage.catalog,
+    pendingChanges: storage.pendingChanges,
+    store: storage.store,
+    nameWeakSettings: storage.nameWeakSettings,
+    durability: new Durability({ ...storage, recorder }),
+    recorder,
+    replayer: new AgentOutbox(queues.proxy('to-replayer')),
+    authenticator,
+    authorisationService: failClosed(authorisationService, onError),
+    sessions,
+    recordingEvents,
+    events,
+    nextSessionId: () => nextSessionId++,
+    onError,
+    warn: peerWarner(new Ledger('ARCHIVE_WARNINGS', counters.limits.ARCHIVE_WARNINGS), platform.clock, onError),
+  });
+}
+
+/** The mark file goes last: from then on another archive may use the directory. */
+function release({ markFile, errors, servedDirectory, storage, aeron }: Resources): void {
+  servedDirectory.close();
+  try {
+    storage.catalog.close();
+  } catch (error) {
+    errors.onError(toError(error)); // the next start repairs what did not reach the disk
+  }
+  void aeron.close();
+  errors.close();
+  markFile.close();
+}
+
+// The archive as a client of its media driver.
+
+/**
+ * Waits for the driver, if it is not there yet. The conductor invokes the client.
+ *
+ * @throws AeronError DRIVER_TIMEOUT.
+ */
+function connectToDriver(
+  { platform, config, driverAgentInvoker, signal }: ArchiveSetup,
+  errorHandler: ErrorHandler,
+): Promise<Aeron> {
+  const { aeronDirectoryName, archiveId, driverTimeoutMs } = config;
+  return Aeron.connect({
+    platform,
+    aeronDirectoryName,
+    driverTimeoutMs,
+    clientName: archiveId === undefined ? 'archive' : `archive archiveId=${archiveId}`,
+    useConductorAgentInvoker: true,
+    errorHandler,
+    subscriberErrorHandler: (error) => {
+      throw error;
+    },
+    ...(driverAgentInvoker === undefined ? {} : { driverAgentInvoker }),
+    ...(signal === undefined ? {} : { signal }),
+  });
+}
+
+/**
+ * Adds the subscriptions for the requests of clients.
+ *
+ * @param unavailableImageHandler told when a client has gone.
+ * @throws RegistrationError if the driver refuses a channel.
+ */
+function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<readonly Subscription[]> {
+  const subscriptions = [aeron.addSubscription(config.localControlChannel, config.localControlStreamId)];
+  if (config.controlChannelEnabled) {
+    const uri = ChannelUri.parse(config.controlChannel);
+    uri.put('sparse', String(config.controlTermBufferSparse));
+    subscriptions.push(aeron.addSubscription(uri.toString(), config.controlStreamId));
+  }
+  return Promise.all(subscriptions);
+}
+
+/**
+ * @returns undefined unless recording events are enabled.
+ * @throws RegistrationError if the driver refuses the channel.
+ */
+async function addRecordingEvents(aeron: Aeron, config: ArchiveConfig): Promise<RecordingEvents | undefined> {
+  const { recordingEventsEnabled, recordingEventsChannel, recordingEventsStreamId } = config;
+  if (!recordingEventsEnabled || recordingEventsChannel === undefined) {
+    return undefined;
+  }
+  return new RecordingEvents(await aeron.addExclusivePublication(recordingEventsChannel, recordingEventsStreamId));
+}

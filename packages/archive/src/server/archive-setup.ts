@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Everything that is needed to assemble an archive, in whichever thread it runs. */
+import {
+  ALLOW_ALL,
+  ALLOW_ALL_AUTHENTICATOR,
+  type Authenticator,
+  type AuthorisationService,
+  type ClientDependencies,
+  DENY_ALL,
+} from '@aeron/client';
+import type { ErrorHandler } from '@aeron/core';
+import { createConfigured, type Platform, type ThreadUse, threadModule } from '@aeron/core/internal';
+import type { ArchiveConfig } from '../config/archive-config.ts';
+
+/** Callbacks to the application that launched the archive. */
+export interface ArchiveHooks {
+  /** Called for every error, after it was logged. */
+  readonly onError: ErrorHandler;
+  /** Receives notices for the operator. */
+  readonly notice: (text: string) => void;
+}
+
+/** Code that decides about clients. */
+export interface ArchiveSecurity {
+  readonly authenticator: Authenticator;
+  readonly authorisationService: AuthorisationService;
+}
+
+export interface ArchiveSetup extends ArchiveSecurity {
+  readonly platform: Platform;
+  readonly config: ArchiveConfig;
+  /** The way in which the conductor shares its thread. Left out in INVOKER mode. */
+  readonly threadUse?: ThreadUse;
+  readonly hooks: ArchiveHooks;
+  /** The invoker of a media driver that runs in the same thread and only when it is invoked. */
+  readonly driverAgentInvoker: ClientDependencies['driverAgentInvoker'];
+  /** Ends the start. */
+  readonly signal: AbortSignal | undefined;
+}
+
+// Finds the authenticator and the authorisation service that the settings name. Each thread loads modules for itself.
+
+/** The names of the reference are accepted too. */
+const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
+  ['io.aeron.security.DefaultAuthenticatorSupplier', ALLOW_ALL_AUTHENTICATOR],
+]);
+const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Map([
+  ['ALLOW_ALL', ALLOW_ALL],
+  ['DENY_ALL', DENY_ALL],
+]);
+
+/** @throws ConfigurationError if a module can't be loaded, or does not export what it should. */
+export async function loadSecurity(config: ArchiveConfig): Promise<ArchiveSecurity> {
+  const { authenticatorSupplier, authorisationServiceSupplier } = config;
+  return {
+    authenticator:
+      AUTHENTICATORS.get(authenticatorSupplier) ??
+      (await createConfigured('aeron.archive.authenticator.supplier', authenticatorSupplier, 'createAuthenticator')),
+    authorisationService:
+      AUTHORISATION_SERVICES.get(authorisationServiceSupplier) ??
+      (await createConfigured(
+        'aeron.archive.authorisation.service.supplier',
+        authorisationServiceSupplier,
+        'createAuthorisationService',
+      )),
+  };
+}
+
+// Locates the modules of the archive's threads.
+
+/** URL of the module for the thread that runs the archive. */
+export function archiveThreadModule(): string {
+  return threadModule('archive-thread', '../bin', import.meta.url);
+}
+
+/** URL of the module for a thread that runs the recorder or the replayer. */
+export function agentThreadModule(): string {
+  return threadModule('archive-agent-thread', '../bin', import.meta.url);
+}

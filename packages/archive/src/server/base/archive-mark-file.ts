@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The mark file of an archive: keeps other archives out of the directory, tells tools how to reach this one, and holds
+ * its error log.
+ *
+ * @source aeron-archive/ArchiveMarkFile
+ */
+
+import {
+  ARCHIVE_MARK_SCHEMA,
+  MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
+  MARK_FILE_HEADER_PID_OFFSET,
+  MARK_FILE_HEADER_START_TIMESTAMP_OFFSET,
+  MARK_FILE_HEADER_VERSION_OFFSET,
+  MarkFileHeaderFlyweight,
+} from '@aeron/codecs/archive';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core';
+import type { MarkFile, MarkFileLayout, MarkFileOptions } from '@aeron/core/internal';
+import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveConfig } from '../../config/archive-config.ts';
+import { ARCHIVE_FILES_VERSION } from '../../storage/catalog-layout.ts';
+
+export const MARK_FILE_NAME = 'archive-mark.dat';
+/** File in the archive directory that names the directory of the mark file, if that is another one. */
+export const MARK_LINK_NAME = 'archive-mark.lnk';
+
+/** Bytes before the error log. */
+const HEADER_LENGTH = 8192;
+const PAGE_LENGTH = 4096;
+/** The mark follows all fields of the reference. */
+const LOCK_MARK_OFFSET = 120;
+
+/** Releases before 1.48 of the reference have no message header. */
+const OLD_LAYOUT = layoutFrom(0);
+export const MARK_FILE_LAYOUT: MarkFileLayout = layoutFrom(ARCHIVE_MARK_SCHEMA.header.length);
+
+type Notices = Pick<MarkFileOptions, 'notice' | 'signal'>;
+
+/** @param isOwnVersion whether other files show that the directory has our version. Then another one here is damage. */
+export function markFileOptions(config: ArchiveConfig, notices: Notices, isOwnVersion = false): MarkFileOptions {
+  const { markFileDirectoryName, errorBufferLength } = config;
+  return {
+    ...notices,
+    path: `${markFileDirectoryName}/${MARK_FILE_NAME}`,
+    pathPrefix: `${markFileDirectoryName}/archive`,
+    layout: MARK_FILE_LAYOUT,
+    length: Math.ceil((HEADER_LENGTH + errorBufferLength) / PAGE_LENGTH) * PAGE_LENGTH,
+    writeMessageHeader: (buffer) => void new MarkFileHeaderFlyweight().wrapAndApplyHeader(buffer, 0),
+    checkExisting: (buffer) => checkExisting(buffer, isOwnVersion),
+  };
+}
+
+/** Writes the fields that tools and clients read. */
+export function writeMarkFileHeader({ buffer }: MarkFile, config: ArchiveConfig, archiveId: bigint): void {
+  const header = new MarkFileHeaderFlyweight().wrap(buffer, 0);
+  header.controlStreamId = config.controlStreamId;
+  header.localControlStreamId = config.localControlStreamId;
+  header.eventsStreamId = config.recordingEventsStreamId;
+  header.headerLength = HEADER_LENGTH;
+  header.errorBufferLength = config.errorBufferLength;
+  header.archiveId = archiveId;
+  header.controlChannel = config.controlChannelEnabled ? config.controlChannel : '';
+  header.localControlChannel = config.localControlChannel;
+  header.eventsChannel = config.recordingEventsChannel ?? '';
+  header.aeronDirectory = config.aeronDirectoryName;
+}
+
+function layoutFrom(offset: number): MarkFileLayout {
+  return {
+    version: offset + MARK_FILE_HEADER_VERSION_OFFSET,
+    activityTimestamp: offset + MARK_FILE_HEADER_ACTIVITY_TIMESTAMP_OFFSET,
+    startTimestamp: offset + MARK_FILE_HEADER_START_TIMESTAMP_OFFSET,
+    pid: offset + MARK_FILE_HEADER_PID_OFFSET,
+    lockMark: offset + LOCK_MARK_OFFSET,
+    errorLog: HEADER_LENGTH,
+  };
+}
+
+/** The layout of a mark file that an archive of any version has written. */
+export function existingLayout(buffer: AtomicBuffer): MarkFileLayout {
+  return buffer.getUint16(SCHEMA_ID_OFFSET) === ARCHIVE_MARK_SCHEMA.id ? MARK_FILE_LAYOUT : OLD_LAYOUT;
+}
+
+/** @throws ArchiveError if the directory needs another version. @returns the layout if it is the old one. */
+function checkExisting(buffer: AtomicBuffer, isOwnVersion: boolean): MarkFileLayout | undefined {
+  const layout = existingLayout(buffer);
+  const version = buffer.getInt32(layout.version);
+  if (!isOwnVersion && version !== 0 && majorVersion(version) !== majorVersion(ARCHIVE_FILES_VERSION)) {
+    const versions = `version=${formatVersion(version)} expected=${formatVersion(ARCHIVE_FILES_VERSION)}`;
+    throw new ArchiveError(
+      'GENERIC',
+      `archive directory has an incompatible version: ${versions}: convert an older one by archive-tool <directory> migrate`,
+    );
+  }
+  return layout === MARK_FILE_LAYOUT ? undefined : OLD_LAYOUT;
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Services that all parts of the archive's conductor share. Created once, when the archive starts. */
+
+import type { Aeron, Authenticator, AuthorisationService } from '@aeron/client';
+import type { PeerWarner } from '@aeron/client/internal';
+import type { ErrorHandler } from '@aeron/core';
+import type { AgentOutbox, MarkFile, Platform } from '@aeron/core/internal';
+import type { ArchiveEvents } from '../../common/archive-events.ts';
+import type { ArchiveConfig } from '../../config/archive-config.ts';
+import type { RecorderCommand } from '../../recorder/recorder-commands.ts';
+import type { ReplayerCommand } from '../../replayer/replayer-commands.ts';
+import type { Catalog } from '../../storage/catalog.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
+import type { Durability } from './durability.ts';
+import type { PendingChanges } from './pending-changes.ts';
+import type { RecordingEvents } from './recording-events.ts';
+import type { ServerCounters } from './server-counters.ts';
+import type { Sessions } from './sessions.ts';
+
+export interface ConductorDependencies {
+  readonly config: ArchiveConfig;
+  readonly platform: Platform;
+  readonly archiveId: bigint;
+  /** Invoked by the conductor. */
+  readonly aeron: Aeron;
+  readonly counters: ServerCounters;
+  readonly markFile: MarkFile;
+  readonly catalog: Catalog;
+  readonly store: SegmentStore;
+  readonly durability: Durability;
+  /** Tells the operator once which explicit settings weaken protected recordings. */
+  readonly nameWeakSettings: () => void;
+  readonly pendingChanges: PendingChanges;
+  readonly recorder: AgentOutbox<RecorderCommand>;
+  readonly replayer: AgentOutbox<ReplayerCommand>;
+  readonly authenticator: Authenticator;
+  readonly authorisationService: AuthorisationService;
+  readonly sessions: Sessions;
+  /** Undefined unless recording events are enabled. */
+  readonly recordingEvents: RecordingEvents | undefined;
+  readonly events: ArchiveEvents;
+  /** Ids of control sessions and replications. */
+  readonly nextSessionId: () => number;
+  /** Receives errors that can't be reported to a client, and those that operators must know about. */
+  readonly onError: ErrorHandler;
+  /** The same for errors that a client can cause at will. */
+  readonly warn: PeerWarner;
+}

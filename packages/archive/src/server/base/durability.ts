@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The conductor's knowledge of what survives a power failure. The recorder does the syncs. */
+
+import type { AgentOutbox } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { RecorderCommand, RecordingDurableReply, SyncedRecording } from '../../recorder/recorder-commands.ts';
+import type { Catalog } from '../../storage/catalog.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { findIntactEnd } from '../../storage/recording-end.ts';
+import { FAILED_SYNC_BOOT } from '../../storage/recovery-mark.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
+import { verifyFrames } from '../../storage/verify-frames.ts';
+
+interface DurabilityDependencies {
+  readonly catalog: Catalog;
+  readonly recorder: AgentOutbox<RecorderCommand>;
+  readonly store: SegmentStore;
+}
+
+export class Durability {
+  readonly #dependencies: DurabilityDependencies;
+  /** See `SyncedRecording`; by recording id. */
+  readonly #revisions = new Map<number, number>();
+  /** Recordings whose sync has failed. Another one could succeed although the operating system has dropped the data. */
+  readonly #failed = new Set<number>();
+  /** The last answers. They hold while a change of the catalog entry is not durable yet. */
+  readonly #confirmed = new Map<number, number>();
+
+  constructor(dependencies: DurabilityDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Returns the state that the recorder needs. */
+  describe({ recordingId, startPosition, segmentFileLength, termBufferLength }: RecordingDescriptor): SyncedRecording {
+    const durablePosition = this.#dependencies.catalog.durablePosition(recordingId);
+    return {
+      recordingId,
+      startPosition,
+      segmentFileLength,
+      termBufferLength,
+      durablePosition,
+      revision: this.revisionOf(recordingId),
+    };
+  }
+
+  revisionOf(recordingId: number): number {
+    return this.#revisions.get(recordingId) ?? 0;
+  }
+
+  /** Starts a sync of the data up to this position, unless it is durable. */
+  request(recording: RecordingDescriptor, position: number): void {
+    const synced = this.describe(recording);
+    if (synced.durablePosition < position && !this.#failed.has(recording.recordingId)) {
+      this.#dependencies.recorder.send({ type: 'syncRecording', ...synced, position });
+    }
+  }
+
+  /**
+   * Returns the position up to which data and catalog entry are durable. It starts the sync of the entry.
+   *
+   * @throws ArchiveError if the wanted position can't become durable.
+   */
+  poll(recording: RecordingDescriptor, wantedPosition: number): number {
+    const { catalog } = this.#dependencies;
+    const { recordingId } = recording;
+    const position = catalog.durablePosition(recordingId);
+    if (position < wantedPosition && this.#failed.has(recordingId)) {
+      const facts = `recordingId=${recordingId} durablePosition=${position}`;
+      throw new ArchiveError('GENERIC', `a sync has failed, so the rest of the recording is not durable: ${facts}`);
+    }
+    if (catalog.pollDurable(recordingId)) {
+      this.#confirmed.set(recordingId, position);
+    }
+    return this.lastAnswer(recording);
+  }
+
+  /** The position that `poll` has last returned. */
+  lastAnswer({ recordingId, startPosition }: RecordingDescriptor): number {
+    return Math.max(startPosition, this.#confirmed.get(recordingId) ?? 0);
+  }
+
+  onDurable({ recordingId, position, revision }: RecordingDurableReply): void {
+    const { catalog } = this.#dependencies;
+    if (revision === this.revisionOf(recordingId) && !this.#failed.has(recordingId)) {
+      catalog.setDurablePosition(recordingId, Math.max(position, catalog.durablePosition(recordingId)));
+      catalog.pollDurable(recordingId);
+    }
+  }
+
+  /** The catalog remembers it for the next start. */
+  onSyncFailed(recordingId: number): void {
+    const { catalog } = this.#dependencies;
+    this.#failed.add(recordingId);
+    catalog.setDurablePosition(recordingId, catalog.durablePosition(recordingId), FAILED_SYNC_BOOT);
+  }
+
+  /** The recording was truncated. Other data may be written at the removed positions. */
+  onCut(recordingId: number): void {
+    this.#revisions.set(recordingId, this.revisionOf(recordingId) + 1);
+    this.#confirmed.delete(recordingId);
+  }
+
+  onPurged(recordingId: number): void {
+    this.#revisions.delete(recordingId);
+    this.#confirmed.delete(recordingId);
+    this.#failed.delete(recordingId);
+  }
+
+  /** Nothing is appended to data that may never reach the disk. @throws as `makeDurable`. */
+  prepareExtension(recording: RecordingDescriptor): void {
+    if (this.#failed.has(recording.recordingId)) {
+      this.makeDurable(recording);
+      this.#dependencies.store.removeFollowing(recording, recording.stopPosition);
+    }
+  }
+
+  /**
+   * Checks the unsynced end of a stopped recording, writes it again, and blocks until it is on the disk.
+   *
+   * @throws ArchiveError if a part of it is gone; or what the file system reports.
+   */
+  makeDurable(recording: RecordingDescriptor): void {
+    const { catalog, store } = this.#dependencies;
+    const { recordingId, stopPosition } = recording;
+    const from = catalog.durablePosition(recordingId);
+    const position = from < stopPosition ? this.#intactEnd(recording, from) : stopPosition;
+    if (position < stopPosition) {
+      throw new ArchiveError(
+        'GENERIC',
+        `unsynced data is lost, truncate the recording: recordingId=${recordingId} position=${position}`,
+      );
+    }
+    this.#failed.add(recordingId); // in case the next line throws
+    store.rewrite(recording, from, stopPosition);
+    catalog.setDurablePosition(recordingId, stopPosition);
+    this.#failed.delete(recordingId);
+  }
+
+  #intactEnd(recording: RecordingDescriptor, from: number): number {
+    const { catalog, store } = this.#dependencies;
+    const commitRecord = catalog.commitRecords.get(recording.recordingId);
+    return commitRecord === undefined
+      ? findIntactEnd(store, recording, from, true).position
+      : verifyFrames(store, recording, commitRecord.spans, from, recording.stopPosition).position;
+  }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+import { archiveEvents, findEvents } from '@aeron/codecs/internal';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { resolveArchiveConfig } from '../../config/archive-config.ts';
+import type { NewRecording } from '../../storage/recording-descriptor.ts';
+import { segmentFileName } from '../../storage/segment-files.ts';
+import { openStorage } from '../open-storage.ts';
+import { applyMigration, planMigration, undoMigration } from './migration.ts';
+
+const HOST = 'archive-host';
+const DIRECTORY = '/data/archive';
+const SEGMENT_LENGTH = 64 * 1024;
+const NS_PER_S = 1e9;
+const FACTS = {
+  startTimestamp: 1,
+  stopTimestamp: 2,
+  initialTermId: 7,
+  segmentFileLength: SEGMENT_LENGTH,
+  termBufferLength: SEGMENT_LENGTH,
+  mtuLength: 1408,
+  sessionId: 1,
+  streamId: 1,
+  strippedChannel: 'aeron:ipc',
+  originalChannel: 'aeron:ipc',
+  sourceIdentity: 'aeron:ipc',
+} satisfies Partial<NewRecording>;
+
+/** A process of an archive, on the same disk as the ones before. */
+function start(world: SimulatedWorld) {
+  world.host(HOST).disk.faults.clear();
+  const platform = world.platform(HOST);
+  platform.files.createDirectories(DIRECTORY);
+  const notices: string[] = [];
+  const config = resolveArchiveConfig({ options: { archiveDirectoryName: DIRECTORY } }, platform);
+  const events = findEvents(archiveEvents, platform);
+  const storage = openStorage(platform, config, { notice: (text) => notices.push(text), events });
+  return { ...storage, files: platform.files, notices };
+}
+
+/** Two recordings: segments 0 and 1, and segment 2. */
+function record({ catalog, files }: ReturnType<typeof start>) {
+  const source = catalog.add({ ...FACTS, startPosition: 0, stopPosition: 2 * SEGMENT_LENGTH });
+  const destination = catalog.add({
+    ...FACTS,
+    startPosition: 2 * SEGMENT_LENGTH,
+    stopPosition: 3 * SEGMENT_LENGTH,
+  });
+  [source, source, destination].forEach(({ recordingId }, index) => {
+    files.write(`${DIRECTORY}/${segmentFileName(recordingId, index * SEGMENT_LENGTH)}`, new Uint8Array([index]));
+  });
+  return { source, destination };
+}
+
+describe('a migration of segments', () => {
+  it.each(['killed', 'undone'])(
+    'that is %s after any call to the file system leaves every segment where its recording says',
+    (how) => {
+      let isComplete = false;
+      for (let calls = 0; !isComplete; calls++) {
+        const world = new SimulatedWorld(calls);
+        const first = start(world);
+        const { source, destination } = record(first);
+        const migration = planMigration(source, destination);
+        const { faults } = world.host(HOST).disk;
+        faults.failNext({ after: calls, count: how === 'killed' ? Number.MAX_SAFE_INTEGER : 1 }, 'EIO');
+        try {
+          first.pendingChanges.add(migration);
+          applyMigration(migration, first);
+          isComplete = true;
+        } catch {
+          if (how === 'undone') {
+            undoMigration(migration, first);
+            first.pendingChanges.remove(migration);
+          }
+        }
+        world.step(NS_PER_S);
+        const { catalog, files } = start(world);
+        for (const { recordingId, startPosition, stopPosition } of catalog.matching()) {
+          for (let base = startPosition; base < stopPosition; base += SEGMENT_LENGTH) {
+            const content = files.read(`${DIRECTORY}/${segmentFileName(recordingId, base)}`);
+            expect(content).toEqual(new Uint8Array([base / SEGMENT_LENGTH]));
+          }
+        }
+        expect(files.list(DIRECTORY).filter((name) => name.endsWith('.rec'))).toHaveLength(3);
+        expect([...catalog.matching()].reduce((sum, each) => sum + each.stopPosition - each.startPosition, 0)).toBe(
+          3 * SEGMENT_LENGTH,
+        );
+      }
+    },
+  );
+
+  it('is not finished if another archive has changed the recordings since', () => {
+    const world = new SimulatedWorld(1);
+    const first = start(world);
+    const { source, destination } = record(first);
+    first.pendingChanges.add(planMigration(source, destination));
+    first.catalog.update(source.recordingId, { startPosition: SEGMENT_LENGTH });
+    const { catalog, notices } = start(world);
+    expect(notices).toEqual([expect.stringContaining('did not finish a migration of segments')]);
+    expect(catalog.find(destination.recordingId)).toMatchObject({ startPosition: 2 * SEGMENT_LENGTH });
+  });
+});

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Moves all segments of one recording to the start or the end of another one. */
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { Catalog } from '../../storage/catalog.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { segmentBasePosition, segmentFileName } from '../../storage/segment-files.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
+
+/** The start and the stop position of a recording. */
+export interface RecordingRange {
+  readonly startPosition: number;
+  readonly stopPosition: number;
+}
+
+/** Segment files to be renamed, and what that means for their recordings. */
+export interface PendingMigration {
+  readonly type: 'migrate';
+  /** Names in the archive directory. */
+  readonly renames: readonly (readonly [from: string, to: string])[];
+  readonly recordings: readonly {
+    readonly recordingId: number;
+    readonly before: RecordingRange;
+    readonly after: RecordingRange;
+  }[];
+}
+
+export interface MigrationDependencies {
+  readonly store: SegmentStore;
+  readonly catalog: Catalog;
+}
+
+/** Plans the renames. `checkMigration` has checked the recordings. */
+export function planMigration(source: RecordingDescriptor, destination: RecordingDescriptor): PendingMigration {
+  const { startPosition, stopPosition, segmentFileLength } = source;
+  const renames: [string, string][] = [];
+  for (let base = segmentBasePosition(source, startPosition); base < stopPosition; base += segmentFileLength) {
+    renames.push([segmentFileName(source.recordingId, base), segmentFileName(destination.recordingId, base)]);
+  }
+  const joined =
+    stopPosition === destination.startPosition
+      ? { startPosition, stopPosition: destination.stopPosition }
+      : { startPosition: destination.startPosition, stopPosition };
+  return {
+    type: 'migrate',
+    renames,
+    recordings: [
+      { recordingId: destination.recordingId, before: rangeOf(destination), after: joined },
+      {
+        recordingId: source.recordingId,
+        before: rangeOf(source),
+        after: { startPosition, stopPosition: startPosition },
+      },
+    ],
+  };
+}
+
+/** @throws ArchiveError unless every file can be moved. */
+export function checkFiles({ renames }: PendingMigration, { files, directory }: SegmentStore): void {
+  for (const [from, to] of renames) {
+    if (files.kind(`${directory}/${from}`) !== 'file') {
+      throw new ArchiveError('GENERIC', `missing src segment file ${directory}/${from}`);
+    }
+    if (files.kind(`${directory}/${to}`) !== 'none') {
+      throw new ArchiveError('GENERIC', `preexisting dst segment file ${directory}/${to}`);
+    }
+  }
+}
+
+/** Does what was planned, or the rest of it. */
+export function applyMigration(
+  { renames, recordings }: PendingMigration,
+  { store, catalog }: MigrationDependencies,
+): void {
+  const { files, directory } = store;
+  for (const [from, to] of renames) {
+    if (files.kind(`${directory}/${to}`) === 'none') {
+      files.rename(`${directory}/${from}`, `${directory}/${to}`);
+    }
+  }
+  files.syncDirectory(directory);
+  for (const { recordingId, after } of recordings) {
+    catalog.update(recordingId, after);
+  }
+}
+
+/** Moves the files back, after `applyMigration` has failed. */
+export function undoMigration(
+  { type, renames, recordings }: PendingMigration,
+  dependencies: MigrationDependencies,
+): void {
+  const undo = {
+    type,
+    renames: renames.map(([from, to]) => [to, from] as const),
+    recordings: recordings.map(({ recordingId, before, after }) => ({ recordingId, before: after, after: before })),
+  };
+  applyMigration(undo, dependencies);
+}
+
+/** Finishes a migration that a kill has interrupted. @returns a description of the action, for the operator. */
+export function finishMigration(migration: PendingMigration, dependencies: MigrationDependencies): string {
+  const ids = migration.recordings.map(({ recordingId }) => recordingId).join(', ');
+  const isExpected = migration.recordings.every(({ recordingId, before, after }) => {
+    const recording = dependencies.catalog.find(recordingId);
+    return recording !== undefined && (isSameRange(recording, before) || isSameRange(recording, after));
+  });
+  if (!isExpected) {
+    return `did not finish a migration of segments, since its recordings have changed: recordingIds=${ids}`;
+  }
+  applyMigration(migration, dependencies);
+  return `finished a migration of segments: recordingIds=${ids}`;
+}
+
+function isSameRange(recording: RecordingRange, { startPosition, stopPosition }: RecordingRange): boolean {
+  return recording.startPosition === startPosition && recording.stopPosition === stopPosition;
+}
+
+function rangeOf({ startPosition, stopPosition }: RecordingDescriptor): RecordingRange {
+  return { startPosition, stopPosition };
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+import { SourceLocation } from '@aeron/codecs/archive';
+import { RecordingEventsAdapter } from '../../client/recording/recording-events-adapter.ts';
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
+import { messagesFrom, publish, RECORDED_CHANNEL, recordStream } from '../../testing/recorded-streams.ts';
+
+const EVENTS_CHANNEL = 'aeron:ipc?term-length=64k';
+const EVENTS_STREAM_ID = 30;
+const STREAM_ID = 1000;
+
+type Event = readonly [kind: 'start' | 'progress' | 'stop', recordingId: number, position: number];
+
+/** Keeps every event that it is polled for. */
+async function subscribe(stage: ArchiveStage): Promise<{ readonly events: Event[]; poll(): number }> {
+  const subscription = await stage.settle(stage.connect().addSubscription(EVENTS_CHANNEL, EVENTS_STREAM_ID));
+  const events: Event[] = [];
+  const adapter = new RecordingEventsAdapter(
+    {
+      onStart: ({ recordingId, startPosition }) => events.push(['start', Number(recordingId), Number(startPosition)]),
+      onProgress: ({ recordingId, position }) => events.push(['progress', Number(recordingId), Number(position)]),
+      onStop: ({ recordingId, stopPosition }) => events.push(['stop', Number(recordingId), Number(stopPosition)]),
+    },
+    subscription,
+  );
+  await stage.until(() => !subscription.hasNoImages);
+  return { events, poll: () => adapter.poll() };
+}
+
+describe('recording events', () => {
+  const options = { recordingEventsEnabled: true, recordingEventsChannel: EVENTS_CHANNEL };
+
+  it('tell subscribers of each recording from start to stop', async () => {
+    const stage = await ArchiveStage.open(options);
+    const client = await RawArchiveClient.connect(stage);
+    const subscriber = await subscribe(stage);
+    const { recordingId, stopPosition } = await recordStream(stage, client);
+    await stage.until(() => subscriber.poll() === 0);
+    const { events } = subscriber;
+    expect(events.at(0)).toEqual(['start', recordingId, 0]);
+    expect(events.at(-1)).toEqual(['stop', recordingId, stopPosition]);
+    const progress = events.slice(1, -1).map(([kind, , position]) => [kind, position] as const);
+    expect(progress.length).toBeGreaterThan(0);
+    expect(progress).toEqual([...progress].sort(([, a], [, b]) => a - b));
+    expect(new Set(progress.map(([kind]) => kind))).toEqual(new Set(['progress']));
+  });
+
+  it('keep starts and stops for a subscriber that is slow, and hold up no recording', async () => {
+    const stage = await ArchiveStage.open(options);
+    const client = await RawArchiveClient.connect(stage);
+    const subscriber = await subscribe(stage);
+    // The events of a few recordings fill the log.
+    const channel = `${RECORDED_CHANNEL}|alias=${'x'.repeat(2000)}`;
+    const RECORDINGS = 40;
+    await client.ask('StartRecordingRequest2', {
+      streamId: STREAM_ID,
+      sourceLocation: SourceLocation.LOCAL,
+      channel,
+    });
+    for (let index = 0; index < RECORDINGS; index++) {
+      const publication = await stage.settle(client.aeron.addExclusivePublication(channel, STREAM_ID));
+      await publish(stage, publication, messagesFrom(index, 1));
+      publication.close();
+      client.poll();
+    }
+    while (subscriber.events.filter(([kind]) => kind === 'stop').length < RECORDINGS) {
+      await stage.until(() => subscriber.poll() > 0);
+    }
+    const ids = Array.from({ length: RECORDINGS }, (_, recordingId) => recordingId);
+    const idsOf = (wanted: Event[0]): number[] =>
+      subscriber.events
+        .filter(([kind]) => kind === wanted)
+        .map(([, recordingId]) => recordingId)
+        .sort((a, b) => a - b);
+    expect(idsOf('start')).toEqual(ids);
+    expect(idsOf('stop')).toEqual(ids);
+  });
+});

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Publishes the start, progress and stop of recordings on the events channel. While a subscriber is slow, starts and
+ * stops are queued. Progress events are dropped, because the next one has a newer position.
+ *
+ * @source aeron-archive/RecordingEventsProxy
+ */
+import type { ExclusivePublication, Image } from '@aeron/client';
+import {
+  RecordingProgressFlyweight,
+  RecordingStartedFlyweight,
+  RecordingStoppedFlyweight,
+} from '@aeron/codecs/archive';
+import { AtomicBuffer } from '@aeron/core';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import type { Session } from './sessions.ts';
+
+/** Room for three texts as long as a channel URI may be. */
+const BUFFER_LENGTH = 16 * 1024;
+/** A subscriber that reads nothing at all loses events beyond these. */
+const MAX_WAITING = 10_000;
+
+const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
+const startedEvent = new RecordingStartedFlyweight();
+const progressEvent = new RecordingProgressFlyweight();
+const stoppedEvent = new RecordingStoppedFlyweight();
+
+export class RecordingEvents implements Session {
+  readonly isDone = false;
+  readonly isDormant = true;
+  readonly #publication: ExclusivePublication;
+  readonly #waiting: Uint8Array[] = [];
+
+  constructor(publication: ExclusivePublication) {
+    this.#publication = publication;
+  }
+
+  started({ recordingId, streamId, originalChannel }: RecordingDescriptor, image: Image): void {
+    const { joinPosition: startPosition, sessionId, sourceIdentity } = image;
+    startedEvent
+      .wrapAndApplyHeader(buffer, 0)
+      .set({ recordingId, startPosition, sessionId, streamId, channel: originalChannel, sourceIdentity });
+    this.#send(startedEvent.encodedLength);
+  }
+
+  /** @returns whether subscribers were told, or there are none. */
+  progress(recordingId: number, startPosition: number, position: number): boolean {
+    progressEvent.wrapAndApplyHeader(buffer, 0).set({ recordingId, startPosition, position });
+    return this.#waiting.length === 0 && this.#offer(buffer, progressEvent.encodedLength);
+  }
+
+  stopped(recordingId: number, startPosition: number, stopPosition: number): void {
+    stoppedEvent.wrapAndApplyHeader(buffer, 0).set({ recordingId, startPosition, stopPosition });
+    this.#send(stoppedEvent.encodedLength);
+  }
+
+  doWork(): number {
+    let count = 0;
+    for (let next = this.#waiting[0]; next !== undefined && this.#offer(next, next.length); next = this.#waiting[0]) {
+      this.#waiting.shift();
+      count++;
+    }
+    return count;
+  }
+
+  close(): void {
+    this.#publication.close();
+  }
+
+  #send(length: number): void {
+    const isSent = this.#waiting.length === 0 && this.#offer(buffer, length);
+    if (!isSent && this.#waiting.length < MAX_WAITING) {
+      this.#waiting.push(buffer.subarray(0, length).slice());
+    }
+  }
+
+  /** @returns false if a subscriber has no room. */
+  #offer(message: AtomicBuffer | Uint8Array, length: number): boolean {
+    return !this.#publication.isConnected || this.#publication.offer(message, 0, length) > 0;
+  }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Counters with the state of the whole archive. They belong to its Aeron client, and are freed when that closes. */
+import type { Aeron, Counter } from '@aeron/client';
+import { addLimitCounters, type LimitCounters } from '@aeron/client/internal';
+import { ARCHIVE_COUNTERS, type ArchiveCounterName } from '@aeron/codecs/internal';
+import type { CountersReader } from '@aeron/core';
+import { AtomicCounter, assert, COMMIT, DutyCycleTracker, formatDurationNs, VERSION } from '@aeron/core/internal';
+import { type ArchiveCounterDetails, archiveCounter, type FileIoCounterIds } from '../../common/archive-counters.ts';
+import type { ArchiveConfig } from '../../config/archive-config.ts';
+import type { ArchiveThread } from '../../config/idle-strategies.ts';
+
+/** Ids of the counters with the duty cycles of one agent. */
+export interface CycleCounterIds {
+  readonly maxCycleTime: number;
+  readonly cycleTimeThresholdExceeded: number;
+}
+
+export interface ServerCounters {
+  readonly errors: Counter;
+  readonly limits: LimitCounters<'archive'>;
+  readonly controlSessions: Counter;
+  readonly recordingSessions: Counter;
+  readonly replaySessions: Counter;
+  readonly repairedRecordings: Counter;
+  readonly fileIo: Readonly<Record<'recorder' | 'replayer', FileIoCounterIds>>;
+  /** Recorder and replayer have counters of their own only if they have threads of their own. */
+  readonly cycles: {
+    readonly conductor: CycleCounterIds;
+    readonly recorder?: CycleCounterIds;
+    readonly replayer?: CycleCounterIds;
+  };
+}
+
+/** Adds all of them at once. */
+export async function addServerCounters(
+  aeron: Aeron,
+  archiveId: bigint,
+  config: ArchiveConfig,
+): Promise<ServerCounters> {
+  const add = (details: ArchiveCounterDetails): Promise<Counter> => aeron.addCounter(details.typeId, details);
+  const plain = (name: ArchiveCounterName): Promise<Counter> => add(archiveCounter(name, archiveId));
+  const cycles = async (agent: ArchiveThread): Promise<CycleCounterIds> => {
+    const [max, exceeded] = await Promise.all(cycleCounters(agent, archiveId, config).map(add));
+    return { maxCycleTime: idOf(max), cycleTimeThresholdExceeded: idOf(exceeded) };
+  };
+  const fileIo = async (kind: 'WRITE' | 'READ'): Promise<FileIoCounterIds> => {
+    const names = [`MAX_${kind}_TIME`, `TOTAL_${kind}_BYTES`, `TOTAL_${kind}_TIME`] as const;
+    const [maxTime, totalBytes, totalTime] = await Promise.all(names.map(plain));
+    return { maxTime: idOf(maxTime), totalBytes: idOf(totalBytes), totalTime: idOf(totalTime) };
+  };
+  const isDedicated = config.threadingMode === 'DEDICATED';
+  const errorDetails = archiveCounter('ERRORS', archiveId);
+  const [
+    errors,
+    controlSessions,
+    recordingSessions,
+    replaySessions,
+    repairedRecordings,
+    conductor,
+    recorder,
+    replayer,
+    writes,
+    reads,
+    limits,
+  ] = await Promise.all([
+    add({ ...errorDetails, label: `${errorDetails.label} version=${VERSION} commit=${COMMIT}` }),
+    plain('CONTROL_SESSIONS'),
+    plain('RECORDING_SESSIONS'),
+    plain('REPLAY_SESSIONS'),
+    plain('REPAIRED_RECORDINGS'),
+    cycles('conductor'),
+    isDedicated ? cycles('recorder') : undefined,
+    isDedicated ? cycles('replayer') : undefined,
+    fileIo('WRITE'),
+    fileIo('READ'),
+    addLimitCounters(aeron, 'archive', `archiveId=${archiveId}`),
+  ]);
+  return {
+    errors,
+    limits,
+    controlSessions,
+    recordingSessions,
+    replaySessions,
+    repairedRecordings,
+    fileIo: { recorder: writes, replayer: reads },
+    cycles: { conductor, ...(recorder && { recorder }), ...(replayer && { replayer }) },
+  };
+}
+
+function cycleCounters(
+  agent: ArchiveThread,
+  archiveId: bigint,
+  config: ArchiveConfig,
+): readonly ArchiveCounterDetails[] {
+  const { threadingMode } = config;
+  const { MAX_CYCLE_TIME, CYCLE_TIME_THRESHOLD_EXCEEDED } = ARCHIVE_COUNTERS;
+  const threshold = formatDurationNs(config[`${agent}CycleThresholdNs`]);
+  const exceeded = `archive-${agent} ${CYCLE_TIME_THRESHOLD_EXCEEDED.label}: threshold=${threshold} ${threadingMode}`;
+  return [
+    archiveCounter('MAX_CYCLE_TIME', archiveId, `archive-${agent} ${MAX_CYCLE_TIME.label}: ${threadingMode}`),
+    archiveCounter('CYCLE_TIME_THRESHOLD_EXCEEDED', archiveId, exceeded),
+  ];
+}
+
+function idOf(counter: Counter | undefined): number {
+  assert(counter !== undefined, 'counter was not added');
+  return counter.id;
+}
+
+/** Shows in counters how long the duty cycles of an agent take. */
+export function cycleTracker(
+  { valuesBuffer }: CountersReader,
+  { maxCycleTime, cycleTimeThresholdExceeded }: CycleCounterIds,
+  cycleTimeThresholdNs: number,
+): DutyCycleTracker {
+  return new DutyCycleTracker({
+    maxCycleTime: new AtomicCounter(valuesBuffer, maxCycleTime),
+    cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, cycleTimeThresholdExceeded),
+    cycleTimeThresholdNs,
+  });
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The agents beside the conductor, and the queues between them. They run in its thread or in threads of their own. */
+
+import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
+import {
+  AgentOutbox,
+  type AgentQueues,
+  announcedCounterTopic,
+  CompositeAgent,
+  type DutyCycleTracker,
+  NO_TOPIC,
+  type Platform,
+  type RingQueueMemory,
+  RingQueues,
+  Schedule,
+  type Topic,
+  type WakeFile,
+} from '@aeron/core/internal';
+import { FileIoCounters } from '../../common/archive-counters.ts';
+import type { ArchiveConfig } from '../../config/archive-config.ts';
+import { Recorder } from '../../recorder/recorder.ts';
+import type { RecorderCommand, RecorderReply } from '../../recorder/recorder-commands.ts';
+import { Replayer } from '../../replayer/replayer.ts';
+import type { ReplayerCommand, ReplayerReply } from '../../replayer/replayer-commands.ts';
+import type { ServerCounters } from '../base/server-counters.ts';
+
+/** The item type of each queue. */
+export interface ArchiveQueueContents {
+  readonly 'to-recorder': RecorderCommand;
+  readonly 'from-recorder': RecorderReply;
+  readonly 'to-replayer': ReplayerCommand;
+  readonly 'from-replayer': ReplayerReply;
+}
+
+export const ARCHIVE_QUEUE_NAMES = [
+  'to-recorder',
+  'from-recorder',
+  'to-replayer',
+  'from-replayer',
+] as const satisfies readonly (keyof ArchiveQueueContents)[];
+
+/** The dependencies that an agent's thread provides. */
+export interface AgentDependencies {
+  readonly platform: Platform;
+  readonly config: ArchiveConfig;
+  readonly counters: CountersReader;
+  readonly fileIoCounterIds: ServerCounters['fileIo'];
+  readonly queues: AgentQueues<ArchiveQueueContents>;
+  readonly wakeFile: WakeFile | undefined;
+  /** For an agent with a thread of its own. */
+  readonly tracker?: DutyCycleTracker;
+  /** Takes errors that concern no client. */
+  readonly onError: ErrorHandler;
+}
+
+/** @param hasThreadToItself whether nothing else in its thread is urgent. */
+export function createRecorder(dependencies: AgentDependencies, hasThreadToItself: () => boolean): Agent {
+  const { queues, onError } = dependencies;
+  const ends = { commands: queues.inbox('to-recorder'), replies: new AgentOutbox(queues.proxy('from-recorder')) };
+  return new Recorder({ ...storageDependencies(dependencies, 'recorder'), hasThreadToItself }, ends, onError);
+}
+
+export function createReplayer(dependencies: AgentDependencies): Replayer {
+  const { queues, onError } = dependencies;
+  const ends = { commands: queues.inbox('to-replayer'), replies: new AgentOutbox(queues.proxy('from-replayer')) };
+  return new Replayer(storageDependencies(dependencies, 'replayer'), ends, onError);
+}
+
+/** What the recorder and the replayer both need. */
+function storageDependencies(
+  { platform, config, counters, fileIoCounterIds, wakeFile, tracker }: AgentDependencies,
+  agent: 'recorder' | 'replayer',
+) {
+  const { files, mapper, clock } = platform;
+  const fileIo = new FileIoCounters(counters, fileIoCounterIds[agent]);
+  const schedule = new Schedule(platform, { ...(tracker && { tracker }) });
+  return { files, mapper, clock, counters, fileIo, config, wakeFile, schedule };
+}
+
+/** All agents as one, for the modes with a single thread. */
+export function createSharedAgent(
+  dependencies: AgentDependencies,
+  conductor: Agent & { readonly isIdle: boolean },
+): Agent {
+  const replayer = createReplayer(dependencies);
+  const recorder = createRecorder(dependencies, () => conductor.isIdle && !replayer.hasSessions);
+  // Agents close in this order. The conductor is last, because it needs to know where recordings and replays have
+  // ended.
+  return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
+}
+
+/** The queues between threads. A command wakes its receiver, by the topic of a counter that this agent owns. */
+export function threadQueues(
+  memory: RingQueueMemory<ArchiveQueueContents>,
+  cycles: ServerCounters['cycles'],
+  { wakeFile, counters }: Pick<AgentDependencies, 'wakeFile' | 'counters'>,
+): AgentQueues<ArchiveQueueContents> {
+  const receivers = {
+    'to-recorder': cycles.recorder,
+    'to-replayer': cycles.replayer,
+    'from-recorder': cycles.conductor,
+    'from-replayer': cycles.conductor,
+  };
+  const topicOf = (name: keyof ArchiveQueueContents): Topic => {
+    const counterId = receivers[name]?.maxCycleTime;
+    return counterId === undefined ? NO_TOPIC : announcedCounterTopic(wakeFile, counters, counterId);
+  };
+  return new RingQueues<ArchiveQueueContents>(memory, topicOf);
+}

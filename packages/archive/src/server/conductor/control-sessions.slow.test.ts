@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  ALLOW_ALL_AUTHENTICATOR,
+  type Authenticator,
+  DENY_ALL,
+  type SessionProxy,
+  SimpleAuthenticator,
+} from '@aeron/client';
+import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/archive';
+import { AtomicBuffer } from '@aeron/core';
+import { archiveErrorCode } from '../../common/archive-error.ts';
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
+import { recordStream } from '../../testing/recorded-streams.ts';
+
+const CONNECT_TIMEOUT_MS = 6_000;
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const textOf = (data: Uint8Array): string => new TextDecoder().decode(data);
+
+function fail(): never {
+  throw new Error('no user directory');
+}
+
+/** Asks everybody one question. */
+class Questioner implements Authenticator {
+  readonly #answered = new Map<number, string>();
+
+  onConnectRequest(): void {}
+
+  onConnectedSession(session: SessionProxy): void {
+    session.challenge(bytes('question'));
+  }
+
+  onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array): void {
+    this.#answered.set(sessionId, textOf(encodedCredentials));
+  }
+
+  onChallengedSession(session: SessionProxy): void {
+    const answer = this.#answered.get(session.sessionId);
+    if (answer === 'answer') {
+      session.authenticate(bytes('somebody'));
+    } else if (answer !== undefined) {
+      session.reject();
+    }
+  }
+}
+
+describe('authentication', () => {
+  const authenticator = new SimpleAuthenticator([
+    { encodedPrincipal: bytes('admin'), encodedCredentials: bytes('admin:secret') },
+  ]);
+
+  it('accepts known credentials and rejects others', async () => {
+    const stage = await ArchiveStage.open({ authenticator });
+    const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
+    expect(BigInt(await admin.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    const stranger = await RawArchiveClient.open(stage);
+    const { code, relevantId } = await stranger.sendConnect({ encodedCredentials: bytes('admin:guess') });
+    expect(code).toBe(ControlResponseCode.ERROR);
+    expect(archiveErrorCode(Number(relevantId))).toBe('AUTHENTICATION_REJECTED');
+  });
+
+  it('ends the session of a rejected client, and nobody else hears of it', async () => {
+    const stage = await ArchiveStage.open({ authenticator });
+    const admin = await RawArchiveClient.connect(stage, { encodedCredentials: bytes('admin:secret') });
+    const stranger = await RawArchiveClient.open(stage);
+    await stranger.sendConnect();
+    await stage.until(() => stage.errors.length > 0, CONNECT_TIMEOUT_MS);
+    expect(stage.errors[0]?.message).toContain('authentication rejected');
+    expect(BigInt(await admin.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
+  it.each([
+    ['answer', ControlResponseCode.OK],
+    ['guess', ControlResponseCode.ERROR],
+  ])('challenges a client: the response %s', async (answer, expected) => {
+    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const client = await RawArchiveClient.open(stage);
+    const challenge = await client.challengeTo(client.offerConnect());
+    expect(textOf(challenge.encodedChallenge)).toBe('question');
+    client.controlSessionId = Number(challenge.controlSessionId);
+    const { code } = await client.request('ChallengeResponse', { encodedCredentials: bytes(answer) });
+    expect(code).toBe(expected);
+  });
+
+  it('does not ask the authenticator about a client that has not answered its challenge', async () => {
+    const stage = await ArchiveStage.open({
+      authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession: (s) => s.challenge(bytes('question')) },
+    });
+    const client = await RawArchiveClient.open(stage);
+    await client.challengeTo(client.offerConnect());
+    await stage.throughout(500, () => {
+      client.poll();
+      expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
+    });
+  });
+
+  it('takes one answer for each challenge', async () => {
+    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const client = await RawArchiveClient.open(stage);
+    client.controlSessionId = Number((await client.challengeTo(client.offerConnect())).controlSessionId);
+    for (const answer of ['guess', 'answer']) {
+      client.send('ChallengeResponse', { encodedCredentials: bytes(answer) });
+    }
+    await stage.until(() => client.poll() === 0 && client.received.some(({ name }) => name === 'ControlResponse'));
+    expect(client.received.find(({ name }) => name === 'ControlResponse')).toMatchObject({
+      fields: { errorMessage: 'authentication rejected' },
+    });
+  });
+
+  it('passes the old connect request through the authenticator', async () => {
+    const client = await RawArchiveClient.open(await ArchiveStage.open({ authenticator }));
+    expect(await client.sendPlainConnect(1)).toMatchObject({ errorMessage: 'authentication rejected' });
+  });
+
+  it.each<[string, (stage: () => ArchiveStage) => Partial<Authenticator>]>([
+    ['throws', () => ({ onConnectRequest: fail })],
+    ['rejects its promise late', (stage) => ({ onConnectRequest: () => stage().advance(500).then(fail) })],
+    ['throws after it accepted', () => ({ onConnectedSession: (s) => s.authenticate(bytes('a')) && fail() })],
+    [
+      'rejects its promise after it accepted',
+      () => ({ onConnectedSession: async (s) => s.authenticate(bytes('a')) && fail() }),
+    ],
+    ['accepts after it refused', () => ({ onConnectedSession: (s) => [s.reject(), s.authenticate(bytes('a'))] })],
+    ['gives no principal', () => ({ onConnectedSession: (s) => s.authenticate('admin' as never) })],
+    ['returns false', () => ({ onConnectRequest: () => false })],
+    ['resolves with an error', () => ({ onConnectRequest: async () => new Error('unknown user') })],
+    ['lacks a method', () => ({ onConnectRequest: undefined as never })],
+  ])('refuses the client if the authenticator %s', async (_name, methods) => {
+    const stage: ArchiveStage = await ArchiveStage.open({
+      authenticator: { ...ALLOW_ALL_AUTHENTICATOR, ...methods(() => stage) },
+    });
+    const client = await RawArchiveClient.open(stage);
+    expect(await client.sendConnect()).toMatchObject({ errorMessage: 'authentication rejected' });
+  });
+
+  it('accepts a client when the promise of the authenticator resolves', async () => {
+    const onConnectedSession = async (session: SessionProxy) => session.authenticate(await Promise.resolve(bytes('a')));
+    const stage = await ArchiveStage.open({ authenticator: { ...ALLOW_ALL_AUTHENTICATOR, onConnectedSession } });
+    expect(await (await RawArchiveClient.open(stage)).sendConnect()).toMatchObject({ code: ControlResponseCode.OK });
+  });
+
+  it('serves nobody before the client was accepted', async () => {
+    const stage = await ArchiveStage.open({ authenticator: new Questioner() });
+    const client = await RawArchiveClient.open(stage);
+    const challenge = await client.challengeTo(client.offerConnect());
+    client.controlSessionId = Number(challenge.controlSessionId);
+    client.send('ArchiveIdRequest', {});
+    await stage.until(() => stage.errors.length > 0);
+    expect(stage.errors[0]?.message).toContain('control request for unknown session');
+    client.poll();
+    expect(client.received.filter(({ name }) => name === 'ControlResponse')).toEqual([]);
+  });
+
+  it('tells a client with another major version which one is needed', async () => {
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.open(stage);
+    const { code, errorMessage } = await client.sendConnect({ version: 0x20000 });
+    expect(code).toBe(ControlResponseCode.ERROR);
+    expect(errorMessage).toContain('2.0.0');
+  });
+});
+
+describe('authorisation', () => {
+  const { ListRecordingsRequest } = ARCHIVE_SCHEMA.messages;
+
+  it('refuses single actions', async () => {
+    const stage = await ArchiveStage.open({
+      authorisationService: {
+        isAuthorised: (_protocolId, actionId) => actionId !== ListRecordingsRequest.templateId,
+      },
+    });
+    const client = await RawArchiveClient.connect(stage);
+    const refused = await client.request('ListRecordingsRequest', { fromRecordingId: 0, recordCount: 10 });
+    expect(archiveErrorCode(Number(refused.relevantId))).toBe('UNAUTHORISED_ACTION');
+    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
+  it.each([fail, async () => fail(), async () => false, () => 'no'])('takes %s as a refusal', async (isAuthorised) => {
+    const stage = await ArchiveStage.open({ authorisationService: { isAuthorised: isAuthorised as never } });
+    const client = await RawArchiveClient.connect(stage);
+    expect(await client.request('ArchiveIdRequest', {})).toMatchObject({ errorMessage: 'unauthorised action' });
+  });
+
+  it('lets a client connect that may do nothing', async () => {
+    const stage = await ArchiveStage.open({ authorisationService: DENY_ALL });
+    const client = await RawArchiveClient.connect(stage);
+    const refused = await client.request('ArchiveIdRequest', {});
+    expect(archiveErrorCode(Number(refused.relevantId))).toBe('UNAUTHORISED_ACTION');
+  });
+});
+
+describe('a client that misbehaves', () => {
+  it('can neither use nor close the session of another', async () => {
+    const stage = await ArchiveStage.open();
+    const honest = await RawArchiveClient.connect(stage);
+    const thief = await RawArchiveClient.connect(stage);
+    thief.controlSessionId = honest.controlSessionId;
+    thief.send('ArchiveIdRequest', {});
+    thief.send('CloseSessionRequest', {});
+    await stage.until(() => stage.errors.length > 0);
+    expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
+  it.each([
+    ['nothing that has a header', () => AtomicBuffer.allocate(3)],
+    ['a header of another schema', () => withHeader({ blockLength: 0, templateId: 2, schemaId: 99 })],
+    ['an unknown template', () => withHeader({ blockLength: 0, templateId: 9999, schemaId: ARCHIVE_SCHEMA.id })],
+    ['a message that is cut off', () => withHeader({ blockLength: 500, templateId: 4, schemaId: ARCHIVE_SCHEMA.id })],
+  ])('sends %s', async (_name, message) => {
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.connect(stage);
+    client.sendBytes(message());
+    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+
+  it('reads no responses: its requests wait, then its session ends, and others are served', async () => {
+    const stage = await ArchiveStage.open();
+    const honest = await RawArchiveClient.connect(stage);
+    const lazy = await RawArchiveClient.connect(stage);
+    const ROUNDS = 2000;
+    let sentCount = 0;
+    await stage.until(() => {
+      for (; sentCount < ROUNDS && lazy.trySend('ArchiveIdRequest', {}); sentCount++) {
+        // until the requests of this client wait in the archive
+      }
+      return sentCount < ROUNDS || stage.errors.length > 0;
+    });
+    expect(BigInt(await honest.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+    await stage.until(() => stage.errors.length > 0, 2 * CONNECT_TIMEOUT_MS);
+    expect(stage.errors[0]?.message).toContain('failed to send response for more than');
+    const { recordingId } = await recordStream(stage, honest);
+    expect(recordingId).toBe(0);
+  });
+
+  it('opens one session after the other', async () => {
+    const MANY = 20;
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.connect(stage);
+    for (let i = 0; i < MANY; i++) {
+      client.offerConnect();
+    }
+    await stage.until(() => stage.errors.length > 0);
+    expect(stage.errors[0]?.message).toContain('too many sessions');
+    expect(BigInt(await client.ask('ArchiveIdRequest'))).toBe(stage.archive.archiveId);
+  });
+});
+
+it.each([2n ** 53n + 1n, 2n ** 63n - 1n, 1n - 2n ** 63n])(
+  'answers with the correlation id %s',
+  async (correlationId) => {
+    const stage = await ArchiveStage.open();
+    const client = await RawArchiveClient.open(stage);
+    client.controlSessionId = (await client.sendPlainConnect(correlationId)).controlSessionId;
+    const { recordingId } = await recordStream(stage, client, { messageCount: 1 });
+    client.send('ListRecordingRequest', { correlationId, recordingId });
+    expect(await client.messageFor('RecordingDescriptor', correlationId)).toMatchObject({ recordingId });
+    client.send('PurgeRecordingRequest', { correlationId, recordingId });
+    expect(await client.responseTo(correlationId)).toMatchObject({ code: ControlResponseCode.OK });
+    expect(await client.messageFor('RecordingSignalEvent', correlationId)).toMatchObject({ recordingId });
+  },
+);
+
+it('serves a hundred clients', async () => {
+  const CLIENTS = 100;
+  const stage = await ArchiveStage.open();
+  const clients = [];
+  for (let i = 0; i < CLIENTS; i++) {
+    clients.push(await RawArchiveClient.connect(stage));
+  }
+  expect(new Set(clients.map(({ controlSessionId }) => controlSessionId)).size).toBe(CLIENTS);
+  const requests = clients.map((client) => client.send('ArchiveIdRequest', {}));
+  for (const [index, client] of clients.entries()) {
+    const { relevantId } = await client.responseTo(requests[index] as number);
+    expect(BigInt(relevantId)).toBe(stage.archive.archiveId);
+  }
+  expect(stage.errors).toEqual([]);
+});
+
+function withHeader(header: { blockLength: number; templateId: number; schemaId: number }): AtomicBuffer {
+  const buffer = AtomicBuffer.allocate(16);
+  buffer.putUint16(0, header.blockLength);
+  buffer.putUint16(2, header.templateId);
+  buffer.putUint16(4, header.schemaId);
+  return buffer;
+}

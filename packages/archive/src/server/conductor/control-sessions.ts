@@ -1,0 +1,379 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads the requests of all clients, finds the control session of each, and calls the request table. An invalid request
+ * affects only the client that sent it.
+ *
+ * @source aeron-archive/ControlSessionAdapter
+ */
+import { ControlledAction, type Image, type Subscription } from '@aeron/client';
+import { PeerReader } from '@aeron/client/internal';
+import {
+  ARCHIVE_SCHEMA,
+  type AuthConnectRequestFlyweight,
+  type ChallengeResponseFlyweight,
+  type CloseSessionRequestFlyweight,
+  type ConnectRequestFlyweight,
+} from '@aeron/codecs/archive';
+import { type archiveEvents, ChannelUri, Ledger, uriParameter } from '@aeron/codecs/internal';
+import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, type AtomicBuffer } from '@aeron/core';
+import { type Duty, toError } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ArchiveEvents } from '../../common/archive-events.ts';
+import { versionProblem } from '../../common/protocol-version.ts';
+import type { StorageSpace } from '../../common/storage-space.ts';
+import { ControlRequest } from '../control/control-request.ts';
+import { ControlSession } from '../control/control-session.ts';
+import { tokenOf } from '../replay/replay-tokens.ts';
+import { requesterParameters, strippedChannel } from '../rules/channels.ts';
+import { ANSWERED_LATER, REQUESTS } from './request-table.ts';
+import type { ServerOperations } from './server-operations.ts';
+
+type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
+type RequestHandler = (message: SbeFlyweight, archive: ServerOperations, request: ControlRequest) => unknown;
+
+const FRAGMENTS_PER_POLL = 10;
+/** Result of a request that only succeeds or fails. */
+const NO_RESULT = 0;
+/** A client needs one session. It gets more if it repeats its connect request, or tries to exhaust the archive. */
+const MAX_SESSIONS_PER_IMAGE = 10;
+/** So many sessions beyond a limit may exist to tell their clients about it. */
+const REFUSED_SESSIONS_MAX = 16;
+
+const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest, ...MESSAGES } = ARCHIVE_SCHEMA.messages;
+/**
+ * A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop
+ * a cluster.
+ */
+const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
+  [
+    RetentionRequest.templateId,
+    [RetentionRequest.templateId, PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId],
+  ],
+  [MESSAGES.ProtectRecordingsRequest.templateId, []],
+  [MESSAGES.DurablePositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
+  [MESSAGES.AwaitDurableRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
+  [MESSAGES.CutCountRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
+  [MESSAGES.VerifyRecordingRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
+  [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
+]);
+
+/**
+ * A client sends these just before it closes. They are served even if the end of its response channel is seen first.
+ */
+const STOP_REQUESTS: ReadonlySet<number> = new Set(
+  Object.entries(ARCHIVE_SCHEMA.messages)
+    .filter(([name]) => /^Stop(Recording|Replay|AllReplays|Replication)/.test(name))
+    .map(([, { templateId }]) => templateId),
+);
+
+/** Fields that requests have in common. */
+interface SessionMessage extends SbeFlyweight {
+  readonly controlSessionId: number;
+  readonly correlationId: number | bigint;
+  /** Only replay requests have this field. */
+  readonly recordingId?: number | bigint;
+  readonly replayChannel?: string;
+  readonly replayToken?: bigint;
+}
+
+export class ControlSessions {
+  readonly #archive: ServerOperations;
+  readonly #sessions = new Map<number, ControlSession>();
+  readonly #lastEnded = new WeakMap<Image, ControlSession>();
+  #announcedSpace: StorageSpace | undefined;
+  #nextAnnouncementNs = 0;
+  readonly #router: SbeRouter<Messages, Image, ControlledAction>;
+  readonly #inputs: readonly { readonly subscription: Subscription; readonly reader: PeerReader }[];
+  readonly #ledger: Ledger;
+  /** Sessions that only carry a refusal. They take no place, or a client that tries again would lock itself out. */
+  readonly #refused: Ledger;
+
+  /** @param subscriptions that clients send their requests to. */
+  constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
+    this.#archive = archive;
+    this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
+    const { config, counters, onError } = archive.dependencies;
+    const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
+    this.#ledger = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, bounds);
+    const refusedBounds = { each: REFUSED_SESSIONS_MAX, all: config.allPeersMaxSessions };
+    this.#refused = new Ledger('CONTROL_SESSIONS', counters.limits.CONTROL_SESSIONS, refusedBounds);
+    const assembly = new Ledger('ARCHIVE_ASSEMBLY', counters.limits.ARCHIVE_ASSEMBLY);
+    this.#inputs = subscriptions.map((subscription) => ({
+      subscription,
+      reader: new PeerReader(
+        (buffer, offset, length, header) => this.#onMessage(buffer, offset, length, header.context as Image),
+        assembly,
+        onError,
+      ),
+    }));
+  }
+
+  get count(): number {
+    return this.#sessions.size;
+  }
+
+  /** Makes requests wake the duty that polls. */
+  wakes(duty: Duty): void {
+    for (const { subscription, reader } of this.#inputs) {
+      reader.wakes(duty, subscription);
+    }
+  }
+
+  /** Serves some requests of each client. */
+  poll(): number {
+    let fragmentCount = 0;
+    for (const { subscription, reader } of this.#inputs) {
+      fragmentCount += reader.poll(subscription, FRAGMENTS_PER_POLL);
+    }
+    return fragmentCount;
+  }
+
+  /**
+   * Tells all clients about a change of the disk space. Repeats it for those that were not connected yet, or had no
+   * room.
+   */
+  announceStorageSpace(nowNs: number): void {
+    const { recordings, dependencies } = this.#archive;
+    const space = recordings.storageSpace;
+    if (space === undefined || (space === this.#announcedSpace && nowNs < this.#nextAnnouncementNs)) {
+      return;
+    }
+    this.#announcedSpace = space;
+    this.#nextAnnouncementNs = nowNs + dependencies.config.sessionLivenessCheckIntervalNs;
+    for (const session of this.#sessions.values()) {
+      if (session.isAccepted) {
+        session.responses.storageSpace(space);
+      }
+    }
+  }
+
+  #handlers(): SbeHandlers<Messages, Image, ControlledAction> {
+    const requests = Object.entries(REQUESTS).map(([name, handle]) => {
+      const { templateId } = ARCHIVE_SCHEMA.messages[name as keyof Messages];
+      const serve = (message: SessionMessage, image: Image): ControlledAction =>
+        this.#serve(message, image, templateId, handle as RequestHandler);
+      return [name, serve];
+    });
+    return {
+      ...Object.fromEntries(requests),
+      ConnectRequest: (message, image) => this.#onConnect(message, image),
+      AuthConnectRequest: (message, image) => this.#onConnect(message, image),
+      ChallengeResponse: (message, image) => this.#onChallengeResponse(message, image),
+      CloseSessionRequest: (message, image) => this.#onClose(message, image),
+    };
+  }
+
+  #onMessage(buffer: AtomicBuffer, offset: number, length: number, image: Image): ControlledAction {
+    try {
+      return this.#router.route(buffer, offset, length, image) ?? ControlledAction.CONTINUE;
+    } catch (error) {
+      this.#warn(`invalid request: ${toError(error).message}`, image);
+      return ControlledAction.CONTINUE;
+    }
+  }
+
+  #serve(message: SessionMessage, image: Image, templateId: number, handle: RequestHandler): ControlledAction {
+    const token = tokenOf(message);
+    const session =
+      token === undefined
+        ? this.#sessionOf(message, image, templateId)
+        : this.#archive.replayTokens.sessionOf(token, message.recordingId ?? -1);
+    if (session?.isDone === false && (session.isBlocked || session.order.isWaiting)) {
+      return ControlledAction.ABORT; // the request is delivered again
+    }
+    logRequest(this.#archive.dependencies.events, message);
+    if (session === undefined) {
+      this.#refuseUnknown(message, image, templateId);
+      return ControlledAction.CONTINUE;
+    }
+    const request = new ControlRequest(session, message.correlationId, image);
+    try {
+      for (const actionId of REQUIRED_ACTIONS.get(templateId) ?? [templateId]) {
+        this.#authorise(session, actionId);
+      }
+      session.activate();
+      const result = handle(message, this.#archive, request);
+      if (result !== ANSWERED_LATER) {
+        request.ok((result as number | bigint | undefined) ?? NO_RESULT);
+      }
+    } catch (error) {
+      request.fail(error);
+      if (!(error instanceof ArchiveError) || error.cause !== undefined) {
+        this.#archive.dependencies.warn(image.identity, () => toError(error)); // a failure, and not a refusal by a rule
+      }
+    }
+    return ControlledAction.CONTINUE;
+  }
+
+  /** A request counts only if it arrives on the image that opened the session. */
+  #sessionOf({ controlSessionId }: SessionMessage, image: Image, templateId: number): ControlSession | undefined {
+    const session = this.#sessions.get(controlSessionId) ?? this.#lastEnded.get(image);
+    const isOwn = session?.sessionId === controlSessionId && session.facts.image === image;
+    return isOwn && (session.isAccepted || (session.hasLeft && STOP_REQUESTS.has(templateId))) ? session : undefined;
+  }
+
+  #refuseUnknown(message: SessionMessage, image: Image, templateId: number): void {
+    const { controlSessionId, correlationId } = message;
+    const token = tokenOf(message);
+    if (token === undefined) {
+      const facts = `controlSessionId=${controlSessionId} templateId=${templateId}`;
+      this.#warn(`control request for unknown session: ${facts}`, image);
+      return;
+    }
+    const error = new ArchiveError('GENERIC', `Unknown session or token timeout for replayToken=${token}`);
+    this.#archive.dependencies.warn(image.identity, () => error);
+    this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
+  }
+
+  #authorise({ encodedPrincipal, sessionId, facts: { image } }: ControlSession, templateId: number): void {
+    const { authorisationService, warn } = this.#archive.dependencies;
+    if (!authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, templateId, undefined, encodedPrincipal)) {
+      const error = new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
+      const facts = `action=${templateId} controlSessionId=${sessionId}`;
+      warn(image.identity, () => new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' }));
+      throw error;
+    }
+  }
+
+  #onConnect(message: AuthConnectRequestFlyweight | ConnectRequestFlyweight, image: Image): ControlledAction {
+    const { dependencies } = this.#archive;
+    logRequest(dependencies.events, message);
+    const sessionCount = [...this.#sessions.values()].filter(({ facts }) => facts.image === image).length;
+    if (sessionCount >= MAX_SESSIONS_PER_IMAGE) {
+      this.#warn(`client has too many sessions: count=${sessionCount}`, image);
+      return ControlledAction.CONTINUE;
+    }
+    const { identity } = image;
+    const refusalBy = (each: Ledger) => each.refusal(identity, each.heldBy(identity) + 1, each.total + 1);
+    const refusal = refusalBy(this.#ledger);
+    const ledger = refusal === undefined ? this.#ledger : this.#refused;
+    if (refusal !== undefined && refusalBy(ledger) !== undefined) {
+      return ControlledAction.CONTINUE;
+    }
+    const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
+    const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
+    const controlSessionId = dependencies.nextSessionId();
+    const session = new ControlSession(
+      dependencies,
+      {
+        controlSessionId,
+        correlationId,
+        image,
+        responseChannel: this.#responseChannel(message.responseChannel, image),
+        responseStreamId,
+        clientInfo,
+        problem: versionProblem(version) ?? refusal,
+      },
+      (closed) => {
+        this.#sessions.delete(closed.sessionId);
+        this.#lastEnded.set(image, closed);
+        ledger.release(identity);
+      },
+    );
+    this.#sessions.set(controlSessionId, session);
+    ledger.take(identity);
+    dependencies.sessions.add(session);
+    session.authentication.onConnectRequest(encodedCredentials);
+    return ControlledAction.CONTINUE;
+  }
+
+  /** @throws AeronError INVALID_URI. */
+  #responseChannel(channel: string, image: Image): string {
+    const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
+    const uri = ChannelUri.parse(channel);
+    const { owner, sparse = controlTermBufferSparse } = requesterParameters(uri, image.identity);
+    return strippedChannel(uri, {
+      owner,
+      termLength: uriParameter(uri, 'termLength') ?? controlTermBufferLength,
+      sparse,
+      mtu: uriParameter(uri, 'mtu') ?? controlMtuLength,
+      responseCorrelationId: uri.hasControlModeResponse ? image.correlationId : undefined,
+    });
+  }
+
+  #onChallengeResponse(message: ChallengeResponseFlyweight, image: Image): ControlledAction {
+    const session = this.#sessions.get(message.controlSessionId);
+    if (session?.facts.image === image) {
+      session.onChallengeResponse(message.correlationId, message.encodedCredentials.slice());
+    }
+    return ControlledAction.CONTINUE;
+  }
+
+  #onClose(message: CloseSessionRequestFlyweight, image: Image): ControlledAction {
+    logRequest(this.#archive.dependencies.events, message);
+    const session = this.#sessions.get(message.controlSessionId);
+    if (session?.facts.image === image) {
+      session.end('session closed');
+    }
+    return ControlledAction.CONTINUE;
+  }
+
+  #warn(text: string, { sourceIdentity, sessionId, identity }: Image): void {
+    const message = `${text}: sourceIdentity=${sourceIdentity} sessionId=${sessionId}`;
+    this.#archive.dependencies.warn(identity, () => new AeronError('ARCHIVE', message, { category: 'WARN' }));
+  }
+}
+
+// Maps requests to events of the event log. Requests that are not listed have no event.
+
+type Events = (typeof archiveEvents)['rows'];
+
+/** @source aeron-archive/ArchiveEventCode */
+const REQUEST_EVENTS: { readonly [Name in keyof Messages]?: keyof Events } = {
+  CloseSessionRequest: 'CMD_IN_CLOSE_SESSION',
+  StartRecordingRequest: 'CMD_IN_START_RECORDING',
+  StopRecordingRequest: 'CMD_IN_STOP_RECORDING',
+  ReplayRequest: 'CMD_IN_REPLAY',
+  StopReplayRequest: 'CMD_IN_STOP_REPLAY',
+  ListRecordingsRequest: 'CMD_IN_LIST_RECORDINGS',
+  ListRecordingsForUriRequest: 'CMD_IN_LIST_RECORDINGS_FOR_URI',
+  ListRecordingRequest: 'CMD_IN_LIST_RECORDING',
+  ExtendRecordingRequest: 'CMD_IN_EXTEND_RECORDING',
+  RecordingPositionRequest: 'CMD_IN_RECORDING_POSITION',
+  TruncateRecordingRequest: 'CMD_IN_TRUNCATE_RECORDING',
+  StopRecordingSubscriptionRequest: 'CMD_IN_STOP_RECORDING_SUBSCRIPTION',
+  StopPositionRequest: 'CMD_IN_STOP_POSITION',
+  FindLastMatchingRecordingRequest: 'CMD_IN_FIND_LAST_MATCHING_RECORD',
+  ListRecordingSubscriptionsRequest: 'CMD_IN_LIST_RECORDING_SUBSCRIPTIONS',
+  BoundedReplayRequest: 'CMD_IN_START_BOUNDED_REPLAY',
+  StopAllReplaysRequest: 'CMD_IN_STOP_ALL_REPLAYS',
+  ReplicateRequest: 'CMD_IN_REPLICATE',
+  StopReplicationRequest: 'CMD_IN_STOP_REPLICATION',
+  StartPositionRequest: 'CMD_IN_START_POSITION',
+  DetachSegmentsRequest: 'CMD_IN_DETACH_SEGMENTS',
+  DeleteDetachedSegmentsRequest: 'CMD_IN_DELETE_DETACHED_SEGMENTS',
+  PurgeSegmentsRequest: 'CMD_IN_PURGE_SEGMENTS',
+  AttachSegmentsRequest: 'CMD_IN_ATTACH_SEGMENTS',
+  MigrateSegmentsRequest: 'CMD_IN_MIGRATE_SEGMENTS',
+  AuthConnectRequest: 'CMD_IN_AUTH_CONNECT',
+  KeepAliveRequest: 'CMD_IN_KEEP_ALIVE',
+  TaggedReplicateRequest: 'CMD_IN_TAGGED_REPLICATE',
+  StartRecordingRequest2: 'CMD_IN_START_RECORDING2',
+  ExtendRecordingRequest2: 'CMD_IN_EXTEND_RECORDING2',
+  StopRecordingByIdentityRequest: 'CMD_IN_STOP_RECORDING_BY_IDENTITY',
+  PurgeRecordingRequest: 'CMD_IN_PURGE_RECORDING',
+  ReplicateRequest2: 'CMD_IN_REPLICATE2',
+  ReplayTokenRequest: 'CMD_IN_REQUEST_REPLAY_TOKEN',
+  MaxRecordedPositionRequest: 'CMD_IN_MAX_RECORDED_POSITION',
+};
+
+const EVENTS_BY_TEMPLATE: ReadonlyMap<number, keyof Events> = new Map(
+  Object.entries(REQUEST_EVENTS).map(([name, event]) => [
+    ARCHIVE_SCHEMA.messages[name as keyof Messages].templateId,
+    event,
+  ]),
+);
+
+const TEMPLATE_ID_OFFSET = 2;
+
+/** Logs a request as it was received, if its event is on. Credentials are blanked. */
+function logRequest(events: ArchiveEvents, message: SbeFlyweight): void {
+  if (events.isAnyOn) {
+    const { buffer, messageStart, encodedLength } = message;
+    const event = EVENTS_BY_TEMPLATE.get(buffer.getUint16(messageStart + TEMPLATE_ID_OFFSET));
+    if (event !== undefined && events.isOn[event]) {
+      events.logMessage(event, buffer, messageStart, encodedLength);
+    }
+  }
+}

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Every request that an archive serves within a control session: one row each. Before its row is called, the request
+ * was checked, its session found and the client authorised. The row's return value is the result in the response.
+ * Errors are sent to the client.
+ */
+
+import {
+  type ARCHIVE_SCHEMA,
+  type BoundedReplayRequestFlyweight,
+  type ExtendRecordingRequestFlyweight,
+  type FindLastMatchingRecordingRequestFlyweight,
+  type ReplayRequestFlyweight,
+  type ReplicateRequestFlyweight,
+  SourceLocation,
+  type StartRecordingRequestFlyweight,
+  type TaggedReplicateRequestFlyweight,
+  type UpdateChannelRequestFlyweight,
+} from '@aeron/codecs/archive';
+import { ChannelUri } from '@aeron/codecs/internal';
+import type { SbeMessageOf } from '@aeron/codecs/sbe';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
+import { positionAtTime } from '../../storage/time-index.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import type { RequestedRecording } from '../recording/recordings.ts';
+import { tokenOf } from '../replay/replay-tokens.ts';
+import type { RequestedReplay } from '../replay/replays.ts';
+import { NO_REPLICATION_OPTIONS, type RequestedReplication } from '../replication/replication-plan.ts';
+import { checkDescribable, strippedChannel } from '../rules/channels.ts';
+import { knownRecording, possibleId } from '../rules/recording-rules.ts';
+import { startRetention } from './retention.ts';
+import type { ServerOperations } from './server-operations.ts';
+
+/** Answer of a search that finds nothing. */
+const NO_RECORDING_ID = -1;
+
+type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
+
+/** Result of a request that is answered when its work is done, or never. */
+export const ANSWERED_LATER = Symbol('answered later');
+
+/** The message is valid during the call only. */
+type RequestHandler<Message, Result> = (message: Message, archive: ServerOperations, request: ControlRequest) => Result;
+
+type RequestTable = {
+  readonly [Name in keyof Messages]?:
+    | RequestHandler<SbeMessageOf<Messages, Name>, number | bigint | typeof ANSWERED_LATER>
+    | RequestHandler<SbeMessageOf<Messages, Name>, void>;
+};
+
+export const REQUESTS: RequestTable = {
+  KeepAliveRequest: answeredLater(() => undefined),
+  ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
+
+  StartRecordingRequest: answeredInOrder((message, { recordings }, request) =>
+    recordings.start(request, requestedRecording(message)),
+  ),
+  StartRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
+    recordings.start(request, { ...requestedRecording(message), isAutoStop: message.autoStop }),
+  ),
+  ExtendRecordingRequest: answeredInOrder((message, { recordings }, request) =>
+    recordings.start(request, { ...requestedRecording(message), extendedRecordingId: message.recordingId }),
+  ),
+  ExtendRecordingRequest2: answeredInOrder((message, { recordings }, request) =>
+    recordings.start(request, {
+      ...requestedRecording(message),
+      isAutoStop: message.autoStop,
+      extendedRecordingId: message.recordingId,
+    }),
+  ),
+  StopRecordingRequest: answeredLater(({ channel, streamId }, { recordings }, request) =>
+    request.okWhen(recordings.stopChannel(channel, streamId)),
+  ),
+  StopRecordingSubscriptionRequest: answeredLater(({ subscriptionId }, { recordings }, request) =>
+    request.okWhen(recordings.stopSubscription(subscriptionId)),
+  ),
+  StopRecordingByIdentityRequest: answeredLater(({ recordingId }, { recordings }, request) => {
+    const id = possibleId(recordingId);
+    const hadSubscription = recordings.stopRecording(id);
+    request.okWhen(() => recordings.find(id) === undefined, Number(hadSubscription));
+  }),
+
+  ReplayRequest: answeredLater((message, { replays }, request) =>
+    replays.start(request, requestedReplay(message, request)),
+  ),
+  BoundedReplayRequest: answeredLater((message, { replays }, request) =>
+    replays.start(request, { ...requestedReplay(message, request), limitCounterId: message.limitCounterId }),
+  ),
+  StopReplayRequest: answeredLater(({ replaySessionIdExact }, { replays }, request) =>
+    request.okWhen(replays.stop(replaySessionIdExact)),
+  ),
+  StopAllReplaysRequest: answeredLater(({ recordingId }, { replays }, request) =>
+    request.okWhen(replays.stopAll(recordingId)),
+  ),
+  ReplayTokenRequest: ({ recordingId }, { replayTokens }, { session }) => replayTokens.issue(session, recordingId),
+
+  ReplicateRequest: (message, { replications }, request) => replications.start(request, requestedReplication(message)),
+  TaggedReplicateRequest: (message, { replications }, request) =>
+    replications.start(request, { ...requestedReplication(message), ...tagsOf(message) }),
+  ReplicateRequest2: (message, { replications }, request) =>
+    replications.start(request, { ...message.toObject(), encodedCredentials: message.encodedCredentials.slice() }),
+  StopReplicationRequest: answeredLater(({ replicationId }, { replications }, request) =>
+    request.okWhen(replications.stop(replicationId)),
+  ),
+
+  ListRecordingsRequest: answeredLater(({ fromRecordingId, recordCount }, { listings }, request) =>
+    listings.listRecordings(request, fromRecordingId, recordCount),
+  ),
+  ListRecordingsForUriRequest: answeredLater((message, { listings }, request) => {
+    const { fromRecordingId, recordCount, streamId, channel } = message;
+    listings.listRecordings(request, fromRecordingId, recordCount, { streamId, channelFragment: channel });
+  }),
+  ListRecordingRequest: answeredLater(({ recordingId }, { listings }, request) =>
+    listings.listRecording(request, recordingId),
+  ),
+  ListRecordingSubscriptionsRequest: answeredLater((message, { listings }, request) => {
+    const { pseudoIndex, subscriptionCount, applyStreamId, streamId, channel } = message;
+    const filter = { streamId: applyStreamId ? streamId : undefined, channelFragment: channel };
+    listings.listSubscriptions(request, pseudoIndex, subscriptionCount, filter);
+  }),
+  FindLastMatchingRecordingRequest: findLastMatching,
+
+  TruncateRecordingRequest: ({ recordingId, position }, { segments }, request) =>
+    segments.truncate(request, possibleId(recordingId), position),
+  RetentionRequest: answeredLater(startRetention),
+  PurgeRecordingRequest: ({ recordingId }, { segments }, request) => segments.purge(request, possibleId(recordingId)),
+  DetachSegmentsRequest: ({ recordingId, newStartPosition }, { segments }) =>
+    segments.detach(possibleId(recordingId), newStartPosition),
+  DeleteDetachedSegmentsRequest: ({ recordingId }, { segments }, request) =>
+    segments.deleteDetached(request, possibleId(recordingId)),
+  PurgeSegmentsRequest: ({ recordingId, newStartPosition }, { segments }, request) =>
+    segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
+  AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
+  MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
+    segments.migrate(
+      request,
+      knownRecording(dependencies.catalog, srcRecordingId).recordingId,
+      possibleId(dstRecordingId),
+    ),
+  UpdateChannelRequest: answeredLater(updateChannel),
+
+  StartPositionRequest: ({ recordingId }, { dependencies }) =>
+    knownRecording(dependencies.catalog, recordingId).startPosition,
+  StopPositionRequest: ({ recordingId }, { dependencies }) =>
+    knownRecording(dependencies.catalog, recordingId).stopPosition,
+  RecordingPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
+    knownRecording(dependencies.catalog, recordingId);
+    return recordings.find(possibleId(recordingId))?.position ?? NULL_POSITION;
+  },
+  MaxRecordedPositionRequest: ({ recordingId }, { dependencies, recordings }) => {
+    const { stopPosition } = knownRecording(dependencies.catalog, recordingId);
+    return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
+  },
+  DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
+  AwaitDurableRequest: answeredLater(({ recordingId, position }, { durableWaits }, request) =>
+    durableWaits.add(request, recordingId, position),
+  ),
+  CutCountRequest: ({ recordingId }, { dependencies }) =>
+    dependencies.durability.revisionOf(knownRecording(dependencies.catalog, recordingId).recordingId),
+  ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
+    session.protectsRecordings = true;
+    dependencies.nameWeakSettings();
+    return dependencies.config.protectedSyncLevel;
+  },
+  VerifyRecordingRequest: ({ recordingId, position }, { integrity }, request) =>
+    integrity.verifyFor(request, recordingId, position),
+  ListDamageRequest: ({ maxCount }, { integrity }, request) => integrity.list(request, maxCount),
+  PositionAtTimeRequest: ({ recordingId, timestamp }, { dependencies, recordings }) => {
+    const recording = knownRecording(dependencies.catalog, recordingId);
+    const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
+    return positionAtTime(dependencies.store, recording, endPosition, timestamp);
+  },
+};
+
+function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof ANSWERED_LATER> {
+  return (message, archive, request) => {
+    handle(message, archive, request);
+    return ANSWERED_LATER;
+  };
+}
+
+/** Like `answeredLater`, but the next request of the client waits for the answer. */
+function answeredInOrder<Message>(
+  handle: RequestHandler<Message, void>,
+): RequestHandler<Message, typeof ANSWERED_LATER> {
+  return answeredLater((message, archive, request) => {
+    handle(message, archive, request);
+    request.session.order.waitFor(() => request.isAnswered);
+  });
+}
+
+function requestedRecording(
+  message: StartRecordingRequestFlyweight | ExtendRecordingRequestFlyweight,
+): RequestedRecording {
+  const { channel, streamId, sourceLocation } = message;
+  return { channel, streamId, isLocal: sourceLocation === SourceLocation.LOCAL, isAutoStop: false };
+}
+
+/** A request with a token asks for a replay on the response channel of the publication that it came from. */
+function requestedReplay(
+  message: ReplayRequestFlyweight | BoundedReplayRequestFlyweight,
+  { image }: ControlRequest,
+): RequestedReplay {
+  const { recordingId, position, length, replayStreamId, replayChannel, fileIoMaxLength } = message;
+  const requested = {
+    recordingId,
+    position,
+    length,
+    streamId: replayStreamId,
+    channel: replayChannel,
+    fileIoMaxLength,
+  };
+  return tokenOf(message) === undefined ? requested : { ...requested, responseCorrelationId: image.correlationId };
+}
+
+/** Requests of older clients have fewer fields. */
+function requestedReplication(
+  message: ReplicateRequestFlyweight | TaggedReplicateRequestFlyweight,
+): RequestedReplication {
+  const { srcRecordingId, dstRecordingId, srcControlChannel, srcControlStreamId, liveDestination } = message;
+  return {
+    ...NO_REPLICATION_OPTIONS,
+    srcRecordingId,
+    dstRecordingId,
+    srcControlChannel,
+    srcControlStreamId,
+    liveDestination,
+  };
+}
+
+function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlyweight) {
+  return { channelTagId, subscriptionTagId };
+}
+
+function findLastMatching(
+  message: FindLastMatchingRecordingRequestFlyweight,
+  { dependencies }: ServerOperations,
+): number {
+  const { minRecordingId, sessionId, streamId, channel } = message;
+  if (minRecordingId < 0) {
+    throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${minRecordingId} < 0`);
+  }
+  const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
+  return dependencies.catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
+}
+
+function updateChannel(
+  { recordingId, channel }: UpdateChannelRequestFlyweight,
+  { dependencies: { catalog } }: ServerOperations,
+  request: ControlRequest,
+): void {
+  request.session.checkNotListing();
+  if (typeof recordingId === 'bigint' || catalog.find(recordingId) === undefined) {
+    request.session.responses.recordingUnknown(request.correlationId, recordingId);
+    return;
+  }
+  const stripped = strippedChannel(ChannelUri.parse(channel));
+  checkDescribable(stripped, channel);
+  catalog.update(recordingId, { originalChannel: channel, strippedChannel: stripped });
+  request.ok();
+}

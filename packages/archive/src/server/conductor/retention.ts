@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Applies retention limits: those of the settings, and those that a client sends. A pass has small steps, so that the
+ * conductor is not blocked. It deletes by the same operations as a client, so data that is being recorded or replayed
+ * stays.
+ */
+
+import { NULL_VALUE } from '@aeron/client';
+import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
+import type { ArchiveConfig } from '../../config/archive-config.ts';
+import {
+  planRetention,
+  type RetainedRecording,
+  type RetentionCut,
+  type RetentionLimits,
+  retainedRecording,
+} from '../../storage/retention-plan.ts';
+import type { Session } from '../base/sessions.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import type { DeletionClient } from '../recording/deletions.ts';
+import type { ServerOperations } from './server-operations.ts';
+
+const result = new RetentionResultFlyweight();
+
+/** No client waits for these deletions. Their errors are reported to the operator anyway. */
+const NOBODY: DeletionClient = { fail: () => undefined, signal: () => undefined };
+
+interface RetentionRules extends RetentionLimits {
+  /** Undefined: all streams. */
+  readonly streamIds: readonly number[] | undefined;
+  readonly isDryRun: boolean;
+}
+
+interface RetentionOutcome extends RetentionCut {
+  readonly isDeleted: boolean;
+  /** The reason why the archive could not delete it. */
+  readonly problem?: string;
+}
+
+/** Yields after each step: an outcome, or undefined if the step had none. */
+type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
+
+function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
+  const { catalog } = archive.dependencies;
+  const { segmentTimes } = archive;
+  // Segments and descriptors are read in the same step. Otherwise a recording could grow in between, and its new
+  // segments would be deleted with the old ones.
+  const segments = segmentTimes.list();
+  const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
+  const recordings = new Map<number, RetainedRecording>();
+  for (const descriptor of descriptors) {
+    const { recordingId, startPosition } = descriptor;
+    const modifiedMs = (basePosition: number): number => segmentTimes.writtenMs(recordingId, basePosition);
+    if (catalog.find(recordingId)?.startPosition === startPosition) {
+      recordings.set(recordingId, retainedRecording(descriptor, segments.get(recordingId), modifiedMs));
+    }
+    yield;
+  }
+  for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
+    // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of date.
+    if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
+      yield rules.isDryRun ? { ...cut, isDeleted: false } : carryOut(archive, cut);
+    }
+  }
+}
+
+function carryOut({ segments }: ServerOperations, cut: RetentionCut): RetentionOutcome {
+  try {
+    if (cut.newStartPosition === undefined) {
+      segments.purge(NOBODY, cut.recordingId);
+    } else {
+      segments.purgeSegments(NOBODY, cut.recordingId, cut.newStartPosition);
+    }
+    return { ...cut, isDeleted: true };
+  } catch (error) {
+    return { ...cut, isDeleted: false, problem: toError(error).message };
+  }
+}
+
+/** Whether the settings have any limit. */
+export function hasRetention(config: ArchiveConfig): boolean {
+  const { retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount } = config;
+  return [retentionMaxAgeNs, retentionMaxBytes, retentionMaxCount].some((limit) => limit !== undefined);
+}
+
+/** Applies the limits of the settings at regular intervals, and tells the operator what it deletes. */
+export class Retention implements Session {
+  readonly isDone = false;
+  readonly #archive: ServerOperations;
+  readonly #notice: (text: string) => void;
+  /** The last notice about each recording, so that it is not repeated at each pass. */
+  readonly #notices = new Map<number, string>();
+  #nextNs: number | undefined;
+  #pass: RetentionPass | undefined;
+
+  /** @param notice called for each deletion, and for each one that has to wait. */
+  constructor(archive: ServerOperations, notice: (text: string) => void) {
+    this.#archive = archive;
+    this.#notice = notice;
+  }
+
+  get isDormant(): boolean {
+    return this.#pass === undefined;
+  }
+
+  /** The first pass comes after an interval, so that an operator can still stop an archive with wrong limits. */
+  doWork(nowNs: number): number {
+    const { retentionIntervalNs } = this.#archive.dependencies.config;
+    this.#nextNs ??= nowNs + retentionIntervalNs;
+    if (this.#pass === undefined && nowNs < this.#nextNs) {
+      return 0;
+    }
+    this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.dependencies.config));
+    try {
+      const { value, done } = this.#pass.next();
+      if (value !== undefined) {
+        this.#notify(value.recordingId, noticeOf(value));
+      }
+      if (done !== true) {
+        return 1;
+      }
+    } catch (error) {
+      this.#archive.dependencies.onError(toError(error)); // it ends the pass, not the retention
+    }
+    this.#pass = undefined;
+    this.#nextNs = nowNs + retentionIntervalNs;
+    return 1;
+  }
+
+  close(): void {
+    this.#pass = undefined;
+  }
+
+  #notify(recordingId: number, text: string): void {
+    if (this.#notices.get(recordingId) !== text) {
+      this.#notices.set(recordingId, text);
+      this.#notice(text);
+    }
+  }
+}
+
+function rulesOf(config: ArchiveConfig): RetentionRules {
+  return {
+    maxAgeMs: config.retentionMaxAgeNs === undefined ? undefined : config.retentionMaxAgeNs / NS_PER_MS,
+    maxBytes: config.retentionMaxBytes,
+    maxCount: config.retentionMaxCount,
+    streamIds: config.retentionStreamIds?.map(Number),
+    isDryRun: config.retentionDryRun,
+  };
+}
+
+function noticeOf({ recordingId, newStartPosition, deletedBytes, isDeleted, problem }: RetentionOutcome): string {
+  const part = newStartPosition === undefined ? 'all' : `before position ${newStartPosition}`;
+  const what = `recordingId=${recordingId} part=${part} bytes=${deletedBytes}`;
+  if (problem !== undefined) {
+    return `retention will try again to delete: ${what}: ${problem}`;
+  }
+  return `retention ${isDeleted ? 'deletes' : 'would delete'}: ${what}`;
+}
+
+/** Applies the limits of a client, and lists the affected recordings to it. @throws ArchiveError ACTIVE_LISTING. */
+export function startRetention(
+  message: RetentionRequestFlyweight,
+  archive: ServerOperations,
+  request: ControlRequest,
+): void {
+  const limits = [message.maxAgeMs, message.maxBytes, message.maxCount].map((limit) => (limit < 0 ? undefined : limit));
+  if (limits.every((limit) => limit === undefined)) {
+    request.ok();
+    return;
+  }
+  request.session.checkNotListing();
+  const [maxAgeMs, maxBytes, maxCount] = limits;
+  const streamIds = message.applyStreamId ? [message.streamId] : undefined;
+  const pass = retentionPass(archive, { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun });
+  archive.dependencies.sessions.add(new RequestedRetention(request, pass));
+}
+
+/** Deletes nothing further while a result is not sent, or once the client has gone. */
+class RequestedRetention implements Session {
+  readonly #request: ControlRequest;
+  readonly #pass: RetentionPass;
+  #unsent: RetentionOutcome | undefined;
+  #isComplete = false;
+
+  constructor(request: ControlRequest, pass: RetentionPass) {
+    this.#request = request;
+    this.#pass = pass;
+    request.session.isListing = true;
+  }
+
+  get isDone(): boolean {
+    return this.#isComplete || this.#request.session.isDone;
+  }
+
+  doWork(): number {
+    if (this.isDone || (this.#unsent !== undefined && !this.#trySend(this.#unsent))) {
+      return 0;
+    }
+    const { value, done } = this.#pass.next();
+    this.#unsent = value;
+    if (done === true) {
+      this.#isComplete = true;
+      this.#request.ok();
+    }
+    return 1;
+  }
+
+  fail(error: Error): void {
+    this.#request.fail(error);
+  }
+
+  close(): void {
+    this.#request.session.isListing = false;
+  }
+
+  #trySend({ recordingId, newStartPosition = NULL_VALUE, deletedBytes, isDeleted }: RetentionOutcome): boolean {
+    const { session, correlationId } = this.#request;
+    const fields = { correlationId, recordingId, newStartPosition, length: deletedBytes, isDeleted };
+    return session.responses.tryDescriptor(
+      (buffer, controlSessionId) =>
+        result.wrapAndApplyHeader(buffer, 0).set({ controlSessionId, ...fields }).encodedLength,
+    );
+  }
+}

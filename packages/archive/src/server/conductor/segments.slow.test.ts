@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ChannelUri } from '@aeron/codecs';
+import { RecordingSignal } from '@aeron/codecs/archive';
+import { ARCHIVE_ERROR_CODES } from '../../common/archive-error.ts';
+import { ArchiveStage } from '../../testing/archive-stage.ts';
+import { RawArchiveClient } from '../../testing/raw-archive-client.ts';
+import {
+  messagesFrom,
+  publish,
+  RECORDED_CHANNEL,
+  recordStream,
+  replayMessages,
+} from '../../testing/recorded-streams.ts';
+
+const SEGMENT_LENGTH = 256 * 1024;
+const ARCHIVE_DIRECTORY = '/data/archive';
+
+async function open(segmentFileLength = SEGMENT_LENGTH) {
+  const stage = await ArchiveStage.open({ segmentFileLength });
+  const client = await RawArchiveClient.connect(stage);
+  const { files } = stage.platform();
+  const segmentNames = (): string[] => files.list(ARCHIVE_DIRECTORY).filter((name) => name.includes('.rec'));
+  return { stage, client, segmentNames };
+}
+
+/** A recording with four segments. */
+const LONG = { messageCount: 2000 };
+const LONG_SEGMENTS = ['0-0.rec', '0-262144.rec', '0-524288.rec', '0-786432.rec'];
+
+describe('truncating a recording', () => {
+  it('cuts it at a frame, and deletes the segments behind', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId, positions } = await recordStream(stage, client, LONG);
+    expect(segmentNames()).toEqual(LONG_SEGMENTS);
+    const position = positions[699] as number;
+
+    const request = client.send('TruncateRecordingRequest', { recordingId, position });
+    expect((await client.responseTo(request)).relevantId).toBe(2);
+    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(position);
+    expect(await client.messageFor('RecordingSignalEvent', request)).toMatchObject({ signal: RecordingSignal.DELETE });
+    expect(segmentNames()).toEqual(LONG_SEGMENTS.slice(0, 2));
+    expect(await replayMessages(stage, client, recordingId)).toEqual(messagesFrom(0, 700));
+    expect(stage.errors).toEqual([]);
+  });
+
+  it('to its start leaves an empty recording', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId } = await recordStream(stage, client, LONG);
+    expect(await client.ask('TruncateRecordingRequest', { recordingId, position: 0 })).toBe(LONG_SEGMENTS.length);
+    await stage.until(() => segmentNames().length === 0);
+    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(0);
+  });
+
+  it('is refused where no frame begins, outside of the recording, and while it is active', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId, stopPosition, positions } = await recordStream(stage, client, LONG);
+    const inside = (positions[100] as number) + 32;
+    const truncate = (position: number) => client.request('TruncateRecordingRequest', { recordingId, position });
+    expect(await truncate(inside)).toMatchObject({
+      errorMessage: expect.stringContaining('not aligned to a data header'),
+    });
+    for (const position of [stopPosition + 32, -32, 33]) {
+      expect(await truncate(position)).toMatchObject({ relevantId: ARCHIVE_ERROR_CODES.INVALID_POSITION.value });
+    }
+    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(stopPosition);
+    expect(segmentNames()).toEqual(LONG_SEGMENTS);
+  });
+});
+
+describe('the beginning of a recording', () => {
+  it('can be detached, attached again, and deleted', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId, stopPosition } = await recordStream(stage, client, LONG);
+    const newStartPosition = 2 * SEGMENT_LENGTH;
+    await client.ask('DetachSegmentsRequest', { recordingId, newStartPosition });
+    expect(await client.ask('StartPositionRequest', { recordingId })).toBe(newStartPosition);
+    expect(segmentNames()).toEqual(LONG_SEGMENTS);
+
+    expect(await client.ask('AttachSegmentsRequest', { recordingId })).toBe(2);
+    expect(await client.ask('StartPositionRequest', { recordingId })).toBe(0);
+    expect(await replayMessages(stage, client, recordingId)).toEqual(messagesFrom(0, LONG.messageCount));
+
+    await client.ask('DetachSegmentsRequest', { recordingId, newStartPosition });
+    expect(await client.ask('DeleteDetachedSegmentsRequest', { recordingId })).toBe(2);
+    await stage.until(() => segmentNames().length === 2);
+    expect(await client.ask('AttachSegmentsRequest', { recordingId })).toBe(0);
+    expect(await client.ask('StopPositionRequest', { recordingId })).toBe(stopPosition);
+  });
+
+  it('can be purged, but not beyond what is being replayed', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId } = await recordStream(stage, client, LONG);
+    const purge = (segments: number) =>
+      client.request('PurgeSegmentsRequest', { recordingId, newStartPosition: segments * SEGMENT_LENGTH });
+    const replay = await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000));
+    const position = SEGMENT_LENGTH;
+    const replaySessionId = await client.ask('ReplayRequest', {
+      recordingId,
+      position,
+      length: -1,
+      replayStreamId: 3000,
+      replayToken: -1n,
+      replayChannel: 'aeron:ipc',
+    });
+    const refusal = await purge(3);
+    expect(refusal.errorMessage).toContain(`replaySessionId=${replaySessionId}`);
+    expect((await purge(1)).relevantId).toBe(1);
+    await stage.until(() => segmentNames().length === 3);
+    replay.close();
+    await client.ask('StopAllReplaysRequest', { recordingId });
+    expect((await purge(3)).relevantId).toBe(2);
+  });
+
+  it('can be purged up to the position at which a replay waits, and that replay goes on', async () => {
+    const { stage, client } = await open();
+    const publication = await stage.settle(client.aeron.addExclusivePublication(RECORDED_CHANNEL, 1000));
+    const startId = client.send('StartRecordingRequest', { streamId: 1000, channel: RECORDED_CHANNEL });
+    await client.messageFor('RecordingSignalEvent', startId);
+    const replay = await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000));
+    const replayed = { replayStreamId: 3000, replayToken: -1n, replayChannel: 'aeron:ipc' };
+    await client.ask('ReplayRequest', { recordingId: 0, position: 0, length: -1, ...replayed });
+    const replayFrames = async (count: number): Promise<void> => {
+      await publish(stage, publication, new Array(count).fill('x'.repeat(1024 - 32)));
+      await stage.until(
+        () => replay.poll(() => undefined, 100) === 0 && replay.images[0]?.position === publication.position,
+      );
+    };
+    await replayFrames(SEGMENT_LENGTH / 1024);
+    await stage.advance(50); // longer than any lag: no counter shows when the conductor learns how far the replay is
+    expect(await client.ask('PurgeSegmentsRequest', { recordingId: 0, newStartPosition: SEGMENT_LENGTH })).toBe(1);
+    await stage.advance(100);
+    await replayFrames(1);
+    expect(stage.errors).toEqual([]);
+  });
+
+  it('can be purged although somebody is stuck there, if replays must get on', async () => {
+    const stage = await ArchiveStage.open({ segmentFileLength: SEGMENT_LENGTH, replayStallTimeoutNs: '10s' });
+    const client = await RawArchiveClient.connect(stage);
+    const { recordingId } = await recordStream(stage, client, LONG);
+    await stage.settle(client.aeron.addSubscription('aeron:ipc', 3000)); // never polled
+    const replay = { recordingId, position: 0, length: -1, replayStreamId: 3000, replayToken: -1n };
+    await client.ask('ReplayRequest', { ...replay, replayChannel: 'aeron:ipc' });
+    const purge = { recordingId, newStartPosition: SEGMENT_LENGTH };
+    await stage.advance(5000, 10); // less than the connect timeout of the replay
+    expect((await client.request('PurgeSegmentsRequest', purge)).errorMessage).toContain('replay in progress');
+    await stage.advance(6000, 10); // the rest of that timeout
+    expect(await client.ask('PurgeSegmentsRequest', purge)).toBe(1);
+  });
+
+  it.each([
+    ['inside of a segment', SEGMENT_LENGTH + 64, 'invalid segment start'],
+    ['in the first segment', 0, 'lowerBound=262144'],
+    ['behind the last segment', 4 * SEGMENT_LENGTH, 'upperBound=786432'],
+  ])('can not end %s', async (_name, newStartPosition, text) => {
+    const { stage, client } = await open();
+    const { recordingId } = await recordStream(stage, client, LONG);
+    const { errorMessage } = await client.request('DetachSegmentsRequest', { recordingId, newStartPosition });
+    expect(errorMessage).toContain(text);
+  });
+});
+
+describe('purging a recording', () => {
+  it('deletes it for good', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId } = await recordStream(stage, client, LONG);
+    const request = client.send('PurgeRecordingRequest', { recordingId });
+    expect((await client.responseTo(request)).relevantId).toBe(LONG_SEGMENTS.length);
+    const { errorMessage } = await client.request('StartPositionRequest', { recordingId });
+    expect(errorMessage).toBe(`unknown recording id: ${recordingId}`);
+    await client.messageFor('RecordingSignalEvent', request);
+    expect(segmentNames()).toEqual([]);
+    expect(stage.platform().files.list(ARCHIVE_DIRECTORY)).not.toContain('0.time');
+    expect(await recordStream(stage, client)).toMatchObject({ recordingId: recordingId + 1 });
+  });
+
+  it('goes on after the archive was killed', async () => {
+    const { stage, client, segmentNames } = await open();
+    const { recordingId } = await recordStream(stage, client, LONG);
+    await client.ask('PurgeRecordingRequest', { recordingId });
+    stage.killArchive();
+    expect(segmentNames().length).toBeGreaterThan(0);
+    await stage.startArchive();
+    expect(segmentNames()).toEqual([]);
+  });
+});
+
+it('a full disk is no reason not to delete', async () => {
+  const { stage, client, segmentNames } = await open();
+  const { recordingId } = await recordStream(stage, client, LONG);
+  const volume = stage.host.disk.volumeOf(ARCHIVE_DIRECTORY);
+  volume.capacity = volume.used;
+  const request = client.send('PurgeRecordingRequest', { recordingId });
+  expect((await client.responseTo(request)).relevantId).toBe(LONG_SEGMENTS.length);
+  await client.messageFor('RecordingSignalEvent', request);
+  expect(segmentNames()).toEqual([]);
+  expect(volume.free).toBeGreaterThan(0);
+});
+
+it('deleting many files of several recordings keeps nobody waiting', async () => {
+  const FILES = 100;
+  const { stage, client } = await open();
+  const { files } = stage.platform();
+  const countFiles = (): number => files.list(ARCHIVE_DIRECTORY).filter((name) => name.endsWith('.rec')).length;
+  const recordingIds: number[] = [];
+  for (const streamId of [1000, 1001, 1002]) {
+    const { recordingId } = await recordStream(stage, client, { streamId, messageCount: 1 });
+    for (let index = 1; index < FILES; index++) {
+      files.write(`${ARCHIVE_DIRECTORY}/${recordingId}-${index * SEGMENT_LENGTH}.rec`, new Uint8Array(0));
+    }
+    recordingIds.push(recordingId);
+  }
+  for (const recordingId of recordingIds) {
+    expect(await client.ask('PurgeRecordingRequest', { recordingId })).toBe(FILES);
+  }
+  const before = countFiles();
+  await stage.advance(50); // the rate is the subject
+  // One in each duty cycle, or a slow disk would hold up all clients.
+  expect(before - countFiles()).toBeLessThanOrEqual(50);
+  expect(before - countFiles()).toBeGreaterThan(25);
+  await stage.until(() => countFiles() === 0);
+});
+
+describe('migrating segments', () => {
+  const SHORT_SEGMENT_LENGTH = 64 * 1024;
+  const JOIN_POSITION = 2 * SHORT_SEGMENT_LENGTH;
+
+  /** Two recordings of one stream: the first has two segments, and the second goes on where it ends. */
+  async function openContiguous() {
+    const opened = await open(SHORT_SEGMENT_LENGTH);
+    const { stage, client } = opened;
+    const { recordingId: firstId } = await recordStream(stage, client, { messageCount: 400 });
+    const listing = client.send('ListRecordingRequest', { recordingId: firstId });
+    const { initialTermId, termBufferLength, mtuLength } = await client.messageFor('RecordingDescriptor', listing);
+    await client.ask('TruncateRecordingRequest', { recordingId: firstId, position: JOIN_POSITION });
+    const uri = ChannelUri.parse('aeron:ipc');
+    uri.initialPosition(JOIN_POSITION, initialTermId, termBufferLength);
+    uri.put('mtu', String(mtuLength));
+    const { recordingId: secondId, stopPosition } = await recordStream(stage, client, {
+      messageCount: 200,
+      channel: uri.toString(),
+    });
+    const firstMessages = await replayMessages(stage, client, firstId);
+    return { ...opened, firstId, secondId, stopPosition, messages: [...firstMessages, ...messagesFrom(0, 200)] };
+  }
+
+  it.each([true, false])('joins two recordings, also backwards: %p', async (movesFirst) => {
+    const { stage, client, firstId, secondId, stopPosition, messages } = await openContiguous();
+    const [srcRecordingId, dstRecordingId] = movesFirst ? [firstId, secondId] : [secondId, firstId];
+    const request = client.send('MigrateSegmentsRequest', { srcRecordingId, dstRecordingId });
+    expect((await client.responseTo(request)).relevantId).toBe(2);
+    expect(await client.messageFor('RecordingSignalEvent', request)).toMatchObject({ recordingId: srcRecordingId });
+    expect(await client.ask('StartPositionRequest', { recordingId: dstRecordingId })).toBe(0);
+    expect(await client.ask('StopPositionRequest', { recordingId: dstRecordingId })).toBe(stopPosition);
+    expect(await replayMessages(stage, client, dstRecordingId)).toEqual(messages);
+  });
+});

@@ -1,0 +1,351 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Removes parts of recordings for clients, and adds them again. The positions in the catalog change first, then the
+ * files.
+ */
+import { RecordingState } from '@aeron/codecs/archive';
+import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
+import {
+  AtomicBuffer,
+  type Clock,
+  elapsedNs,
+  NS_PER_MS,
+  type OpenFile,
+  toError,
+  withOpenFile,
+} from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { adoptEpochs } from '../../storage/commit-record-changes.ts';
+import { frameProblem } from '../../storage/frame-cursor.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
+import type { SegmentStore } from '../../storage/segment-store.ts';
+import { timeIndexFileName } from '../../storage/time-index.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import { applyMigration, checkFiles, planMigration, undoMigration } from '../base/migration.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import type { DeletionClient, Deletions } from '../recording/deletions.ts';
+import type { Recordings } from '../recording/recordings.ts';
+import type { ActiveReplay } from '../replay/active-replay.ts';
+import type { Replays } from '../replay/replays.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
+import { checkMigration, checkNewStart, checkStopped, checkTruncate } from '../rules/segment-rules.ts';
+
+export interface SegmentsDependencies {
+  readonly recordings: Recordings;
+  readonly replays: Replays;
+  readonly deletions: Deletions;
+}
+
+export class Segments {
+  readonly #dependencies: ConductorDependencies;
+  readonly #operations: SegmentsDependencies;
+
+  constructor(dependencies: ConductorDependencies, operations: SegmentsDependencies) {
+    this.#dependencies = dependencies;
+    this.#operations = operations;
+  }
+
+  /**
+   * Truncates a recording. Replays of it are stopped.
+   *
+   * @returns the number of files that will be deleted.
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, INVALID_POSITION, GENERIC.
+   */
+  truncate(request: ControlRequest, recordingId: number, position: number): number {
+    const { replays, deletions } = this.#operations;
+    const { catalog, durability, store } = this.#dependencies;
+    const recording = knownRecording(catalog, recordingId);
+    checkTruncate(recording, position);
+    deletions.checkIdle(recordingId);
+    const { startPosition, stopPosition } = recording;
+    const basePosition = segmentBasePosition(recording, position);
+    const keepsSegment = position !== startPosition && position !== basePosition;
+    const isAtDamage = position === catalog.commitRecords.get(recordingId)?.damage?.position;
+    const cutsSegment = keepsSegment && (position !== stopPosition || isAtDamage);
+    if (cutsSegment && !isAtDamage && frameProblem(store, recording, position) !== undefined) {
+      throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
+    }
+    const stopped = replays.of(recordingId);
+    replays.stopAll(recordingId);
+    return deletions.start(request, {
+      recordingId,
+      isAtEnd: true,
+      fileNames: this.#fileNames(
+        recordingId,
+        (base) => position === startPosition || base > basePosition || (base === basePosition && !keepsSegment),
+      ),
+      apply: () => {
+        catalog.update(recordingId, { stopPosition: position });
+        durability.onCut(recordingId);
+      },
+      isReady: () => stopped.every((replay) => replay.isDone),
+      prepare: () => {
+        if (cutsSegment) {
+          this.#clearTail(recording, position);
+        }
+      },
+    });
+  }
+
+  /**
+   * Deletes a recording.
+   *
+   * @returns the number of files that will be deleted.
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
+   */
+  purge(request: DeletionClient, recordingId: number): number {
+    const { replays, deletions } = this.#operations;
+    const { catalog, store } = this.#dependencies;
+    const recording = knownRecording(catalog, recordingId);
+    if (replays.of(recordingId).length > 0) {
+      throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
+    }
+    checkStopped(recording, 'purge');
+    deletions.checkIdle(recordingId);
+    const segments = this.#fileNames(recordingId, () => true);
+    const timeIndex = [timeIndexFileName(recordingId)].filter(
+      (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
+    );
+    deletions.start(request, {
+      recordingId,
+      fileNames: [...segments, ...timeIndex],
+      apply: () => void catalog.update(recordingId, { state: RecordingState.DELETED }),
+    });
+    this.#dependencies.durability.onPurged(recordingId);
+    this.#compactCatalog();
+    return segments.length;
+  }
+
+  /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
+  detach(recordingId: number, newStartPosition: number): void {
+    this.#checkNewStart(recordingId, newStartPosition);
+    this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition });
+  }
+
+  /** Deletes the files of detached segments. @returns their number. @throws ArchiveError UNKNOWN_RECORDING, GENERIC. */
+  deleteDetached(request: ControlRequest, recordingId: number): number {
+    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    this.#operations.deletions.checkIdle(recordingId);
+    const firstBase = segmentBasePosition(recording, recording.startPosition);
+    const fileNames = this.#fileNames(recordingId, (base) => base < firstBase);
+    return this.#operations.deletions.start(request, { recordingId, fileNames });
+  }
+
+  /** Detaches the segments before a position, and deletes their files. @returns their number. @throws ArchiveError. */
+  purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): number {
+    const recording = this.#checkNewStart(recordingId, newStartPosition);
+    this.#operations.deletions.checkIdle(recordingId);
+    const firstBase = segmentBasePosition(recording, recording.startPosition);
+    return this.#operations.deletions.start(request, {
+      recordingId,
+      fileNames: this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition),
+      apply: () => void this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition }),
+    });
+  }
+
+  /** Adds detached segments to the start of a recording again. @returns their number. @throws ArchiveError. */
+  attach(recordingId: number): number {
+    const { catalog, store } = this.#dependencies;
+    const recording = knownRecording(catalog, recordingId);
+    this.#operations.deletions.checkIdle(recordingId);
+    const { startPosition, segmentCount } = findDetached(store, recording);
+    if (segmentCount > 0) {
+      catalog.update(recordingId, { startPosition });
+    }
+    return segmentCount;
+  }
+
+  /**
+   * Moves all segments of one recording to the start or the end of another one. The emptied recording stays.
+   *
+   * @returns the number of files that were moved.
+   * @throws ArchiveError if the recordings or their files do not fit together.
+   */
+  migrate(request: ControlRequest, sourceId: number, destinationId: number): number {
+    const { catalog, durability, pendingChanges, store } = this.#dependencies;
+    const { deletions, replays } = this.#operations;
+    const source = knownRecording(catalog, sourceId);
+    const destination = knownRecording(catalog, destinationId);
+    checkMigration(source, destination);
+    for (const recordingId of [sourceId, destinationId]) {
+      deletions.checkIdle(recordingId);
+    }
+    checkNotNeeded(replays.of(sourceId), 'invalid migrate: replay in progress');
+    const migration = planMigration(source, destination);
+    checkFiles(migration, store);
+    durability.makeDurable(source);
+    durability.onCut(sourceId);
+    adoptEpochs(catalog, source, destination);
+    pendingChanges.add(migration);
+    try {
+      applyMigration(migration, { store, catalog });
+    } catch (error) {
+      undoMigration(migration, { store, catalog }); // if this fails too, the change stays pending and the next start finishes it
+      pendingChanges.remove(migration);
+      throw error;
+    }
+    pendingChanges.remove(migration);
+    const emptySegments = this.#fileNames(sourceId, (base) => base >= source.stopPosition);
+    deletions.start(request, { recordingId: sourceId, isAtEnd: true, fileNames: emptySegments });
+    return migration.renames.length;
+  }
+
+  /** Clearing syncs the file, so its failure concerns the data before the position too. */
+  #clearTail(recording: RecordingDescriptor, position: number): void {
+    try {
+      this.#dependencies.store.clearTail(recording, position);
+    } catch (error) {
+      this.#dependencies.durability.onSyncFailed(recording.recordingId);
+      throw error;
+    }
+  }
+
+  /** An error does not fail the request, since a later purge tries again. */
+  #compactCatalog(): void {
+    try {
+      this.#dependencies.catalog.compactIfWorthwhile();
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+    }
+  }
+
+  /** @throws ArchiveError unless the recording may start there. */
+  #checkNewStart(recordingId: number, newStartPosition: number): RecordingDescriptor {
+    const recording = knownRecording(this.#dependencies.catalog, recordingId);
+    const endPosition = this.#operations.recordings.find(recordingId)?.position ?? recording.stopPosition;
+    checkNewStart(recording, newStartPosition, endPosition);
+    const replays = this.#operations.replays.of(recordingId).filter(({ position }) => position < newStartPosition);
+    checkNotNeeded(replays, `invalid detach: replay in progress - newStartPosition=${newStartPosition}`);
+    return recording;
+  }
+
+  /** Files with parts of a recording, also those that an archive had renamed in order to delete them. */
+  #fileNames(recordingId: number, isWanted: (basePosition: number) => boolean): readonly string[] {
+    const { store } = this.#dependencies;
+    const prefix = `${recordingId}-`;
+    return store.files.list(store.directory).filter((name) => {
+      const segment = name.startsWith(prefix) ? parseSegmentFileName(name.replace(/\.del$/, '')) : undefined;
+      return segment !== undefined && isWanted(segment.basePosition);
+    });
+  }
+}
+
+/** @throws ArchiveError that names the replays. */
+function checkNotNeeded(replays: readonly ActiveReplay[], problem: string): void {
+  if (replays.length > 0) {
+    throw new ArchiveError('GENERIC', `${problem}: ${replays.join('; ')}`);
+  }
+}
+
+// Tells when segments were last written, by the monotonic clock. So no step of the wall clock makes data look older
+// than it is, and data with a time in the future still ages.
+//
+// The time of a file is converted once, when it is first seen. The result must lie between the last look that did not
+// see that time, and now. Only the files that were there at the start have no such lower bound.
+
+interface Sighting {
+  /** A change that is not noted here has happened after this time. */
+  seenMs: number;
+  /** The time of the file, by the wall clock. */
+  modifiedMs?: number;
+  writtenMs?: number;
+}
+
+export class SegmentTimes {
+  readonly #store: SegmentStore;
+  readonly #clock: Clock;
+  readonly #startOffsetMs: number;
+  #sightings = new Map<string, Sighting>();
+  #listedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(store: SegmentStore, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+    this.#startOffsetMs = clock.epochMs() - this.nowMs;
+    this.list();
+  }
+
+  get nowMs(): number {
+    return elapsedNs(this.#clock) / NS_PER_MS;
+  }
+
+  /** As `SegmentStore.list`. */
+  list(): ReadonlyMap<number, readonly number[]> {
+    const { nowMs } = this;
+    const segments = this.#store.list();
+    const names = [...segments].flatMap(([recordingId, bases]) => bases.map((base) => `${recordingId}-${base}`));
+    this.#sightings = new Map(names.map((name) => [name, this.#sightings.get(name) ?? { seenMs: this.#listedMs }]));
+    this.#listedMs = nowMs;
+    return segments;
+  }
+
+  /** @returns a time of the same clock as `nowMs`. */
+  writtenMs(recordingId: number, basePosition: number): number {
+    const { nowMs } = this;
+    const modifiedMs = this.#store.modifiedMs(recordingId, basePosition);
+    const sighting = this.#sightings.get(`${recordingId}-${basePosition}`) ?? { seenMs: nowMs };
+    if (sighting.writtenMs === undefined || sighting.modifiedMs !== modifiedMs) {
+      // If the wall clock has stepped since the start, the reading counts that makes the data younger.
+      const offsetMs = Math.min(this.#startOffsetMs, this.#clock.epochMs() - nowMs);
+      sighting.modifiedMs = modifiedMs;
+      sighting.writtenMs = Math.min(Math.max(modifiedMs - offsetMs, sighting.seenMs), nowMs);
+    }
+    sighting.seenMs = nowMs;
+    return sighting.writtenMs;
+  }
+}
+
+// Finds segment files that were once the beginning of a recording.
+
+/** The length of the shortest term. */
+const CHUNK_LENGTH = 64 * 1024;
+
+export interface DetachedSegments {
+  /** The start position of the recording once they are attached. */
+  readonly startPosition: number;
+  readonly segmentCount: number;
+}
+
+/**
+ * Looks for segments that lead up to the start of the recording without a gap.
+ *
+ * @throws ArchiveError if a file is there that does not belong to the recording. Nothing should be attached then.
+ */
+function findDetached(store: SegmentStore, recording: RecordingDescriptor): DetachedSegments {
+  const { recordingId, segmentFileLength } = recording;
+  let { startPosition } = recording;
+  let segmentCount = 0;
+  let base = segmentBasePosition(recording, startPosition) - segmentFileLength;
+  while (base >= 0 && startPosition === base + segmentFileLength && store.has(recordingId, base)) {
+    const path = store.pathOf(recordingId, base);
+    startPosition = base + withOpenFile(store.files, path, 'read', (file) => firstFrameOffset(file, recording));
+    const problem = frameProblem(store, recording, startPosition);
+    if (problem !== undefined) {
+      const facts = `recordingId=${recordingId} position=${startPosition} problem=${problem}`;
+      throw new ArchiveError('GENERIC', `segment file is not part of the recording: ${facts}`);
+    }
+    segmentCount++;
+    base -= segmentFileLength;
+  }
+  return { startPosition, segmentCount };
+}
+
+/** A recording may have begun anywhere in the first term of its first segment. */
+function firstFrameOffset(file: OpenFile, { segmentFileLength, termBufferLength }: RecordingDescriptor): number {
+  const length = file.length();
+  if (length !== segmentFileLength) {
+    const text = `fileLength=${length} not equal to segmentLength=${segmentFileLength}: path=${file.path}`;
+    throw new ArchiveError('GENERIC', text);
+  }
+  const chunk = AtomicBuffer.allocate(CHUNK_LENGTH);
+  for (let offset = 0; offset < termBufferLength; offset += CHUNK_LENGTH) {
+    file.read(offset, chunk.bytes, 0, CHUNK_LENGTH);
+    for (let index = 0; index < CHUNK_LENGTH; index += FRAME_ALIGNMENT) {
+      if (chunk.getInt32(index) !== 0) {
+        return offset + index;
+      }
+    }
+  }
+  throw new ArchiveError('GENERIC', `fragment not found in first term of segment ${file.path}`);
+}

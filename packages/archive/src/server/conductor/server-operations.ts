@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The operations of an archive for its clients, grouped by subject. `request-table.ts` calls them. */
+import { Ledger } from '@aeron/codecs/internal';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import { Deletions } from '../recording/deletions.ts';
+import { DurableWaits } from '../recording/durable-waits.ts';
+import { Integrity } from '../recording/integrity.ts';
+import { Listings } from '../recording/listings.ts';
+import { Recordings } from '../recording/recordings.ts';
+import { ReplayTokens } from '../replay/replay-tokens.ts';
+import { Replays } from '../replay/replays.ts';
+import { Replications } from '../replication/replications.ts';
+import { Segments, SegmentTimes } from './segments.ts';
+
+export interface ServerOperations {
+  readonly dependencies: ConductorDependencies;
+  readonly recordings: Recordings;
+  readonly durableWaits: DurableWaits;
+  readonly integrity: Integrity;
+  readonly replays: Replays;
+  readonly replayTokens: ReplayTokens;
+  readonly replications: Replications;
+  readonly listings: Listings;
+  readonly segments: Segments;
+  readonly segmentTimes: SegmentTimes;
+}
+
+export function createOperations(dependencies: ConductorDependencies): ServerOperations {
+  const { platform, config } = dependencies;
+  const deletions = new Deletions(dependencies);
+  const recordings = new Recordings(dependencies, deletions);
+  const integrity = new Integrity(dependencies, recordings);
+  const replays = new Replays(dependencies, recordings, integrity);
+  return Object.freeze({
+    dependencies,
+    recordings,
+    durableWaits: new DurableWaits(dependencies, recordings),
+    integrity,
+    replays,
+    replayTokens: new ReplayTokens(
+      platform,
+      config.connectTimeoutNs,
+      new Ledger('REPLAY_TOKENS', dependencies.counters.limits.REPLAY_TOKENS),
+    ),
+    replications: new Replications(dependencies, recordings),
+    listings: new Listings(dependencies, recordings),
+    segments: new Segments(dependencies, { recordings, replays, deletions }),
+    segmentTimes: new SegmentTimes(dependencies.store, platform.clock),
+  });
+}

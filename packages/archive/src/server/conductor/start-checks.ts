@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The checks that an archive makes of its id and its channels when it starts. */
+
+import type { Subscription } from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, toError } from '@aeron/core/internal';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
+
+// Reports another archive with the same id on the same media driver: clients would confuse the recording positions of
+// the two. The reference refuses to start instead, but then it also refuses after a kill, until the driver has freed
+// the counters of the dead process.
+
+/** Several times the default client liveness timeout. */
+const GRACE_NS = 60e9;
+
+export class ArchiveIdCheck implements Session {
+  isDone: boolean;
+  readonly isDormant = true;
+  readonly #dependencies: ConductorDependencies;
+  readonly #deadlineNs: number;
+
+  constructor(dependencies: ConductorDependencies) {
+    this.#dependencies = dependencies;
+    this.#deadlineNs = dependencies.platform.clock.nanoTime() + GRACE_NS;
+    this.isDone = !this.#isIdShared();
+  }
+
+  doWork(nowNs: number): number {
+    if (nowNs < this.#deadlineNs) {
+      return 0;
+    }
+    this.isDone = true;
+    if (this.#isIdShared()) {
+      const problem = 'another archive on this media driver has the same id: give each its own aeron.archive.id';
+      throw new AeronError('ARCHIVE', `${problem}: archiveId=${this.#dependencies.archiveId}`);
+    }
+    return 1;
+  }
+
+  close(): void {}
+
+  #isIdShared(): boolean {
+    const { aeron, archiveId } = this.#dependencies;
+    let count = 0;
+    aeron.countersReader.forEachMetadata((_id, typeId, key) => {
+      count += typeId === ARCHIVE_COUNTERS.MAX_WRITE_TIME.typeId && key.getBigInt64(0) === archiveId ? 1 : 0;
+    });
+    return count > 1;
+  }
+}
+
+// Checks at start the channels on which other archives reach this one. They are first used by a replication, often
+// during a failover. Problems are only warnings, because the archive can still record and replay.
+
+const PROPERTIES = {
+  replicationChannel: 'aeron.archive.replication.channel',
+  replicationResponseChannel: 'aeron.archive.control.response.channel',
+} as const;
+const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/i;
+const WILDCARD = /^(0\.0\.0\.0|\[::\])$/;
+const MULTICAST = /^((22[4-9]|23\d)(\.\d+){3}$|\[ff)/i;
+
+/** @param notice called for channels that work on this machine only. That may be intended. */
+export function checkEndpoints(dependencies: ConductorDependencies, notice: (text: string) => void): void {
+  const { config, sessions } = dependencies;
+  const controlHost = config.controlChannelEnabled ? hostOf(config.controlChannel) : undefined;
+  const isPublic = controlHost !== undefined && !LOOPBACK.test(controlHost);
+  for (const name of ['replicationChannel', 'replicationResponseChannel'] as const) {
+    const host = hostOf(config[name]) ?? '';
+    const setting = `${PROPERTIES[name]}=${config[name]}`;
+    const isLocal = LOOPBACK.test(host) || WILDCARD.test(host);
+    if (isLocal && isPublic) {
+      notice(`to replicate from another machine, set an address at which it can reach this one: ${setting}`);
+    }
+    // The control channel is bound already.
+    if (!isLocal && host !== '' && host !== controlHost && !MULTICAST.test(host)) {
+      sessions.add(new BindCheck(dependencies, host, setting));
+    }
+  }
+}
+
+function hostOf(channel: string): string | undefined {
+  return ChannelUri.parse(channel).get('endpoint')?.replace(/:\d+$/, '');
+}
+
+/**
+ * Lets the media driver resolve and bind a host. It takes any free port, so that it is never in the way of a
+ * replication.
+ */
+class BindCheck implements Session {
+  isDone = false;
+  readonly #subscription: PendingResource<Subscription>;
+  readonly #setting: string;
+
+  constructor({ aeron, config }: ConductorDependencies, host: string, setting: string) {
+    this.#subscription = addSubscription(aeron, `aeron:udp?endpoint=${host}:0`, config.replicationResponseStreamId);
+    this.#setting = setting;
+  }
+
+  doWork(nowNs: number): number {
+    try {
+      this.isDone = this.#subscription.poll(nowNs) !== undefined;
+      return 0;
+    } catch (cause) {
+      const problem = `replication will fail: the endpoint must be an address of this machine: ${this.#setting}`;
+      throw new AeronError('ARCHIVE', `${problem}: ${toError(cause).message}`, { category: 'WARN', cause });
+    }
+  }
+
+  close(): void {
+    this.#subscription.cancel();
+  }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Lists recordings and recording subscriptions for clients. A client gets one list at a time. */
+import { RecordingDescriptorFlyweight, RecordingSubscriptionDescriptorFlyweight } from '@aeron/codecs/archive';
+import type { AtomicBuffer } from '@aeron/core';
+import type { CatalogFilter } from '../../storage/catalog-file.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+import type { Session } from '../base/sessions.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+import type { RecordingSubscription } from './recording-subscription.ts';
+import type { Recordings } from './recordings.ts';
+
+/** Selects the recording subscriptions that a client wants to see. */
+export interface SubscriptionFilter {
+  /** Any if undefined. */
+  readonly streamId: number | undefined;
+  /** Text that the channel contains. */
+  readonly channelFragment: string;
+}
+
+const recordingDescriptor = new RecordingDescriptorFlyweight();
+const subscriptionDescriptor = new RecordingSubscriptionDescriptorFlyweight();
+
+export class Listings {
+  readonly #dependencies: ConductorDependencies;
+  readonly #recordings: Recordings;
+
+  constructor(dependencies: ConductorDependencies, recordings: Recordings) {
+    this.#dependencies = dependencies;
+    this.#recordings = recordings;
+  }
+
+  /**
+   * Sends the descriptors of up to `count` recordings, in the order of their ids.
+   *
+   * @throws ArchiveError ACTIVE_LISTING.
+   */
+  listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
+    const { catalog, sessions } = this.#dependencies;
+    const fromRecordingId = Number(fromId);
+    const recordings = catalog.matching({ ...filter, fromRecordingId });
+    const nextItem = (): EncodeItem | undefined => {
+      const { value: recording } = recordings.next();
+      return recording ? recordingItem(request, recording) : undefined;
+    };
+    const onEnd = (): void => {
+      const last = catalog.findLast({ fromRecordingId });
+      request.session.responses.recordingUnknown(
+        request.correlationId,
+        last === undefined ? fromId : last.recordingId + 1,
+      );
+    };
+    sessions.add(new ListingSession(request, count, nextItem, onEnd));
+  }
+
+  /** Sends the descriptor of one recording. @throws ArchiveError ACTIVE_LISTING. */
+  listRecording(request: ControlRequest, recordingId: number | bigint): void {
+    const { catalog, sessions } = this.#dependencies;
+    const nextItem = (): EncodeItem | undefined => {
+      const recording = catalog.find(Number(recordingId));
+      return recording && recordingItem(request, recording);
+    };
+    const onEnd = (): void => request.session.responses.recordingUnknown(request.correlationId, recordingId);
+    request.session.checkNotListing();
+    if (nextItem() === undefined) {
+      onEnd();
+    } else {
+      sessions.add(new ListingSession(request, 1, nextItem, onEnd));
+    }
+  }
+
+  /**
+   * Sends the descriptors of up to `count` recording subscriptions.
+   *
+   * @param pseudoIndex number of subscriptions to skip, whether they match or not.
+   * @throws ArchiveError ACTIVE_LISTING.
+   */
+  listSubscriptions(
+    request: ControlRequest,
+    pseudoIndex: number,
+    count: number,
+    { streamId, channelFragment }: SubscriptionFilter,
+  ): void {
+    const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
+    request.session.checkNotListing();
+    if (pseudoIndex < 0 || pseudoIndex >= this.#recordings.subscriptions.length || count <= 0) {
+      onEnd();
+      return;
+    }
+    const wanted = this.#recordings.subscriptions
+      .slice(pseudoIndex)
+      .filter(({ facts }) => streamId === undefined || facts.streamId === streamId)
+      .filter(({ facts }) => facts.channel.includes(channelFragment));
+    const nextItem = (): EncodeItem | undefined => {
+      const subscription = wanted.shift();
+      return subscription === undefined ? undefined : subscriptionItem(request, subscription);
+    };
+    this.#dependencies.sessions.add(new ListingSession(request, count, nextItem, onEnd));
+  }
+}
+
+function recordingItem({ correlationId }: ControlRequest, recording: RecordingDescriptor): EncodeItem {
+  return (target, controlSessionId) =>
+    recordingDescriptor.wrapAndApplyHeader(target, 0).set({ ...recording, controlSessionId, correlationId })
+      .encodedLength;
+}
+
+function subscriptionItem(
+  { correlationId }: ControlRequest,
+  { facts, registrationId }: RecordingSubscription,
+): EncodeItem {
+  return (target: AtomicBuffer, controlSessionId: number) =>
+    subscriptionDescriptor.wrapAndApplyHeader(target, 0).set({
+      controlSessionId,
+      correlationId,
+      subscriptionId: registrationId,
+      streamId: facts.streamId,
+      strippedChannel: facts.channel,
+    }).encodedLength;
+}
+
+// Sends a list to a client, as fast as the client reads it.
+
+/** Writes one item of a list as a message with its header. @returns its length. */
+export type EncodeItem = (target: AtomicBuffer, controlSessionId: number) => number;
+
+/** Bounded, so that a long list does not delay other clients. */
+const ITEMS_PER_CYCLE = 64;
+
+class ListingSession implements Session {
+  readonly #request: ControlRequest;
+  readonly #nextItem: () => EncodeItem | undefined;
+  readonly #onEnd: () => void;
+  /** The number of items that the client still wants. */
+  #remaining: number;
+  /** Item that the client has no room for yet. */
+  #waiting: EncodeItem | undefined;
+  #isDone = false;
+
+  /**
+   * @param count most items to send.
+   * @param nextItem @returns undefined at the end of the list.
+   * @param onEnd tells the client that the list has fewer items than it asked for.
+   */
+  constructor(request: ControlRequest, count: number, nextItem: () => EncodeItem | undefined, onEnd: () => void) {
+    request.session.checkNotListing();
+    this.#request = request;
+    this.#nextItem = nextItem;
+    this.#remaining = count;
+    this.#onEnd = onEnd;
+    request.session.isListing = true;
+  }
+
+  get isDone(): boolean {
+    return this.#isDone || this.#request.session.isDone;
+  }
+
+  doWork(): number {
+    let sent = 0;
+    while (sent < ITEMS_PER_CYCLE && !this.isDone && this.#sendNext()) {
+      sent++;
+    }
+    return sent;
+  }
+
+  fail(error: Error): void {
+    this.#request.fail(error);
+  }
+
+  close(): void {
+    this.#request.session.isListing = false;
+  }
+
+  /** @returns false if the client has no room. */
+  #sendNext(): boolean {
+    if (this.#remaining > 0) {
+      this.#waiting ??= this.#nextItem();
+    }
+    if (this.#waiting === undefined) {
+      this.#isDone = true;
+      this.#onEnd();
+      return true;
+    }
+    if (!this.#request.session.responses.tryDescriptor(this.#waiting)) {
+      return false;
+    }
+    this.#waiting = undefined;
+    this.#remaining--;
+    this.#isDone = this.#remaining === 0;
+    return true;
+  }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Which recordings a client may name, and which streams continue a recording. Pure. */
+
+import type { Image } from '@aeron/client';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { Catalog } from '../../storage/catalog.ts';
+import { NULL_POSITION, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+
+/** @throws ArchiveError UNKNOWN_RECORDING for an id beyond 2^53, which no recording has. */
+export function possibleId(recordingId: number | bigint): number {
+  if (typeof recordingId === 'bigint') {
+    throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
+  }
+  return recordingId;
+}
+
+/** @throws ArchiveError UNKNOWN_RECORDING. */
+export function knownRecording(catalog: Pick<Catalog, 'find'>, recordingId: number | bigint): RecordingDescriptor {
+  const recording = catalog.find(Number(recordingId));
+  if (recording === undefined) {
+    throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
+  }
+  return recording;
+}
+
+// Checks whether a stream continues a recording. Pure function.
+
+type StreamFacts = Pick<Image, 'joinPosition' | 'initialTermId' | 'termBufferLength' | 'mtuLength'>;
+
+/** The field of the recording with which each of them is compared. */
+const RECORDED_NAMES: Readonly<Record<keyof StreamFacts, keyof RecordingDescriptor>> = {
+  joinPosition: 'stopPosition',
+  initialTermId: 'initialTermId',
+  termBufferLength: 'termBufferLength',
+  mtuLength: 'mtuLength',
+};
+
+/**
+ * @throws ArchiveError ACTIVE_RECORDING, or INVALID_EXTENSION that names every difference and says how to add the
+ * publication.
+ */
+export function checkExtension(recording: RecordingDescriptor, image: StreamFacts): void {
+  const { recordingId } = recording;
+  if (recording.stopPosition === NULL_POSITION) {
+    throw new ArchiveError('ACTIVE_RECORDING', `cannot extend active recording ${recordingId}`);
+  }
+  const differences = (Object.keys(RECORDED_NAMES) as (keyof StreamFacts)[])
+    .map((name) => ({ name, recorded: RECORDED_NAMES[name] }))
+    .filter(({ name, recorded }) => image[name] !== recording[recorded])
+    .map(({ name, recorded }) => `image.${name}=${image[name]} != rec.${recorded}=${recording[recorded]}`);
+  if (differences.length > 0) {
+    const advice = 'Add the publication with the initial position, term length and MTU of the recording.';
+    const text = `cannot extend recording ${recordingId} ${differences.join(', ')}. ${advice}`;
+    throw new ArchiveError('INVALID_EXTENSION', text);
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Starts an archive in the thread that its settings ask for. */
+import {
+  type AgentInvoker,
+  invokeServer,
+  type RunningServer,
+  runServer,
+  startServerThread,
+  type ThreadUse,
+  threadPlatform,
+} from '@aeron/core/internal';
+import type { ArchiveConfig } from '../config/archive-config.ts';
+import { conductorThreadName } from '../config/thread-names.ts';
+import { assembleArchiveServer } from './archive-server.ts';
+import type { ArchiveSetup } from './archive-setup.ts';
+import { archiveThreadModule } from './archive-setup.ts';
+
+export interface RunningArchive {
+  readonly server: RunningServer;
+  readonly archiveId: bigint;
+  /** Only INVOKER mode has one. */
+  readonly invoker?: AgentInvoker;
+}
+
+/** The data with which the archive's thread is started. */
+export interface ArchiveThreadData {
+  readonly config: ArchiveConfig;
+}
+
+/** The messages from the archive's thread to its owner, besides errors. */
+export interface ArchiveThreadMessage {
+  readonly notice: string;
+}
+
+/** @throws AeronError if the archive can't start; then nothing is left behind. */
+export async function startArchive(setup: ArchiveSetup, callingThread: ThreadUse | undefined): Promise<RunningArchive> {
+  if (setup.config.threadingMode === 'INVOKER') {
+    const assembled = await assembleArchiveServer(setup);
+    const server = invokeServer(assembled);
+    return { server, archiveId: assembled.archiveId, invoker: server.invoker };
+  }
+  return callingThread === undefined ? startInOwnThread(setup) : startInCallingThread(setup, callingThread);
+}
+
+/** Runs the archive in the calling thread: its conductor alone, if recorder and replayer have threads of their own. */
+export async function startInCallingThread(
+  setup: ArchiveSetup,
+  use: ThreadUse,
+): Promise<RunningArchive & { readonly server: Awaited<ReturnType<typeof runServer>> }> {
+  const platform = threadPlatform(setup.platform);
+  const assembled = await assembleArchiveServer({ ...setup, platform, threadUse: use });
+  return { server: await runServer(assembled, platform, use), archiveId: assembled.archiveId };
+}
+
+async function startInOwnThread({ platform, config, hooks }: ArchiveSetup): Promise<RunningArchive> {
+  const data: ArchiveThreadData = { config };
+  const plan = { name: conductorThreadName(config), module: archiveThreadModule(), data };
+  const server = await startServerThread(platform, plan, {
+    onError: hooks.onError,
+    onMessage: (message) => hooks.notice((message as ArchiveThreadMessage).notice),
+    onFailure: (failure) => {
+      hooks.notice(`archive failed: ${failure.message}`);
+      hooks.onError(failure);
+    },
+  });
+  return { server, archiveId: server.info as bigint };
+}

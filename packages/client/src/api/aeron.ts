@@ -1,0 +1,576 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The entry point of the client: connects to a media driver and adds publications, subscriptions and counters.
+ *
+ * A client and everything it adds belong to the thread that connected it. Other threads connect their own clients.
+ */
+
+import { EventEmitter } from 'node:events';
+import { heartbeatAgeMs, NULL_VALUE, suppliesSessionIds } from '@aeron/codecs/internal';
+import type { CountersReader } from '@aeron/core';
+import { type AgentInvoker, AtomicBuffer, describeSettings, type Platform } from '@aeron/core/internal';
+import type { AeronEvents } from '../conductor/callbacks.ts';
+import { ClientConductor, checkKeepAlive } from '../conductor/client-conductor.ts';
+import { type ClientDrive, startDrive } from '../conductor/client-drive.ts';
+import {
+  type AeronOptions,
+  type AvailableCounterHandler,
+  type ClientConfig,
+  resolveClientOptions,
+  type UnavailableCounterHandler,
+} from '../conductor/client-options.ts';
+import { type ClientSettings, clientSettings } from '../conductor/client-settings.ts';
+import { connectNow, connectToDriver, type DriverConnection } from '../conductor/connect.ts';
+import { Counter } from '../conductor/counter.ts';
+import type { Deliveries } from '../conductor/deliveries.ts';
+import type { DriverCommands } from '../conductor/driver-commands.ts';
+import type { CommandFields } from '../conductor/driver-proxy.ts';
+import type { ImageHandlers } from '../conductor/registrations.ts';
+import { ConcurrentPublication } from '../publication/concurrent-publication.ts';
+import { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import { Subscription } from '../subscription/subscription.ts';
+import { checkCounter, checkInt32, checkStream, idOf, int64Of } from '../waiting/arguments.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
+import type { WaitSchedule } from '../waiting/wait-schedule.ts';
+import type { FeedMessage } from './feed.ts';
+import { FeedPublisher, type FeedStreams, readFeed } from './feed.ts';
+import type { RequestChannels } from './request-channels.ts';
+import { Requester, type RequesterOptions } from './requester.ts';
+import { type RequestHandler, Responder, type ResponderOptions } from './responder.ts';
+import { runProgram } from './run-program.ts';
+
+/** What {@link Aeron.run} calls with each client. `signal` fires when this client closes or the run is cancelled. */
+export type AeronProgram<Result> = (aeron: Aeron, signal: AbortSignal) => Result | Promise<Result>;
+
+const NO_KEY = new Uint8Array(0);
+
+/** The label of a counter, or its label and key. A label has at most 380 ASCII characters, a key at most 112 bytes. */
+export type CounterDetails = string | { readonly label: string; readonly key?: Uint8Array | AtomicBuffer };
+
+/**
+ * A client of a media driver.
+ *
+ * It is a Node event emitter of {@link AeronEvents}: `aeron.on('availableImage', (image) => …)`, `await once(aeron, 'close')`.
+ * Listeners may call the client; handlers from the options may not.
+ *
+ * @source aeron-client/Aeron
+ */
+export class Aeron extends EventEmitter<AeronEvents> {
+  readonly #config: ClientConfig;
+  readonly #conductor: ClientConductor;
+  readonly #drive: ClientDrive;
+  readonly #filePageSize: number;
+
+  private constructor(config: ClientConfig, connection: DriverConnection) {
+    super();
+    this.#config = config;
+    this.#filePageSize = connection.cnc.filePageSize;
+    let drive: ClientDrive | undefined;
+    this.#conductor = new ClientConductor(config, connection, this, () => drive?.wake());
+    drive = startDrive(this.#conductor, config, (error) => this.#conductor.callbacks.reportError(error));
+    this.#drive = drive;
+    this.#conductor.callbacks.diagnostics.onConnect();
+    this.#conductor.callbacks.flush();
+  }
+
+  /**
+   * Connects to the media driver of a directory. Waits up to `driverTimeoutMs` for a driver that is still starting.
+   *
+   * @throws DriverTimeoutError when there is no driver in time; AeronError CNC_VERSION or CNC_CORRUPT when the driver's file is of
+   * another version or damaged; ConfigurationError; the signal's reason.
+   */
+  static async connect(options: AeronOptions = {}): Promise<Aeron> {
+    const config = resolveClientOptions(options);
+    return Aeron.#open(config, await connectToDriver(config));
+  }
+
+  /**
+   * Connects to a media driver that is running already, without waiting. Needed when this thread also invokes the driver.
+   *
+   * @throws DriverTimeoutError when the driver is not running.
+   */
+  static connectNow(options: AeronOptions = {}): Aeron {
+    const config = resolveClientOptions(options);
+    return Aeron.#open(config, connectNow(config));
+  }
+
+  /**
+   * Runs `program` with a client, and closes the client when the program ends. If the driver is lost, `signal` fires; when the program
+   * has ended, it runs again with a new client as soon as the driver is back. So a program needs no code for reconnecting: it adds its
+   * publications and subscriptions, and works until the signal fires.
+   *
+   * The process stays alive during the run. Each time that no driver is found in time, the error handler gets the reason and the search
+   * continues.
+   *
+   * @example
+   * await Aeron.run({ signal }, async (aeron, signal) => {
+   *   const subscription = await aeron.addSubscription('aeron:ipc', 1001);
+   *   for await (const message of subscription.messages({ signal })) {
+   *     console.log(message.text());
+   *   }
+   * });
+   * @param options `signal` cancels the run, not only connecting.
+   * @returns the result of the program. Rejects with the program's error, unless the driver was lost.
+   * @throws AeronError CNC_VERSION, CNC_CORRUPT; ConfigurationError; the signal's reason.
+   */
+  static async run<Result>(options: AeronOptions, program: AeronProgram<Result>): Promise<Result> {
+    const { errorHandler = (error: Error) => console.error(error), signal } = options;
+    const connect = (): Promise<Aeron> => Aeron.connect({ keepProcessAlive: true, ...options });
+    return await runProgram(connect, program, errorHandler, signal);
+  }
+
+  static #open(config: ClientConfig, connection: DriverConnection): Aeron {
+    try {
+      if (config.settings.printConfiguration) {
+        console.log(`Aeron client of ${config.aeronDirectory}\n${describeSettings(clientSettings, config.settings)}`);
+      }
+      checkKeepAlive(config.settings.keepAliveIntervalNs, connection.cnc.clientLivenessTimeoutNs);
+      return new Aeron(config, connection);
+    } catch (error) {
+      connection.cnc.close();
+      throw error;
+    }
+  }
+
+  /** Whether the client was closed, by the application or by a fatal error. All its publications and subscriptions are closed then. */
+  get isClosed(): boolean {
+    return !this.#conductor.callbacks.guard.isActive;
+  }
+
+  /** The error that has closed the client. Undefined while it is open, and after `close()`. */
+  get closeReason(): Error | undefined {
+    return this.#conductor.closeReason;
+  }
+
+  /** The settings in force. */
+  get settings(): ClientSettings {
+    return this.#config.settings;
+  }
+
+  /** The clock, files and random numbers that this client uses. A simulation replaces them. */
+  get platform(): Platform {
+    return this.#config.platform;
+  }
+
+  /** @internal For sister packages. */
+  get waits(): WaitSchedule {
+    return this.#conductor.waits;
+  }
+
+  /** @internal For sister packages. */
+  get deliveries(): Deliveries {
+    return this.#conductor.deliveries;
+  }
+
+  /** @internal Whether an agent that invokes this client should do so now. */
+  get hasDriverEvents(): boolean {
+    return this.#conductor.hasDriverEvents;
+  }
+
+  /** Absolute path of the driver's directory. */
+  get aeronDirectory(): string {
+    return this.#config.aeronDirectory;
+  }
+
+  /** Page size to which the driver aligns its files, in bytes. */
+  get filePageSize(): number {
+    return this.#filePageSize;
+  }
+
+  /** Id by which the driver knows this client. */
+  get clientId(): number {
+    return this.#conductor.proxy.clientId;
+  }
+
+  /** Runs the client when the application calls `invoke()`. Undefined unless `useConductorAgentInvoker` is set. */
+  get conductorAgentInvoker(): AgentInvoker | undefined {
+    return this.#drive.invoker;
+  }
+
+  /** Time since the driver's last heartbeat. Infinity after the driver has shut down. @throws AeronError CLOSED. */
+  get driverHeartbeatAgeMs(): number {
+    this.#conductor.callbacks.guard.ensureActive();
+    return heartbeatAgeMs(this.#conductor.proxy.driverHeartbeatMs, this.#config.platform.clock.epochMs());
+  }
+
+  /**
+   * The counters of the driver and of all its clients.
+   *
+   * @throws AeronError CLOSED.
+   */
+  get countersReader(): CountersReader {
+    this.#conductor.callbacks.guard.ensureActive();
+    return this.#conductor.counters;
+  }
+
+  /**
+   * Adds a publication. Other publications, also of other clients, may publish to the same stream.
+   *
+   * @throws RegistrationError when the driver refuses; DriverTimeoutError; AeronError CLOSED; the signal's reason.
+   */
+  addPublication(channel: string, streamId: number, options?: WaitOptions): Promise<ConcurrentPublication> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      return await this.#conductor.commands.request('ADD_PUBLICATION', { streamId, channel }, options);
+    });
+  }
+
+  /**
+   * Adds a publication with its own session. This thread is its only writer, which makes offers cheaper.
+   *
+   * @throws as `addPublication`.
+   */
+  addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      return await this.#conductor.commands.request('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel }, options);
+    });
+  }
+
+  /** As `addPublication`, without waiting for the driver. @returns the registration id, for `getPublication`. */
+  asyncAddPublication(channel: string, streamId: number): number {
+    checkStream(channel, streamId);
+    return this.#usableCommands.send('ADD_PUBLICATION', { streamId, channel });
+  }
+
+  /** As `addExclusivePublication`, without waiting for the driver. @returns the registration id, for `getExclusivePublication`. */
+  asyncAddExclusivePublication(channel: string, streamId: number): number {
+    checkStream(channel, streamId);
+    return this.#usableCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
+  }
+
+  /**
+   * The publication that `asyncAddPublication` has added.
+   *
+   * @returns null while the driver has not answered.
+   * @throws RegistrationError when the driver refused. Only the first call after the refusal throws.
+   */
+  getPublication(registrationId: number | bigint): ConcurrentPublication | null {
+    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), ConcurrentPublication);
+  }
+
+  /** As `getPublication`, for `asyncAddExclusivePublication`. */
+  getExclusivePublication(registrationId: number | bigint): ExclusivePublication | null {
+    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), ExclusivePublication);
+  }
+
+  /**
+   * Closes a publication, or cancels its `asyncAddPublication`.
+   *
+   * @throws AeronError INVALID_ARGUMENT when the id belongs to a subscription or a counter.
+   */
+  asyncRemovePublication(registrationId: number | bigint): void {
+    this.#conductor.registrations.removePublication(idOf(registrationId, 'registrationId'));
+  }
+
+  /**
+   * Adds a subscription.
+   *
+   * @param options image handlers for this subscription only, in place of those of the client's options; null means none.
+   * @throws as `addPublication`.
+   */
+  addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
+    return this.#call(async () => {
+      checkStream(channel, streamId);
+      const { commands, registrations } = this.#conductor;
+      return await commands.request(
+        'ADD_SUBSCRIPTION',
+        subscriptionFields(channel, streamId),
+        options,
+        (registrationId) => registrations.openSubscription(registrationId, channel, streamId, options),
+      );
+    });
+  }
+
+  /** As `addSubscription`, without waiting for the driver. @returns the registration id, for `getSubscription`. */
+  asyncAddSubscription(channel: string, streamId: number, handlers: ImageHandlers = {}): number {
+    checkStream(channel, streamId);
+    const registrationId = this.#usableCommands.send('ADD_SUBSCRIPTION', subscriptionFields(channel, streamId));
+    this.#conductor.registrations.openSubscription(registrationId, channel, streamId, handlers);
+    return registrationId;
+  }
+
+  /** As `getPublication`, for `asyncAddSubscription`. */
+  getSubscription(registrationId: number | bigint): Subscription | null {
+    return this.#conductor.registrations.get(idOf(registrationId, 'registrationId'), Subscription);
+  }
+
+  /** As `asyncRemovePublication`, for subscriptions. */
+  asyncRemoveSubscription(registrationId: number | bigint): void {
+    this.#conductor.registrations.removeSubscription(idOf(registrationId, 'registrationId'));
+  }
+
+  /**
+   * Adds a counter that exists until it or the client is closed.
+   *
+   * @param typeId 1000 or more; lower ids belong to Aeron.
+   * @throws as `addPublication`.
+   */
+  addCounter(typeId: number, details: CounterDetails, options?: WaitOptions): Promise<Counter> {
+    return this.#call(async () => {
+      return await this.#conductor.commands.request('ADD_COUNTER', counterFields(typeId, details), options);
+    });
+  }
+
+  /**
+   * Gets the static counter with this type and registration id, or adds it. A static counter exists as long as the driver runs.
+   *
+   * @param registrationId chosen by the application. A value beyond 2^53 must be a bigint.
+   * @throws as `addPublication`.
+   */
+  addStaticCounter(
+    typeId: number,
+    details: CounterDetails,
+    registrationId: number | bigint,
+    options?: WaitOptions,
+  ): Promise<Counter> {
+    return this.#call(async () => {
+      const fields = staticCounterFields(typeId, details, registrationId);
+      return await this.#conductor.commands.request('ADD_STATIC_COUNTER', fields, options);
+    });
+  }
+
+  /** As `addCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
+  asyncAddCounter(typeId: number, details: CounterDetails): number {
+    return this.#usableCommands.send('ADD_COUNTER', counterFields(typeId, details));
+  }
+
+  /** As `addStaticCounter`, without waiting for the driver. @returns the correlation id, for `getCounter`. */
+  asyncAddStaticCounter(typeId: number, details: CounterDetails, registrationId: number | bigint): number {
+    return this.#usableCommands.send('ADD_STATIC_COUNTER', staticCounterFields(typeId, details, registrationId));
+  }
+
+  /** As `getPublication`, for counters. */
+  getCounter(correlationId: number | bigint): Counter | null {
+    return this.#conductor.registrations.get(idOf(correlationId, 'correlationId'), Counter);
+  }
+
+  /** As `asyncRemovePublication`, for counters. */
+  asyncRemoveCounter(registrationId: number | bigint): void {
+    this.#conductor.registrations.removeCounter(idOf(registrationId, 'registrationId'));
+  }
+
+  /**
+   * Adds a requester, which sends requests to a responder and receives the responses.
+   *
+   * @example
+   * const prices = await aeron.addRequester({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 });
+   * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * @throws ConfigurationError; also as `addPublication`.
+   */
+  addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
+    return this.#call(async () => {
+      return await Requester.open(this, this.#conductor, channels, options);
+    });
+  }
+
+  /**
+   * Adds a responder, which calls `handler` for each request and sends the result to the requester.
+   *
+   * @example
+   * await aeron.addResponder({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 }, (request) => {
+   *   return priceOf(request.text());
+   * });
+   * @throws ConfigurationError; also as `addSubscription`.
+   */
+  addResponder(channels: RequestChannels, handler: RequestHandler, options: ResponderOptions = {}): Promise<Responder> {
+    return this.#call(async () => {
+      return await Responder.open(this, this.#conductor, channels, handler, options);
+    });
+  }
+
+  /**
+   * Adds the publisher of a feed: a stream of updates, and snapshots for subscribers that join late.
+   *
+   * @example
+   * const feed = await aeron.addFeedPublisher({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 });
+   * feed.updates.offer('EURUSD=1.08');
+   * feed.offerSnapshot(JSON.stringify(allPrices));
+   * @throws as `addPublication`.
+   */
+  addFeedPublisher(streams: FeedStreams, options: WaitOptions = {}): Promise<FeedPublisher> {
+    return this.#call(async () => {
+      return await FeedPublisher.open(this, streams, options);
+    });
+  }
+
+  /**
+   * Reads a feed: a snapshot first, then every update that follows it. After a loss, another snapshot comes first.
+   *
+   * @example
+   * for await (const { kind, message } of aeron.readFeed({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 })) {
+   *   console.log(kind, message.text());
+   * }
+   * @param options `signal` ends the iteration, which then rejects with its reason.
+   * @throws as `addSubscription`.
+   */
+  readFeed(streams: FeedStreams, options: WaitOptions = {}): AsyncGenerator<FeedMessage, undefined> {
+    return readFeed(this, this.#conductor, streams, options);
+  }
+
+  /** @returns an id that is unique among all clients of the driver. @throws AeronError CLOSED. */
+  nextCorrelationId(): number {
+    this.#conductor.callbacks.guard.ensureActive();
+    return this.#conductor.proxy.nextCorrelationId();
+  }
+
+  /** Finds a session id that no publication of the stream uses. Drivers before 1.48 can't tell; then the id is random. */
+  nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
+    return this.#call(async () => {
+      checkInt32(streamId, 'streamId');
+      const { config, driverVersions } = this.#conductor;
+      return suppliesSessionIds(driverVersions.controlProtocol)
+        ? await this.#usableCommands.request('GET_NEXT_AVAILABLE_SESSION_ID', { streamId }, options)
+        : config.platform.host.randomInt32();
+    });
+  }
+
+  /** Whether the driver has not answered the command with this correlation id yet. False when the client is closed. */
+  isCommandActive(correlationId: number | bigint): boolean {
+    const { commands } = this.#conductor;
+    const id = idOf(correlationId, 'correlationId');
+    if (!this.isClosed && commands.find(id) !== undefined) {
+      this.#conductor.service();
+    }
+    return !this.isClosed && commands.find(id) !== undefined;
+  }
+
+  /** Whether the driver has not answered all commands yet, including those that `close` calls send. False when the client is closed. */
+  hasActiveCommands(): boolean {
+    return !this.isClosed && this.#conductor.commands.pendingCount > 0;
+  }
+
+  /** Adds a handler for counters that any client adds. @returns an id for `removeAvailableCounterHandler`. */
+  addAvailableCounterHandler(handler: AvailableCounterHandler): number {
+    const id = this.#handlerId();
+    this.#conductor.callbacks.availableCounterHandlers.add(id, handler);
+    return id;
+  }
+
+  /** Removes a handler. @returns false if it was not there. */
+  removeAvailableCounterHandler(idOrHandler: number | AvailableCounterHandler): boolean {
+    return this.#conductor.callbacks.availableCounterHandlers.remove(idOrHandler);
+  }
+
+  /** Adds a handler for counters that are freed. @returns an id for `removeUnavailableCounterHandler`. */
+  addUnavailableCounterHandler(handler: UnavailableCounterHandler): number {
+    const id = this.#handlerId();
+    this.#conductor.callbacks.unavailableCounterHandlers.add(id, handler);
+    return id;
+  }
+
+  /** Removes a handler. @returns false if it was not there. */
+  removeUnavailableCounterHandler(idOrHandler: number | UnavailableCounterHandler): boolean {
+    return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
+  }
+
+  /** Adds a handler that is called when the client closes, for whatever reason. @returns an id for `removeCloseHandler`. */
+  addCloseHandler(handler: () => void): number {
+    const id = this.#handlerId();
+    this.#conductor.callbacks.closeHandlers.add(id, handler);
+    return id;
+  }
+
+  /** Removes a handler. @returns false if it was not there. */
+  removeCloseHandler(idOrHandler: number | (() => void)): boolean {
+    return this.#conductor.callbacks.closeHandlers.remove(idOrHandler);
+  }
+
+  /** Prints one line per counter: id, value and label. */
+  printCounters(print: (line: string) => void = console.log): void {
+    this.countersReader.forEach((value, counterId, label) => {
+      print(`${String(counterId).padStart(3)}: ${value.toLocaleString('en-US').padStart(20)} - ${label}`);
+    });
+  }
+
+  /** Keeps the process alive while the client is open. */
+  ref(): this {
+    this.#drive.holdProcess(true);
+    return this;
+  }
+
+  /** Lets the process exit while the client is open, unless a promise of the client is pending. This is the default. */
+  unref(): this {
+    this.#drive.holdProcess(false);
+    return this;
+  }
+
+  /**
+   * Closes the client with all its publications, subscriptions and counters. Idempotent.
+   *
+   * It waits up to `closeTimeoutNs` until what was offered has reached the connected receivers. The error handler gets NOT_DELIVERED
+   * for each publication that is left. The client closes at once, unless it must first publish pending calls of `offerAsync`.
+   *
+   * @returns a promise that resolves when everything is closed and unmapped.
+   */
+  close(): Promise<void> {
+    const published = this.deliveries.awaitOffers();
+    if (published === undefined) {
+      this.#drive.close();
+    } else {
+      void published.then(() => this.#drive.close());
+    }
+    return this.#conductor.closed;
+  }
+
+  /**
+   * Waits until all that this client has offered so far has reached the connected receivers: see `Publication.flush`.
+   *
+   * @throws as `Publication.flush`.
+   */
+  flush(options: WaitOptions = {}): Promise<void> {
+    return this.#call(async () => {
+      this.#conductor.callbacks.guard.ensureActive();
+      await Promise.all(this.#conductor.resources.publications().map((publication) => publication.flush(options)));
+    });
+  }
+
+  /** As `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  override toString(): string {
+    const { clientName } = this.settings;
+    return `Aeron{clientId=${this.clientId} clientName=${clientName} aeronDirectory=${this.aeronDirectory} isClosed=${this.isClosed}}`;
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+
+  /** The commands, for calls that must fail while the client is closed or inside one of its callbacks. */
+  get #usableCommands(): DriverCommands {
+    this.#conductor.callbacks.guard.ensureUsable();
+    return this.#conductor.commands;
+  }
+
+  /** A call that fails at once must not let a loop of retries hold up the event loop. */
+  #call<T>(call: () => Promise<T>): Promise<T> {
+    return this.waits.turns.pass(call());
+  }
+
+  #handlerId(): number {
+    this.#conductor.callbacks.guard.ensureUsable();
+    return this.#conductor.proxy.nextCorrelationId();
+  }
+}
+
+function subscriptionFields(channel: string, streamId: number): CommandFields<'ADD_SUBSCRIPTION'> {
+  return { registrationCorrelationId: NULL_VALUE, streamId, channel };
+}
+
+function counterFields(typeId: number, details: CounterDetails): CommandFields<'ADD_COUNTER'> {
+  const { label, key = NO_KEY } = typeof details === 'string' ? { label: details } : details;
+  const fields = { typeId, key: key instanceof AtomicBuffer ? key.bytes : key, label };
+  checkCounter(typeId, fields.key, label);
+  return fields;
+}
+
+function staticCounterFields(
+  typeId: number,
+  details: CounterDetails,
+  registrationId: number | bigint,
+): CommandFields<'ADD_STATIC_COUNTER'> {
+  return { registrationId: int64Of(registrationId, 'registrationId'), ...counterFields(typeId, details) };
+}

@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Subscriptions and publications as Node streams and as web streams. */
+import { Readable, Writable } from 'node:stream';
+import { ReadableStream, WritableStream } from 'node:stream/web';
+import { AeronError } from '@aeron/core';
+import type { Message } from '../subscription/message.ts';
+import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import type { Turns } from '../waiting/turns.ts';
+
+// A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow consumer
+// slows down the publisher through flow control, and memory stays bounded.
+
+/** Options of a readable stream. */
+export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
+  /** Delivers {@link Message} objects. By default each chunk holds the bytes of one message. */
+  readonly objectMode?: boolean;
+  /** How much the stream may buffer: bytes, or messages in object mode. By default as Node defines it. */
+  readonly highWaterMark?: number;
+  /** Closes the subscription when the stream ends or is destroyed. Default false. */
+  readonly autoClose?: boolean;
+}
+
+/**
+ * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with `endOnDisconnect`,
+ * when the publishers have ended. An abort signal destroys the stream with the signal's reason, and a failure of the client with that error.
+ */
+export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
+  const { objectMode = false, highWaterMark, autoClose = false } = options;
+  const iterator = subscription.messages({ ...options, copy: true });
+  return new Readable({
+    objectMode,
+    ...(highWaterMark === undefined ? {} : { highWaterMark }),
+    read(): void {
+      nextChunk(iterator, objectMode).then(
+        (chunk) => this.push(chunk ?? null),
+        (error: unknown) => this.destroy(error as Error),
+      );
+    },
+    destroy(error, callback): void {
+      finish(iterator, subscription, autoClose).then(
+        () => callback(error),
+        (failure: unknown) => callback(error ?? (failure as Error)),
+      );
+    },
+  });
+}
+
+/** Creates a web stream of the messages of a subscription. As {@link readable}, but it buffers nothing by default. */
+export function readableStream(
+  subscription: Subscription,
+  options: ReadableOptions & { readonly objectMode: true },
+): ReadableStream<Message>;
+export function readableStream(subscription: Subscription, options?: ReadableOptions): ReadableStream<Uint8Array>;
+export function readableStream(
+  subscription: Subscription,
+  options: ReadableOptions = {},
+): ReadableStream<Uint8Array> | ReadableStream<Message> {
+  const { objectMode = false, highWaterMark = 0, autoClose = false } = options;
+  const iterator = subscription.messages({ ...options, copy: true });
+  return new ReadableStream<Uint8Array | Message>(
+    {
+      async pull(controller): Promise<void> {
+        const chunk = await nextChunk(iterator, objectMode);
+        if (chunk === undefined) {
+          controller.close();
+          await finish(iterator, subscription, autoClose);
+        } else {
+          controller.enqueue(chunk);
+        }
+      },
+      cancel: () => finish(iterator, subscription, autoClose),
+    },
+    {
+      highWaterMark,
+      size: (chunk) => (objectMode ? 1 : (chunk as Uint8Array).byteLength),
+    },
+  ) as ReadableStream<Uint8Array>;
+}
+
+/** The next chunk. Empty messages are skipped in byte streams, which can't represent them. */
+async function nextChunk(iterator: MessageIterator, objectMode: boolean): Promise<Message | Buffer | undefined> {
+  for (;;) {
+    const result = await iterator.next();
+    if (result.done) {
+      return undefined;
+    }
+    if (objectMode) {
+      return result.value;
+    }
+    if (result.value.data.length > 0) {
+      return result.value.data;
+    }
+  }
+}
+
+async function finish(iterator: MessageIterator, subscription: Subscription, closes: boolean): Promise<void> {
+  await iterator.return();
+  if (closes) {
+    subscription.close();
+  }
+}
+
+// A publication as a Node or web writable stream. A write completes when the log has taken the chunk, so `pipe` and `pipeline` run at
+// the speed of the subscribers. A chunk that is longer than the longest message is sent as several messages.
+
+/** The part of a publication that a stream uses. */
+export interface WritablePublication {
+  readonly channel: string;
+  readonly streamId: number;
+  /** Longest message in bytes. */
+  readonly maxMessageLength: number;
+  /** Publishes a message without waiting. @returns the position after the message, or a negative result. */
+  offer(message: Uint8Array, offset: number, length: number): number;
+  /** Publishes a message and waits until flow control allows it. */
+  offerAsync(message: Uint8Array, options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<number>;
+  /** Waits until the receivers have what was published. The stream only finishes after that. */
+  flush?(options?: { signal?: AbortSignal; timeoutMs?: number }): Promise<void>;
+  /** @internal */
+  readonly turns?: Turns;
+  /** Called at the end of the stream if `autoClose` is set. */
+  close(): unknown;
+}
+
+/** Options of a writable stream. */
+export interface WritableOptions {
+  /** How long a write may wait for a subscriber and for flow control. By default without limit. */
+  readonly timeoutMs?: number;
+  /** Ends the stream with the signal's reason, even while a write is pending. */
+  readonly signal?: AbortSignal;
+  /** Bytes that the stream may buffer besides the current chunk. By default as Node defines it. */
+  readonly highWaterMark?: number;
+  /** Closes the publication when the stream has ended or was destroyed. Default false. */
+  readonly autoClose?: boolean;
+}
+
+/** Creates a Node stream that publishes each chunk. Strings are sent in the encoding given to `write`. Empty chunks are not sent. */
+export function writable(publication: WritablePublication, options: WritableOptions = {}): Writable {
+  const { highWaterMark, signal } = options;
+  const writer = new ChunkWriter(publication, options);
+  const onAbort = (): void => {
+    stream.destroy(signal?.reason);
+  };
+  const stream = new Writable({
+    ...(highWaterMark === undefined ? {} : { highWaterMark }),
+    write(chunk: Uint8Array, _encoding, callback): void {
+      writer.write(chunk).then(() => callback(), callback);
+    },
+    final(callback): void {
+      writer.end().then(() => callback(), callback);
+    },
+    destroy(error, callback): void {
+      signal?.removeEventListener('abort', onAbort);
+      writer.abort(error);
+      callback(error);
+    },
+  });
+  if (signal?.aborted) {
+    onAbort();
+  }
+  signal?.addEventListener('abort', onAbort, { once: true });
+  return stream;
+}
+
+/** Creates a web stream that publishes each chunk. See {@link writable}. */
+export function writableStream(
+  publication: WritablePublication,
+  options: WritableOptions = {},
+): WritableStream<Uint8Array> {
+  const { highWaterMark, signal } = options;
+  const writer = new ChunkWriter(publication, options);
+  return new WritableStream<Uint8Array>(
+    {
+      start(controller): void {
+        const onAbort = (): void => {
+          writer.abort(signal?.reason);
+          controller.error(signal?.reason);
+        };
+        if (signal?.aborted) {
+          onAbort();
+        }
+        signal?.addEventListener('abort', onAbort, { once: true });
+        // This signal fires at once. The sink's own `abort` is called only after the current write.
+        const aborted = (controller as unknown as { readonly signal: AbortSignal }).signal;
+        aborted.addEventListener('abort', () => writer.abort(aborted.reason), { once: true });
+      },
+      write: (chunk) => writer.write(chunk),
+      close: () => writer.end(),
+      abort: (reason) => writer.abort(reason),
+    },
+    highWaterMark === undefined ? { highWaterMark: 1 } : { highWaterMark, size: (chunk) => chunk.byteLength },
+  );
+}
+
+/** Publishes chunks, one at a time. */
+class ChunkWriter {
+  readonly #publication: WritablePublication;
+  readonly #closesPublication: boolean;
+  readonly #abort = new AbortController();
+  readonly #waitOptions: { signal: AbortSignal; timeoutMs?: number };
+
+  constructor(publication: WritablePublication, options: WritableOptions) {
+    const { timeoutMs, autoClose = false } = options;
+    this.#publication = publication;
+    this.#closesPublication = autoClose;
+    this.#waitOptions = { signal: this.#abort.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+  }
+
+  /** Resolves when the log has taken all of `chunk`. */
+  async write(chunk: Uint8Array): Promise<void> {
+    const { maxMessageLength } = this.#publication;
+    for (let offset = 0; offset < chunk.length; offset += maxMessageLength) {
+      this.#abort.signal.throwIfAborted();
+      const length = Math.min(maxMessageLength, chunk.length - offset);
+      // Usually this succeeds, and nothing is allocated for waiting.
+      if (this.#publication.offer(chunk, offset, length) < 0) {
+        await this.#publication.offerAsync(chunk.subarray(offset, offset + length), this.#waitOptions);
+      }
+    }
+    const nextTurn = this.#publication.turns?.due();
+    if (nextTurn !== undefined) {
+      await nextTurn;
+    }
+  }
+
+  async end(): Promise<void> {
+    try {
+      await this.#publication.flush?.(this.#waitOptions);
+    } finally {
+      this.close();
+    }
+  }
+
+  close(): void {
+    if (this.#closesPublication) {
+      this.#publication.close();
+    }
+  }
+
+  /** Ends the pending write and rejects all later ones. */
+  abort(reason: unknown): void {
+    const { channel, streamId } = this.#publication;
+    this.#abort.abort(reason ?? new AeronError('CLOSED', `stream was closed: channel=${channel} streamId=${streamId}`));
+    this.close();
+  }
+}

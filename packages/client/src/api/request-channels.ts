@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The channels of requests and responses. Every requester gets its responses on a stream of its own:
+ *
+ * - Over UDP this is a response channel: `control-mode=response` and `response-correlation-id` tie it to the request stream.
+ * - Over IPC the response stream has the session id of the request stream.
+ *
+ * The reserved value in the frame headers carries the id of a request. In the response to a failed request it is negative.
+ */
+import { ChannelUri } from '@aeron/codecs/internal';
+import { ConfigurationError } from '@aeron/core';
+import type { AwaitableMessage } from '../publication/offer-queue.ts';
+import type { Publication } from '../publication/publication.ts';
+
+/** Where requests and responses are sent. Requester and responder use the same values. */
+export interface RequestChannels {
+  /** Channel for requests: `aeron:ipc`, or `aeron:udp?endpoint=…` with an address of the responder. */
+  readonly requestChannel: string;
+  readonly requestStreamId: number;
+  /** Channel for responses. Required for UDP: `aeron:udp?control=…` with another address of the responder. */
+  readonly responseChannel?: string;
+  readonly responseStreamId: number;
+}
+
+/** Adds parameters to a channel. */
+export function withParameters(channel: string, parameters: Readonly<Record<string, string | number>>): string {
+  const uri = ChannelUri.parse(channel);
+  for (const [name, value] of Object.entries(parameters)) {
+    uri.put(name, String(value));
+  }
+  return uri.toString();
+}
+
+/**
+ * Checks the channels.
+ *
+ * @returns whether they are IPC channels, and the channel for responses.
+ * @throws ConfigurationError when a UDP channel has no response channel.
+ */
+export function checkRequestChannels(channels: RequestChannels): { isIpc: boolean; responseChannel: string } {
+  const { requestChannel, responseChannel } = channels;
+  const isIpc = ChannelUri.parse(requestChannel).isIpc;
+  if (responseChannel === undefined && !isIpc) {
+    throw new ConfigurationError(
+      `responseChannel is required for UDP, such as aeron:udp?control=host:port: requestChannel=${requestChannel}`,
+    );
+  }
+  return { isIpc, responseChannel: responseChannel ?? requestChannel };
+}
+
+// The fast path of requests and responses: no promise and no closure while flow control allows to publish.
+
+let currentValue = 0n;
+const supplyCurrentValue = (): bigint => currentValue;
+
+/** @returns false if the message must go through `offerAsync`. @throws as `offer`. */
+export function offerNow(publication: Publication, message: AwaitableMessage, reservedValue: bigint): boolean {
+  currentValue = reservedValue;
+  return !publication.hasPendingOffers && publication.offer(message, supplyCurrentValue) >= 0;
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The client side of requests and responses: see request-channels.ts for how both are connected. */
+
+import { DATA_HEADER_RESERVED_VALUE_OFFSET } from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer } from '@aeron/core';
+import { type IdleStrategy, NS_PER_MS } from '@aeron/core/internal';
+import type { ClientConductor } from '../conductor/client-conductor.ts';
+import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import type { AwaitableMessage } from '../publication/offer-queue.ts';
+import { FragmentAssembler } from '../subscription/fragment-assemblers.ts';
+import type { Header } from '../subscription/header.ts';
+import type { Message } from '../subscription/message.ts';
+import { copyMessage } from '../subscription/message.ts';
+import type { Polling } from '../subscription/polling.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { checkTimeout } from '../waiting/arguments.ts';
+import { closedError } from '../waiting/client-guard.ts';
+import { type PendingCall, PendingCalls } from '../waiting/pending-calls.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
+import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
+import type { StreamOpener } from './stream-opener.ts';
+
+const DEFAULT_TIMEOUT_MS = 5000;
+
+/** Options of a {@link Requester}. */
+export interface RequesterOptions extends WaitOptions {
+  /** How to wait for responses. By default as in `Subscription.startPolling`. */
+  readonly idleStrategy?: IdleStrategy;
+}
+
+interface PendingRequest extends PendingCall {
+  readonly key: number;
+  readonly timeoutMs: number;
+  resolve(response: Message): void;
+}
+
+/** Sends requests to a responder and receives the responses. Any number of requests can be pending. */
+export class Requester {
+  readonly #publication: ExclusivePublication;
+  readonly #subscription: Subscription;
+  readonly #conductor: ClientConductor;
+  readonly #polling: Polling;
+  readonly #pending: PendingCalls<PendingRequest>;
+  #lastId = 0;
+  #unsentCount = 0;
+
+  private constructor(
+    publication: ExclusivePublication,
+    subscription: Subscription,
+    conductor: ClientConductor,
+    idleStrategy: IdleStrategy | undefined,
+  ) {
+    this.#publication = publication;
+    this.#subscription = subscription;
+    this.#conductor = conductor;
+    const { clock, scheduler } = conductor.config.platform;
+    const stream = `channel=${publication.channel} streamId=${publication.streamId}`;
+    this.#pending = new PendingCalls({
+      clock,
+      scheduler,
+      timeoutError: ({ timeoutMs }) =>
+        new AeronError('TIMEOUT', `no response to a request: timeoutMs=${timeoutMs} ${stream}`),
+      onRemoved: () => this.#pending.size === 0 && this.#polling.setAwaited(false),
+    });
+    const assembler = new FragmentAssembler((buffer, offset, length, header) =>
+      this.#onResponse(buffer, offset, length, header),
+    );
+    const options = idleStrategy === undefined ? {} : { idleStrategy };
+    this.#polling = subscription.startPolling(assembler.onFragment, { keepAlive: false, ...options });
+    this.#polling.finished.then(() => this.close()).catch(() => this.close());
+  }
+
+  /** @internal For `Aeron.addRequester`. */
+  static async open(
+    aeron: StreamOpener,
+    conductor: ClientConductor,
+    channels: RequestChannels,
+    options: RequesterOptions,
+  ): Promise<Requester> {
+    const { requestChannel, requestStreamId, responseStreamId } = channels;
+    const { isIpc, responseChannel } = checkRequestChannels(channels);
+    const sessionId = isIpc ? await aeron.nextSessionId(requestStreamId, options) : 0;
+    const responsesParameters = isIpc ? { 'session-id': sessionId } : { 'control-mode': 'response' };
+    const responses = withParameters(responseChannel, responsesParameters);
+    const subscription = await aeron.addSubscription(responses, responseStreamId, options);
+    try {
+      const parameters = isIpc
+        ? { 'session-id': sessionId }
+        : { 'response-correlation-id': subscription.registrationId };
+      const requests = withParameters(requestChannel, parameters);
+      const publication = await aeron.addExclusivePublication(requests, requestStreamId, options);
+      return new Requester(publication, subscription, conductor, options.idleStrategy);
+    } catch (error) {
+      subscription.close();
+      throw error;
+    }
+  }
+
+  /** Whether the requester or its client was closed. */
+  get isClosed(): boolean {
+    return this.#publication.isClosed;
+  }
+
+  /** Number of requests without a response. */
+  get pendingCount(): number {
+    return this.#pending.size + this.#unsentCount;
+  }
+
+  /**
+   * Sends a request and waits for the response. Waits for a responder if none is connected.
+   *
+   * @param options `timeoutMs` covers sending and waiting. Default 5000.
+   * @returns the response, which belongs to the application.
+   * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the signal's reason.
+   */
+  request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
+    const response = new Promise<Message>((resolve, reject) => {
+      checkTimeout(options);
+      const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
+      signal?.throwIfAborted();
+      const key = ++this.#lastId;
+      const isSent = offerNow(this.#publication, message, BigInt(key));
+      const deadlineNs = this.#conductor.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      const request = { key, timeoutMs, deadlineNs, signal, resolve, reject };
+      if (isSent) {
+        this.#await(request);
+      } else {
+        this.#sendLater(message, request).catch(reject);
+      }
+    });
+    return this.#publication.turns.pass(response);
+  }
+
+  /** Closes the requester and rejects all pending requests. Idempotent. */
+  close(): void {
+    this.#polling.stop();
+    this.#subscription.close();
+    this.#publication.close();
+    this.#pending.failAll(() =>
+      closedError('the requester was closed while a request was pending', this.#conductor.closeReason),
+    );
+  }
+
+  /** As `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  /** Until the request is sent, its offer obeys timeout and signal, and can tell why it has timed out. */
+  async #sendLater(message: AwaitableMessage, request: PendingRequest): Promise<void> {
+    const { key, timeoutMs, signal } = request;
+    const reservedValueSupplier = (): bigint => {
+      // The response can arrive before the promise of the offer settles.
+      if (this.#pending.get(key) === undefined) {
+        this.#unsentCount--;
+        isSent = true;
+        this.#await(request);
+      }
+      return BigInt(key);
+    };
+    let isSent = false;
+    this.#unsentCount++;
+    try {
+      await this.#publication.offerAsync(message, { timeoutMs, reservedValueSupplier, ...(signal && { signal }) });
+    } finally {
+      this.#unsentCount -= isSent ? 0 : 1;
+    }
+  }
+
+  #await(request: PendingRequest): void {
+    this.#pending.add(request);
+    this.#polling.setAwaited(true);
+  }
+
+  #onResponse(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
+    const id = header.buffer.getInt64(header.offset + DATA_HEADER_RESERVED_VALUE_OFFSET);
+    const pending = this.#pending.take(Math.abs(id));
+    if (pending === undefined) {
+      return; // the request has timed out or was cancelled
+    }
+    const response = copyMessage(buffer, offset, length, header);
+    if (id > 0) {
+      pending.resolve(response);
+    } else {
+      pending.reject(new AeronError('REQUEST_FAILED', `the responder has failed: ${response.text()}`));
+    }
+  }
+}

@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The server side of requests and responses: see request-channels.ts for how both are connected. */
+import { AeronError, isAeronError } from '@aeron/core';
+import { toError } from '@aeron/core/internal';
+import type { ClientConductor } from '../conductor/client-conductor.ts';
+import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import type { AwaitableMessage } from '../publication/offer-queue.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Message } from '../subscription/message.ts';
+import { MessageIterator } from '../subscription/message-iterator.ts';
+import { MessageReader } from '../subscription/message-reader.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { delay } from '../waiting/delay.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
+import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
+import type { StreamOpener } from './stream-opener.ts';
+
+const DEFAULT_MAX_CONCURRENT_REQUESTS = 1000;
+const DEFAULT_SEND_TIMEOUT_MS = 5000;
+/** With this many responses that wait for flow control, further requests of their requester stay in its log. */
+const MAX_WAITING_RESPONSES = 256;
+const RETRY_DELAY_MS = 100;
+const MAX_RETRIES = 100;
+
+/**
+ * Handles a request. The result is the response. If the handler throws or rejects, the requester gets the error message.
+ *
+ * @param request belongs to the application.
+ * @param signal fires when the responder closes.
+ */
+export type RequestHandler = (
+  request: Message,
+  signal: AbortSignal,
+) => AwaitableMessage | undefined | Promise<AwaitableMessage | undefined>;
+
+/** Options of a {@link Responder}. */
+export interface ResponderOptions extends WaitOptions {
+  /** Maximum number of requests that are handled at the same time. Further requests wait in the log. Default 1000. */
+  readonly maxConcurrentRequests?: number;
+  /** How long a response may wait for a slow requester before it is dropped. Default 5000. */
+  readonly sendTimeoutMs?: number;
+}
+
+/** Receives requests and sends the responses. */
+export class Responder {
+  /** Resolves when the application has closed the responder or its client. Rejects when the client fails. */
+  readonly finished: Promise<void>;
+  readonly #aeron: StreamOpener;
+  readonly #conductor: ClientConductor;
+  readonly #channels: RequestChannels;
+  readonly #subscription: Subscription;
+  readonly #handler: RequestHandler;
+  readonly #options: ResponderOptions;
+  readonly #requests: MessageIterator;
+  readonly #ending = new AbortController();
+  readonly #publications = new Map<Image, Promise<ExclusivePublication>>();
+  /** Those of them that the driver has confirmed. */
+  readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
+  /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
+  readonly #waitingCounts = new Map<Image, number>();
+  readonly #stalled = new Set<Image>();
+  /** The number of handlers that have not ended. */
+  #activeCount = 0;
+  #isDraining = false;
+
+  private constructor(
+    aeron: StreamOpener,
+    conductor: ClientConductor,
+    channels: RequestChannels,
+    subscription: Subscription,
+    handler: RequestHandler,
+    options: ResponderOptions,
+  ) {
+    this.#aeron = aeron;
+    this.#conductor = conductor;
+    this.#channels = channels;
+    this.#subscription = subscription;
+    this.#handler = handler;
+    this.#options = options;
+    const readableImages = (): readonly Image[] => this.#readableImages();
+    const reader = new MessageReader({
+      get images() {
+        return readableImages();
+      },
+    });
+    this.#requests = new MessageIterator(subscription, conductor.port, reader, { copy: true });
+    this.finished = this.#run().finally(() => this.close());
+    this.finished.catch((error) => error === conductor.closeReason || conductor.callbacks.reportError(error));
+  }
+
+  /** @internal For `Aeron.addResponder`. */
+  static async open(
+    aeron: StreamOpener,
+    conductor: ClientConductor,
+    channels: RequestChannels,
+    handler: RequestHandler,
+    options: ResponderOptions,
+  ): Promise<Responder> {
+    checkRequestChannels(channels);
+    const created: { responder?: Responder } = {};
+    const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
+      ...options,
+      // Client calls are not allowed inside this handler, so the publication is closed after it.
+      unavailableImageHandler: (image) => queueMicrotask(() => created.responder?.closePublication(image)),
+    });
+    created.responder = new Responder(aeron, conductor, channels, subscription, handler, options);
+    return created.responder;
+  }
+
+  /** Whether the responder or its client was closed. */
+  get isClosed(): boolean {
+    return this.#subscription.isClosed;
+  }
+
+  /** Stops receiving requests and closes all response streams. Requests that are being handled get no response. Idempotent. */
+  close(): void {
+    this.#ending.abort(new AeronError('CLOSED', 'the responder was closed'));
+    this.#subscription.close();
+    for (const image of [...this.#publications.keys()]) {
+      this.closePublication(image);
+    }
+  }
+
+  /**
+   * Stops taking requests, answers those that are being handled, and closes. It waits for handlers and for the delivery of the responses,
+   * each time up to `closeTimeoutNs`. The error handler gets NOT_DELIVERED for what is left.
+   */
+  async drain(): Promise<void> {
+    const { deliveries, callbacks } = this.#conductor;
+    const isAnswered = (): boolean => this.isClosed || (this.#activeCount === 0 && this.#waitingCounts.size === 0);
+    this.#isDraining = true;
+    await deliveries.until(isAnswered);
+    if (!isAnswered()) {
+      const facts = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waitingCounts.size}`;
+      callbacks.reportError(
+        new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${facts}`),
+      );
+    }
+    const publications = [...this.#publications.values()];
+    this.close();
+    await Promise.allSettled(publications); // they close in a microtask
+    await deliveries.ended;
+  }
+
+  /** As `drain`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.drain();
+  }
+
+  /** As `close`, for `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #readableImages(): readonly Image[] {
+    const { images } = this.#subscription;
+    if (this.#isDraining) {
+      return [];
+    }
+    return this.#stalled.size === 0 ? images : images.filter((image) => !this.#stalled.has(image));
+  }
+
+  async #run(): Promise<void> {
+    const { maxConcurrentRequests = DEFAULT_MAX_CONCURRENT_REQUESTS } = this.#options;
+    let onRoom: (() => void) | undefined;
+    const onDone = (): void => {
+      this.#activeCount--;
+      onRoom?.();
+      onRoom = undefined;
+    };
+    for await (const request of this.#requests) {
+      const responding = this.#respond(request)?.then(onDone);
+      if (responding !== undefined && ++this.#activeCount >= maxConcurrentRequests) {
+        await new Promise<void>((resolve) => {
+          onRoom = resolve;
+        });
+      }
+    }
+  }
+
+  /** @returns undefined if the handler has ended already. Never rejects. */
+  #respond(request: Message): Promise<void> | undefined {
+    let result: ReturnType<RequestHandler>;
+    try {
+      result = this.#handler(request, this.#ending.signal);
+    } catch (error) {
+      this.#sendFailure(request, error);
+      return undefined;
+    }
+    if (typeof result === 'object' && result !== null && 'then' in result) {
+      return Promise.resolve(result).then(
+        (response) => this.#send(request, response ?? '', request.reservedValue),
+        (error: unknown) => this.#sendFailure(request, error),
+      );
+    }
+    this.#send(request, result ?? '', request.reservedValue);
+    return undefined;
+  }
+
+  #sendFailure(request: Message, error: unknown): void {
+    this.#conductor.callbacks.reportError(error);
+    this.#send(request, toError(error).message, -request.reservedValue);
+  }
+
+  #send(request: Message, response: AwaitableMessage, reservedValue: bigint): void {
+    const publication = this.#openPublications.get(request.image);
+    try {
+      if (publication === undefined || !offerNow(publication, response, reservedValue)) {
+        void this.#sendLater(request, response, reservedValue);
+      }
+    } catch (error) {
+      this.#conductor.callbacks.reportError(error);
+    }
+  }
+
+  async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
+    this.#countWaiting(request.image, 1);
+    try {
+      const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
+      this.#openPublications.set(request.image, publication);
+      await publication.offerAsync(response, {
+        timeoutMs: this.#options.sendTimeoutMs ?? DEFAULT_SEND_TIMEOUT_MS,
+        reservedValueSupplier: () => reservedValue,
+      });
+    } catch (error) {
+      if (!request.image.isClosed && !this.isClosed) {
+        this.#conductor.callbacks.reportError(error);
+      }
+    } finally {
+      this.#countWaiting(request.image, -1);
+    }
+  }
+
+  #countWaiting(image: Image, change: 1 | -1): void {
+    const count = (this.#waitingCounts.get(image) ?? 0) + change;
+    if (count === 0) {
+      this.#waitingCounts.delete(image);
+    } else {
+      this.#waitingCounts.set(image, count);
+    }
+    if (count >= MAX_WAITING_RESPONSES) {
+      this.#stalled.add(image);
+    } else if (this.#stalled.delete(image)) {
+      this.#subscription.wakeSource.notify();
+    }
+  }
+
+  #publicationFor(image: Image): Promise<ExclusivePublication> {
+    let publication = this.#publications.get(image);
+    if (publication === undefined) {
+      publication = this.#addPublication(image);
+      this.#publications.set(image, publication);
+      publication.catch(() => this.#publications.delete(image)); // the next request tries again
+    }
+    return publication;
+  }
+
+  /** The previous publication of a restarted responder may still use the session id, so a refusal is retried. */
+  async #addPublication(image: Image): Promise<ExclusivePublication> {
+    const { isIpc, responseChannel } = checkRequestChannels(this.#channels);
+    const parameters = isIpc
+      ? { 'session-id': image.sessionId }
+      : { 'control-mode': 'response', 'response-correlation-id': image.correlationId };
+    const channel = withParameters(responseChannel, parameters);
+    for (let retries = 0; ; retries++) {
+      try {
+        return await this.#aeron.addExclusivePublication(channel, this.#channels.responseStreamId);
+      } catch (error) {
+        if (!isAeronError(error, 'REGISTRATION') || image.isClosed || retries === MAX_RETRIES) {
+          throw error;
+        }
+      }
+      await delay(this.#conductor.config.platform.scheduler, RETRY_DELAY_MS, this.#ending.signal);
+    }
+  }
+
+  /** @internal */
+  closePublication(image: Image): void {
+    const publication = this.#publications.get(image);
+    this.#publications.delete(image);
+    publication?.then((each) => each.close()).catch(() => undefined); // it was never opened
+  }
+}

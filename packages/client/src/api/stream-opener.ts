@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The part of `Aeron` on which requests and feeds are built. */
+
+import type { ImageHandlers } from '../conductor/registrations.ts';
+import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import type { WaitOptions } from '../waiting/ports.ts';
+
+export interface StreamOpener {
+  addExclusivePublication(channel: string, streamId: number, options?: WaitOptions): Promise<ExclusivePublication>;
+  addSubscription(channel: string, streamId: number, options?: ImageHandlers & WaitOptions): Promise<Subscription>;
+  nextSessionId(streamId: number, options?: WaitOptions): Promise<number>;
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Helpers for counters that were found by their id. The counters reader must belong to an open client.
+ *
+ * @source aeron-client/AeronCounters
+ */
+import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, counterOffset } from '@aeron/core';
+import { int64Of } from '../waiting/arguments.ts';
+import { appendToLabel } from './counter-label.ts';
+
+/** Checks the type of a counter. @throws ConfigurationError for another type; AeronError INVALID_ARGUMENT for an id out of range. */
+export function validateCounterTypeId(counters: CountersReader, counterId: number, expectedTypeId: number): void {
+  const typeId = counters.getCounterTypeId(counterId);
+  if (typeId !== expectedTypeId) {
+    throw new ConfigurationError(
+      `counter has another type: counterId=${counterId} typeId=${typeId} expected=${expectedTypeId}`,
+    );
+  }
+}
+
+/** Appends to the label of an allocated counter, up to 380 characters in total. @returns the number of characters added. */
+export function appendToCounterLabel(counters: CountersReader, counterId: number, suffix: string): number {
+  counters.getCounterState(counterId); // throws for an id out of range
+  return appendToLabel(counters.metadataBuffer, counterId, suffix);
+}
+
+/** Sets the reference id of a counter, which the application may use as it likes. */
+export function setCounterReferenceId(counters: CountersReader, counterId: number, referenceId: number | bigint): void {
+  counters.getCounterState(counterId);
+  const offset = counterOffset(counterId) + COUNTER_REFERENCE_ID_OFFSET;
+  counters.valuesBuffer.putBigInt64(offset, int64Of(referenceId, 'referenceId'));
+}

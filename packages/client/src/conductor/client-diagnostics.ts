@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Publishes life-cycle events of a client and its resources to diagnostics channels. Nothing is published per message. A channel
+ * without subscribers costs one check of a flag.
+ *
+ * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that subscribers may
+ * call the client.
+ */
+import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
+import { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import type { Publication } from '../publication/publication.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import type { Counter } from './counter.ts';
+import type { ClientCommandName } from './driver-proxy.ts';
+
+interface RefusedCommand {
+  readonly correlationId: number;
+  readonly name: ClientCommandName;
+  readonly channel: string;
+}
+
+type Facts<Name extends ClientChannelName> = Omit<ClientDiagnosticMessages[Name], keyof ClientMessage>;
+
+export class ClientDiagnostics {
+  readonly #channels: Readonly<Record<ClientChannelName, DiagnosticChannel>>;
+  readonly #identity: ClientMessage;
+  readonly #later: (publish: () => void) => void;
+
+  /** @param later queues a call until after the duty cycle. */
+  constructor(diagnostics: Diagnostics, identity: ClientMessage, later: (publish: () => void) => void) {
+    const names = Object.keys(CLIENT_CHANNELS) as ClientChannelName[];
+    this.#channels = Object.fromEntries(names.map((name) => [name, diagnostics.channel(name)])) as Readonly<
+      Record<ClientChannelName, DiagnosticChannel>
+    >;
+    this.#identity = identity;
+    this.#later = later;
+  }
+
+  onConnect(): void {
+    this.#tell('aeron:client:connect', () => ({}));
+  }
+
+  onClose(): void {
+    this.#tell('aeron:client:close', () => ({}));
+  }
+
+  onError(error: Error): void {
+    this.#tell('aeron:client:error', () => ({ error }));
+  }
+
+  onRefusal({ name, correlationId, channel }: RefusedCommand, error: Error): void {
+    this.#tell('aeron:client:refusal', () => ({ error, command: name, correlationId, channel }));
+  }
+
+  onPublication(event: 'add' | 'remove', publication: Publication): void {
+    this.#tell(`aeron:publication:${event}`, () => {
+      const { channel, streamId, sessionId, registrationId } = publication;
+      const isExclusive = publication instanceof ExclusivePublication;
+      return { publication, channel, streamId, sessionId, registrationId, isExclusive };
+    });
+  }
+
+  onSubscription(event: 'add' | 'remove', subscription: Subscription): void {
+    this.#tell(`aeron:subscription:${event}`, () => subscriptionFacts(subscription));
+  }
+
+  onImage(event: 'available' | 'unavailable', subscription: Subscription, image: Image): void {
+    this.#tell(`aeron:image:${event}`, () => {
+      const { sessionId, sourceIdentity, position } = image;
+      return { image, sessionId, sourceIdentity, position, ...subscriptionFacts(subscription) };
+    });
+  }
+
+  onCounter(event: 'add' | 'remove', counter: Counter): void {
+    this.#tell(`aeron:counter:${event}`, () => {
+      const { id, registrationId } = counter;
+      return { counter, counterId: id, registrationId };
+    });
+  }
+
+  onAnyCounter(event: 'available' | 'unavailable', registrationId: number, counterId: number): void {
+    this.#tell(`aeron:counter:${event}`, () => ({ counterId, registrationId }));
+  }
+
+  #tell<Name extends ClientChannelName>(name: Name, factsOf: () => Facts<Name>): void {
+    const channel = this.#channels[name];
+    if (channel.hasSubscribers) {
+      const message = { ...this.#identity, ...factsOf() };
+      this.#later(() => channel.publish(message));
+    }
+  }
+}
+
+function subscriptionFacts(subscription: Subscription): Facts<'aeron:subscription:add'> {
+  const { channel, streamId, registrationId } = subscription;
+  return { subscription, channel, streamId, registrationId };
+}
+
+// The `node:diagnostics_channel` channels of a client and the types of their messages.
+
+/** Part of every message. */
+export interface ClientMessage {
+  readonly clientId: number;
+  readonly clientName: string;
+  /** Directory of the driver. */
+  readonly aeronDirectory: string;
+}
+
+interface ClientErrorMessage extends ClientMessage {
+  readonly error: Error;
+}
+
+interface RefusalMessage extends ClientErrorMessage {
+  /** Name of the command in the control protocol, such as `ADD_PUBLICATION`. */
+  readonly command: string;
+  readonly correlationId: number;
+  readonly channel: string;
+}
+
+interface PublicationMessage extends ClientMessage {
+  readonly publication: Publication;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly registrationId: number;
+  readonly isExclusive: boolean;
+}
+
+interface SubscriptionMessage extends ClientMessage {
+  readonly subscription: Subscription;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly registrationId: number;
+}
+
+interface ImageMessage extends SubscriptionMessage {
+  readonly image: Image;
+  readonly sessionId: number;
+  readonly sourceIdentity: string;
+  /** Position up to which the subscription has read. */
+  readonly position: number;
+}
+
+interface CounterMessage extends ClientMessage {
+  readonly counter: Counter;
+  readonly counterId: number;
+  readonly registrationId: number;
+}
+
+interface AnyCounterMessage extends ClientMessage {
+  readonly counterId: number;
+  readonly registrationId: number;
+}
+
+/** The message type of each channel. */
+export interface ClientDiagnosticMessages {
+  'aeron:client:connect': ClientMessage;
+  'aeron:client:close': ClientMessage;
+  'aeron:client:error': ClientErrorMessage;
+  'aeron:client:refusal': RefusalMessage;
+  'aeron:publication:add': PublicationMessage;
+  'aeron:publication:remove': PublicationMessage;
+  'aeron:subscription:add': SubscriptionMessage;
+  'aeron:subscription:remove': SubscriptionMessage;
+  'aeron:image:available': ImageMessage;
+  'aeron:image:unavailable': ImageMessage;
+  'aeron:counter:add': CounterMessage;
+  'aeron:counter:remove': CounterMessage;
+  'aeron:counter:available': AnyCounterMessage;
+  'aeron:counter:unavailable': AnyCounterMessage;
+}
+
+/** Name of a diagnostics channel of a client. */
+export type ClientChannelName = keyof ClientDiagnosticMessages;
+
+/** A diagnostics channel. */
+export interface DiagnosticChannelRow {
+  /** When the channel publishes a message. */
+  readonly doc: string;
+  /** Fields of a message, besides the identity of its client or driver. */
+  readonly fields: readonly string[];
+}
+
+const STREAM = ['channel', 'streamId'] as const;
+const PUBLICATION = ['publication', ...STREAM, 'sessionId', 'registrationId', 'isExclusive'] as const;
+const SUBSCRIPTION = ['subscription', ...STREAM, 'registrationId'] as const;
+const IMAGE = ['image', 'sessionId', 'sourceIdentity', 'position', ...SUBSCRIPTION] as const;
+
+/** All diagnostics channels of a client. */
+export const CLIENT_CHANNELS = {
+  'aeron:client:connect': { doc: 'A client has connected to its driver.', fields: [] },
+  'aeron:client:close': { doc: 'A client has closed, for whatever reason.', fields: [] },
+  'aeron:client:error': { doc: 'An error that did not occur during a call of the application.', fields: ['error'] },
+  'aeron:client:refusal': {
+    doc: 'The driver has refused a command, or its answer was invalid.',
+    fields: ['error', 'command', 'correlationId', 'channel'],
+  },
+  'aeron:publication:add': { doc: 'A publication was added.', fields: PUBLICATION },
+  'aeron:publication:remove': { doc: 'A publication was closed.', fields: PUBLICATION },
+  'aeron:subscription:add': { doc: 'A subscription was added.', fields: SUBSCRIPTION },
+  'aeron:subscription:remove': { doc: 'A subscription was closed.', fields: SUBSCRIPTION },
+  'aeron:image:available': { doc: 'A subscription has a new publisher.', fields: IMAGE },
+  'aeron:image:unavailable': {
+    doc: 'A publisher has gone, or the subscription was closed.',
+    fields: IMAGE,
+  },
+  'aeron:counter:add': {
+    doc: 'This client has added a counter.',
+    fields: ['counter', 'counterId', 'registrationId'],
+  },
+  'aeron:counter:remove': {
+    doc: 'This client has closed a counter.',
+    fields: ['counter', 'counterId', 'registrationId'],
+  },
+  'aeron:counter:available': { doc: 'Any client has added a counter.', fields: ['counterId', 'registrationId'] },
+  'aeron:counter:unavailable': { doc: 'A counter of any client was freed.', fields: ['counterId', 'registrationId'] },
+} as const satisfies Readonly<Record<ClientChannelName, DiagnosticChannelRow>>;

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Connects to the driver of a directory: waits for its command-and-control file (CnC file), maps and checks it, and checks the age
+ * of the driver's heartbeat. Temporary problems are retried until the driver timeout. An incompatible version fails at once.
+ *
+ * ```text
+ *   no file, no access, not initialised, still growing, no heartbeat yet ── 16 ms ──┐
+ *   heartbeat too old ──────────────────────────────────────────────────── 100 ms ──┴─► retry, until the driver timeout
+ * ```
+ */
+import {
+  type CncFile,
+  cncFilePath,
+  driverDirectoriesNearby,
+  hasDriverProcessEnded,
+  mapCncFile,
+} from '@aeron/codecs/internal';
+import { AeronError, isAeronError } from '@aeron/core';
+import { ManyToOneRingBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { DriverTimeoutError } from '../waiting/client-errors.ts';
+import { delay } from '../waiting/delay.ts';
+import type { ClientConfig } from './client-options.ts';
+
+const FILE_POLL_MS = 16;
+const STALE_POLL_MS = 100;
+
+/** The connection to a running driver. */
+export interface DriverConnection {
+  readonly cnc: CncFile;
+  readonly toDriver: ManyToOneRingBuffer;
+}
+
+/** Why there is no connection yet, and when to retry. */
+interface Refusal {
+  readonly delayMs: number;
+  readonly reason: AeronError;
+}
+
+/**
+ * Waits for a driver.
+ *
+ * @throws DriverTimeoutError when there is none within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the signal's
+ * reason.
+ * @source aeron-client/Aeron.Context
+ */
+export async function connectToDriver(config: ClientConfig): Promise<DriverConnection> {
+  const { platform, settings, dependencies } = config;
+  const deadlineNs = platform.clock.nanoTime() + settings.driverTimeoutMs * NS_PER_MS;
+  for (;;) {
+    dependencies.signal?.throwIfAborted();
+    const found = tryConnect(config);
+    if (!('reason' in found)) {
+      return found;
+    }
+    if (platform.clock.nanoTime() > deadlineNs) {
+      throw finalError(found.reason, config);
+    }
+    await delay(platform.scheduler, found.delayMs, dependencies.signal);
+  }
+}
+
+/**
+ * Connects to a running driver, without waiting.
+ *
+ * @throws DriverTimeoutError when there is none; AeronError CNC_VERSION, CNC_CORRUPT.
+ */
+export function connectNow(config: ClientConfig): DriverConnection {
+  const found = tryConnect(config);
+  if ('reason' in found) {
+    throw finalError(found.reason, config);
+  }
+  return found;
+}
+
+function tryConnect(config: ClientConfig): DriverConnection | Refusal {
+  let cnc: CncFile;
+  try {
+    cnc = mapCncFile(config.platform, cncFilePath(config.aeronDirectory));
+  } catch (error) {
+    return refusal(error);
+  }
+  try {
+    const toDriver = new ManyToOneRingBuffer(cnc.toDriver);
+    const refused = checkHeartbeat(cnc, toDriver, config);
+    if (refused === undefined) {
+      return { cnc, toDriver };
+    }
+    cnc.close();
+    return refused;
+  } catch (error) {
+    cnc.close();
+    throw error;
+  }
+}
+
+function refusal(error: unknown): Refusal {
+  if (isAeronError(error, 'CNC_VERSION') || !(error instanceof Error)) {
+    throw error;
+  }
+  const reason = isAeronError(error) ? error : new AeronError('FILE_ACCESS', error.message, { cause: error });
+  return { reason, delayMs: FILE_POLL_MS };
+}
+
+function checkHeartbeat(cnc: CncFile, toDriver: ManyToOneRingBuffer, config: ClientConfig): Refusal | undefined {
+  const heartbeatMs = toDriver.consumerHeartbeatTimeMs;
+  const { driverTimeoutMs } = config.settings;
+  if (heartbeatMs === 0) {
+    return { reason: new DriverTimeoutError('no driver heartbeat detected'), delayMs: FILE_POLL_MS };
+  }
+  const ageMs = config.platform.clock.epochMs() - heartbeatMs;
+  if (ageMs > driverTimeoutMs) {
+    const text =
+      heartbeatMs < 0
+        ? 'the driver has been shut down'
+        : `no driver heartbeat detected: ageMs=${ageMs} driverTimeoutMs=${driverTimeoutMs}`;
+    return { reason: new DriverTimeoutError(text), delayMs: STALE_POLL_MS };
+  }
+  if (hasDriverProcessEnded(cnc, config.platform.host)) {
+    return { reason: new DriverTimeoutError(`the driver's process has ended: pid=${cnc.pid}`), delayMs: STALE_POLL_MS };
+  }
+  return undefined;
+}
+
+/** A damaged file is reported as such. Every other reason means that there is no driver. */
+function finalError(reason: AeronError, config: ClientConfig): AeronError {
+  const { aeronDirectory, settings } = config;
+  if (reason.code === 'CNC_CORRUPT') {
+    return reason;
+  }
+  const facts = `aeronDirectory=${aeronDirectory} driverTimeoutMs=${settings.driverTimeoutMs}`;
+  return new DriverTimeoutError(`no media driver: ${facts}: ${reason.message}: ${adviceFor(reason, config)}`, {
+    cause: reason,
+  });
+}
+
+function adviceFor({ message }: AeronError, { platform, aeronDirectory }: ClientConfig): string {
+  if (/\b(EACCES|EPERM)\b/.test(message)) {
+    return 'its driver runs as another user. Use the same user, or join its group and start the driver with aeron.file.access=group';
+  }
+  const nearby = driverDirectoriesNearby(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
+  const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;
+  return `start a driver (npx aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
+}

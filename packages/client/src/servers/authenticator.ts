@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Authentication with an archive or a cluster: the server's side, the client's side, and a simple authenticator. */
+
+// The server's side of authentication, for archives and clusters.
+
+/** What an authenticator may do with a session that wants to be authenticated. */
+export interface SessionProxy {
+  /** Identifies the session in every call of one authenticator. */
+  readonly sessionId: number;
+  /** The name of the client's key in the peers file. Undefined on a channel without keys, and over IPC. */
+  readonly keyName?: string | undefined;
+  /**
+   * Asks the client for more credentials.
+   *
+   * @returns whether the challenge was sent. If not, the authenticator is asked again.
+   */
+  challenge(encodedChallenge: Uint8Array): boolean;
+  /**
+   * Accepts the client.
+   *
+   * @param encodedPrincipal who the client is, for the authorisation service and for services. If it is empty, `keyName` is the principal.
+   * @returns false if the client has been refused.
+   */
+  authenticate(encodedPrincipal: Uint8Array): boolean;
+  /** Refuses the client. */
+  reject(): void;
+}
+
+/**
+ * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called again and again until they decide, so a
+ * decision may wait for something outside. They must never block.
+ *
+ * A method may be `async`: the client then waits for its promise. A throw or a rejected promise refuses the client,
+ * also after `authenticate` in the same call. So does an `Error` as a result, or `false` as the result of a method that
+ * receives credentials.
+ *
+ * @source aeron-client/Authenticator
+ */
+export interface Authenticator {
+  /** A client wants to connect. Forget what you know about this id: a restarted server uses ids again. */
+  onConnectRequest(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
+  /** A client has answered a challenge. Further answers to the same challenge are dropped. */
+  onChallengeResponse(sessionId: number, encodedCredentials: Uint8Array, nowMs: number): void;
+  /** The session can be answered: authenticate, challenge or reject it, or wait for the next call. */
+  onConnectedSession(session: SessionProxy, nowMs: number): void;
+  /** As `onConnectedSession`, for a session that has answered its challenge. */
+  onChallengedSession(session: SessionProxy, nowMs: number): void;
+}
+
+const NO_PRINCIPAL = new Uint8Array(0);
+
+/** Authenticates everybody. The principal is the name of the client's key, or empty. @source aeron-client/DefaultAuthenticatorSupplier */
+export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
+  onConnectRequest: () => undefined,
+  onChallengeResponse: () => undefined,
+  onConnectedSession: (session: SessionProxy) => void session.authenticate(NO_PRINCIPAL),
+  onChallengedSession: (session: SessionProxy) => void session.authenticate(NO_PRINCIPAL),
+});
+
+// The client's side of authentication with an archive or a cluster.
+
+/** Supplies what a client proves its identity with. The bytes mean something to the authenticator of the server only. */
+export interface CredentialsSupplier {
+  /** Credentials for the connect request. */
+  encodedCredentials(): Uint8Array;
+  /** Credentials that answer a challenge of the server. */
+  onChallenge(encodedChallenge: Uint8Array): Uint8Array;
+}
+
+const NO_CREDENTIALS = new Uint8Array(0);
+
+/** Supplies no credentials: for servers that authenticate everybody. @source aeron-client/NullCredentialsSupplier */
+export const NULL_CREDENTIALS: CredentialsSupplier = Object.freeze({
+  encodedCredentials: () => NO_CREDENTIALS,
+  onChallenge: () => NO_CREDENTIALS,
+});
+
+// Authentication by a fixed list of credentials.
+
+/** Credentials, and who shows them. */
+export interface SimplePrincipal {
+  readonly encodedPrincipal: Uint8Array;
+  /** What the client must send. Include the principal, since no two principals may have the same credentials. */
+  readonly encodedCredentials: Uint8Array;
+}
+
+/**
+ * Accepts the clients whose credentials are in its list. It never challenges.
+ *
+ *     new SimpleAuthenticator([{ encodedPrincipal: bytes('user'), encodedCredentials: bytes('user:password') }])
+ *
+ * @source aeron-client/SimpleAuthenticator
+ */
+export class SimpleAuthenticator implements Authenticator {
+  readonly #principals: readonly SimplePrincipal[];
+  /** Principals of the sessions that are to be accepted. */
+  readonly #accepted = new Map<number, Uint8Array>();
+
+  /** @throws TypeError if a principal or its credentials are no `Uint8Array`. */
+  constructor(principals: readonly SimplePrincipal[]) {
+    this.#principals = principals.map(({ encodedPrincipal, encodedCredentials }) => ({
+      encodedPrincipal: copyOf('encodedPrincipal', encodedPrincipal),
+      encodedCredentials: copyOf('encodedCredentials', encodedCredentials),
+    }));
+  }
+
+  onConnectRequest(sessionId: number, encodedCredentials: Uint8Array): void {
+    const known = this.#principals.filter((principal) => isSame(principal.encodedCredentials, encodedCredentials));
+    if (known[0] === undefined) {
+      this.#accepted.delete(sessionId); // a restarted server uses the ids of abandoned sessions again
+    } else {
+      this.#accepted.set(sessionId, known[0].encodedPrincipal);
+    }
+  }
+
+  onConnectedSession(session: SessionProxy): void {
+    const principal = this.#accepted.get(session.sessionId);
+    if (principal === undefined) {
+      session.reject();
+    } else if (session.authenticate(principal)) {
+      this.#accepted.delete(session.sessionId);
+    }
+  }
+
+  /** It never challenges, so there is nothing to answer. */
+  onChallengeResponse(): void {}
+
+  onChallengedSession(session: SessionProxy): void {
+    session.reject();
+  }
+}
+
+/** Not `slice`: that of a Buffer shares its memory. */
+function copyOf(name: string, bytes: Uint8Array): Uint8Array {
+  const type = Object.prototype.toString.call(bytes);
+  if (type !== '[object Uint8Array]') {
+    throw new TypeError(`${name} must be a Uint8Array: given=${type}`);
+  }
+  return Uint8Array.from(bytes);
+}
+
+/** Takes the same time wherever the bytes differ, so that credentials can't be guessed byte by byte. */
+function isSame(expected: Uint8Array, given: Uint8Array): boolean {
+  let difference = expected.length ^ given.length;
+  for (let i = 0; i < expected.length; i++) {
+    difference |= (expected[i] as number) ^ (given[i] ?? 0);
+  }
+  return difference === 0;
+}

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides what an authenticated client may do with an archive or a cluster. */
+import { type Identity, keyNameOf } from '@aeron/codecs/internal';
+import { AeronError, type ErrorHandler, isApproved, toError } from '@aeron/core/internal';
+import type { Authenticator, SessionProxy } from './authenticator.ts';
+
+/** Decides which requests a client may make. @source aeron-client/AuthorisationService */
+export interface AuthorisationService {
+  /**
+   * Called for each request. Only `true` authorises it: a throw, a promise or any other result is a refusal.
+   *
+   * @param protocolId SBE schema id of the request: 101 for an archive.
+   * @param actionId SBE template id of the request.
+   * @param type a parameter of the request that narrows the question; undefined for most requests.
+   * @param encodedPrincipal who asks, as the authenticator said.
+   */
+  isAuthorised(protocolId: number, actionId: number, type: unknown, encodedPrincipal: Uint8Array): boolean;
+}
+
+/** Everybody may do everything. */
+export const ALLOW_ALL: AuthorisationService = Object.freeze({ isAuthorised: () => true });
+
+/** Nobody may do anything. */
+export const DENY_ALL: AuthorisationService = Object.freeze({ isAuthorised: () => false });
+
+/** Allows or denies requests. What is left out covers everything. */
+export interface AuthorisationRule {
+  readonly isAllowed: boolean;
+  readonly protocolId: number;
+  readonly actionId?: number;
+  /** Needs `actionId`. */
+  readonly type?: unknown;
+  /** Whom the rule is for; everybody when left out. */
+  readonly encodedPrincipal?: Uint8Array;
+}
+
+/**
+ * Decides by rules. Rules for the principal come before rules for everybody, and a narrow rule before a wide one: type, action,
+ * protocol. Of two equally narrow rules about a type the allowing one holds, of others the last one.
+ *
+ *     new SimpleAuthorisationService([
+ *       { protocolId: 101, isAllowed: true },
+ *       { protocolId: 101, actionId: PURGE_RECORDING, isAllowed: false },
+ *     ])
+ *
+ * @source aeron-client/SimpleAuthorisationService
+ */
+export class SimpleAuthorisationService implements AuthorisationService {
+  readonly #rules: ReadonlyMap<string, boolean>;
+  readonly #otherwise: AuthorisationService;
+
+  /** @param otherwise decides where no rule does. */
+  constructor(rules: readonly AuthorisationRule[], otherwise: AuthorisationService = DENY_ALL) {
+    const decisions = new Map<string, boolean>();
+    for (const { encodedPrincipal, protocolId, actionId, type, isAllowed } of rules) {
+      if (type !== undefined && actionId === undefined) {
+        throw new TypeError(`a rule about a type needs an actionId: protocolId=${protocolId} type=${String(type)}`);
+      }
+      const key = ruleKey(encodedPrincipal, protocolId, actionId, type);
+      decisions.set(key, isAllowed || (type !== undefined && decisions.get(key) === true));
+    }
+    this.#rules = decisions;
+    this.#otherwise = otherwise;
+  }
+
+  isAuthorised(protocolId: number, actionId: number, type: unknown, encodedPrincipal: Uint8Array): boolean {
+    return (
+      this.#decide(encodedPrincipal, protocolId, actionId, type) ??
+      this.#decide(undefined, protocolId, actionId, type) ??
+      this.#otherwise.isAuthorised(protocolId, actionId, type, encodedPrincipal)
+    );
+  }
+
+  #decide(principal: Uint8Array | undefined, protocolId: number, actionId: number, type: unknown): boolean | undefined {
+    return (
+      (type === undefined ? undefined : this.#rules.get(ruleKey(principal, protocolId, actionId, type))) ??
+      this.#rules.get(ruleKey(principal, protocolId, actionId, undefined)) ??
+      this.#rules.get(ruleKey(principal, protocolId, undefined, undefined))
+    );
+  }
+}
+
+function ruleKey(
+  principal: Uint8Array | undefined,
+  protocolId: number,
+  actionId: number | undefined,
+  type: unknown,
+): string {
+  const who = principal === undefined ? 'all' : `[${principal.join()}]`;
+  return `${who}/${protocolId}/${actionId ?? 'all'}/${type === undefined ? 'all' : `${typeof type} ${String(type)}`}`;
+}
+
+// Servers call authenticators and authorisation services only through this file. Any failure of theirs is a refusal.
+
+/** The same service, but it never throws, and authorises only what `service` answers with `true`. */
+export function failClosed(service: AuthorisationService, onError: ErrorHandler): AuthorisationService {
+  if (service === ALLOW_ALL) {
+    return service;
+  }
+  return {
+    isAuthorised: (...request) => isApproved('isAuthorised', () => service.isAuthorised(...request), onError),
+  };
+}
+
+/** The principal of a client for which no authenticator names one. */
+export function defaultPrincipal(identity: Identity): Uint8Array {
+  return new TextEncoder().encode(keyNameOf(identity) ?? '');
+}
+
+export interface AuthenticationDependencies {
+  readonly authenticator: Authenticator;
+  readonly platform: { readonly clock: { epochMs(): number } };
+  readonly onError: ErrorHandler;
+}
+
+/**
+ * The authentication of one session. A client is admitted only after every call of the authenticator about it has
+ * ended well, including the call that accepted it. A refusal is final. Each challenge allows one answer, and the
+ * authenticator is not asked for a decision before that answer.
+ */
+export class Authentication {
+  readonly #dependencies: AuthenticationDependencies;
+  readonly #session: SessionProxy;
+  /** The authenticator gets this in place of the session. */
+  readonly #proxy: SessionProxy;
+  #principal: Uint8Array | undefined;
+  #isRefused = false;
+  #isChallenged = false;
+  #isAwaitingResponse = false;
+  #pendingCallCount = 0;
+
+  constructor(dependencies: AuthenticationDependencies, session: SessionProxy, identity: Identity) {
+    this.#dependencies = dependencies;
+    this.#session = session;
+    this.#proxy = {
+      sessionId: session.sessionId,
+      keyName: keyNameOf(identity),
+      challenge: (bytes) => {
+        const isSent = this.#checkBytes('challenge', bytes) && !this.#isDecided && session.challenge(bytes);
+        this.#isChallenged ||= isSent;
+        this.#isAwaitingResponse ||= isSent;
+        return isSent;
+      },
+      authenticate: (bytes) => {
+        if (this.#checkBytes('authenticate', bytes)) {
+          this.#principal ??= bytes.length === 0 ? defaultPrincipal(identity) : Uint8Array.from(bytes);
+        }
+        return !this.#isRefused;
+      },
+      reject: () => {
+        this.#isRefused = true;
+      },
+    };
+  }
+
+  onConnectRequest(encodedCredentials: Uint8Array): void {
+    this.#call('onConnectRequest', this.#session.sessionId, encodedCredentials);
+  }
+
+  /** @returns false if no challenge waits for an answer. Then the authenticator does not see the credentials. */
+  onChallengeResponse(encodedCredentials: Uint8Array): boolean {
+    if (!this.#isAwaitingResponse) {
+      return false;
+    }
+    this.#isAwaitingResponse = false;
+    this.#call('onChallengeResponse', this.#session.sessionId, encodedCredentials);
+    return true;
+  }
+
+  /** Asks for a decision, and passes it to the session. Call it while the session is connected and undecided. */
+  poll(): void {
+    if (!this.#isDecided && !this.#isAwaitingResponse && this.#pendingCallCount === 0) {
+      this.#call(this.#isChallenged ? 'onChallengedSession' : 'onConnectedSession', this.#proxy);
+    }
+    if (this.#isRefused) {
+      this.#session.reject();
+    } else if (this.#principal !== undefined && this.#pendingCallCount === 0) {
+      this.#session.authenticate(this.#principal);
+    }
+  }
+
+  get #isDecided(): boolean {
+    return this.#isRefused || this.#principal !== undefined;
+  }
+
+  #call(method: keyof Authenticator, ...given: [SessionProxy] | [number, Uint8Array]): void {
+    const { authenticator, platform } = this.#dependencies;
+    try {
+      const result: unknown = Reflect.apply(authenticator[method], authenticator, [...given, platform.clock.epochMs()]);
+      if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === 'function') {
+        this.#pendingCallCount++;
+        Promise.resolve(result).then(
+          (value) => {
+            this.#pendingCallCount--;
+            this.#checkResult(method, value);
+          },
+          (error) => this.#fail(error),
+        );
+      } else {
+        this.#checkResult(method, result);
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** The other methods may pass on the result of `challenge`, whose `false` only means "not yet". */
+  #checkResult(method: keyof Authenticator, result: unknown): void {
+    if (result instanceof Error) {
+      this.#fail(result);
+    } else if (result === false && (method === 'onConnectRequest' || method === 'onChallengeResponse')) {
+      this.#fail(
+        new AeronError('AUTHENTICATION_REJECTED', `client refused: ${method} returned false`, { category: 'WARN' }),
+      );
+    }
+  }
+
+  #checkBytes(method: string, bytes: unknown): boolean {
+    // Not instanceof: the array may come from another realm.
+    const type = Object.prototype.toString.call(bytes);
+    const isBytes = type === '[object Uint8Array]';
+    if (!isBytes) {
+      this.#fail(new AeronError('INVALID_ARGUMENT', `client refused: ${method} takes a Uint8Array: given=${type}`));
+    }
+    return isBytes;
+  }
+
+  #fail(error: unknown): void {
+    this.#isRefused = true;
+    this.#dependencies.onError(toError(error));
+  }
+}

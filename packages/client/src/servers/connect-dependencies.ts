@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options that the clients of archive and cluster have in common. */
+
+import {
+  type AgentInvoker,
+  type ErrorHandler,
+  nodePlatform,
+  type Platform,
+  resolveSettings,
+  type SettingsConfig,
+  type SettingsOptions,
+  type SettingsTable,
+} from '@aeron/core/internal';
+import type { Aeron } from '../api/aeron.ts';
+import { type CredentialsSupplier, NULL_CREDENTIALS } from './authenticator.ts';
+
+/** The options of a client of an archive or a cluster that are objects, not data. */
+export interface ConnectDependencies {
+  /** The Aeron client to use. It stays open when this client closes. If left out, this client connects its own. */
+  readonly aeron?: Aeron | undefined;
+  /** Proves to the server who this client is. Needed only if the server has an authenticator. */
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
+  /** Receives errors that no caller waits for. By default they are printed to standard error. */
+  readonly errorHandler?: ErrorHandler | undefined;
+  /** Invoked while the client waits: for a media driver or a server that this thread runs. */
+  readonly agentInvoker?: Pick<AgentInvoker, 'invoke'> | undefined;
+  /** Properties as read from a properties file. The environment takes precedence. */
+  readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Access to the operating system. By default that of `aeron`, or else Node. */
+  readonly platform?: Platform | undefined;
+}
+
+/** The resolved options that the clients of archive and cluster have in common. */
+export interface ConnectConfig<Settings> {
+  /** The options that are data. */
+  readonly settings: Settings;
+  /** Access to the operating system. */
+  readonly platform: Platform;
+  /** Undefined if the client has to connect its own. */
+  readonly aeron: Aeron | undefined;
+  /** Proves to the server who this client is. */
+  readonly credentialsSupplier: CredentialsSupplier;
+  /** Receives errors that no caller waits for. */
+  readonly errorHandler: ErrorHandler;
+  /** Invoked while the client waits. */
+  readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
+  /** @internal The name of its own Aeron client, if the settings have none. */
+  readonly defaultClientName?: string;
+}
+
+/**
+ * Resolves and checks the options.
+ *
+ * @param server names the kind of client in the errors that are printed.
+ * @throws ConfigurationError with everything that is wrong.
+ */
+export function resolveConnectOptions<Table extends SettingsTable>(
+  server: 'archive' | 'cluster',
+  table: Table,
+  options: SettingsOptions<Table> & ConnectDependencies,
+): ConnectConfig<SettingsConfig<Table>> {
+  const {
+    aeron,
+    credentialsSupplier,
+    errorHandler,
+    agentInvoker,
+    properties = {},
+    ...rest
+  } = options as ConnectDependencies;
+  const { platform = aeron?.platform ?? nodePlatform(), ...data } = rest;
+  const { host } = platform;
+  const sources = { options: data as SettingsOptions<Table>, environment: host.environment, host, properties };
+  return {
+    settings: resolveSettings(table, sources),
+    platform,
+    aeron,
+    credentialsSupplier: credentialsSupplier ?? NULL_CREDENTIALS,
+    errorHandler: errorHandler ?? ((error) => console.error(`Aeron ${server} client: ${error.message}`)),
+    agentInvoker,
+  };
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Makes the changes of one counter wake a duty. The counter can be exchanged for another. */
+import { type CountersReader, counterTopic, type Duty, NULL_COUNTER_ID, type Watch } from '@aeron/core/internal';
+import type { WaitSchedule } from '../waiting/wait-schedule.ts';
+
+interface Client {
+  readonly waits: Pick<WaitSchedule, 'file'>;
+  readonly countersReader: CountersReader;
+}
+
+export class CounterWatch {
+  /** The last argument of `follow`. A hot path compares with it first, to save the call. */
+  counterId: number | undefined = undefined;
+  readonly #client: Client;
+  readonly #duty: Duty | undefined;
+  #watch: Watch | undefined;
+
+  constructor(client: Client, duty: Duty | undefined) {
+    this.#client = client;
+    this.#duty = duty;
+  }
+
+  /** Watches this counter instead of the last one; none for undefined or `NULL_COUNTER_ID`. Idempotent. */
+  follow(counterId: number | undefined): void {
+    if (counterId !== this.counterId) {
+      const { waits, countersReader } = this.#client;
+      this.counterId = counterId;
+      this.#watch?.close();
+      this.#watch =
+        counterId === undefined || counterId === NULL_COUNTER_ID
+          ? undefined
+          : this.#duty?.watch(counterTopic(waits.file, countersReader, counterId));
+    }
+  }
+
+  close(): void {
+    this.#watch?.close();
+  }
+}

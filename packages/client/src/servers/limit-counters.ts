@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The counters of the limits that an archive, a consensus module or a service enforces, and its limit on warnings. */
+
+import {
+  type Ledger,
+  LIMIT_COUNTER_TYPE_ID,
+  type LimitOf,
+  type LimitOwner,
+  limitLabel,
+  limitsOf,
+} from '@aeron/codecs/internal';
+import { type Clock, type ErrorHandler, NS_PER_MS } from '@aeron/core/internal';
+import type { Aeron } from '../api/aeron.ts';
+import type { Counter } from '../conductor/counter.ts';
+
+export type LimitCounters<Owner extends LimitOwner> = Readonly<Record<LimitOf<Owner>, Counter>>;
+
+/** @param suffix of the labels, such as `clusterId=0`. */
+export async function addLimitCounters<Owner extends LimitOwner>(
+  aeron: Pick<Aeron, 'addCounter'>,
+  owner: Owner,
+  suffix: string,
+): Promise<LimitCounters<Owner>> {
+  const added = limitsOf(owner).map(async (name) => [
+    name,
+    await aeron.addCounter(LIMIT_COUNTER_TYPE_ID, { label: `${limitLabel(name)} - ${suffix}` }),
+  ]);
+  return Object.fromEntries(await Promise.all(added));
+}
+
+/** Reports an error that a peer has caused. The error is only created if the peer has not caused too many. */
+export type PeerWarner = (identity: string, create: () => Error) => void;
+
+export function peerWarner(ledger: Ledger, clock: Pick<Clock, 'nanoTime'>, onError: ErrorHandler): PeerWarner {
+  return (identity, create) => {
+    if (ledger.spend(identity, clock.nanoTime() / NS_PER_MS)) {
+      onError(create());
+    }
+  };
+}

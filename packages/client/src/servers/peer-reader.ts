@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same identity
+ * count as one peer, so a peer gets no more turns by opening more streams (ADR 199). If the thread has the idle strategy `wake`,
+ * an image is read only after it has signalled new frames.
+ *
+ * @hot
+ */
+import { computeMaxMessageLength, DATA_HEADER_BEGIN_FLAG, type Ledger, UNFRAGMENTED } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core';
+import { type Duty, type ErrorHandler, Int64Cell } from '@aeron/core/internal';
+import { beginMessage, continueMessage } from '../subscription/assembly.ts';
+import { BufferBuilder } from '../subscription/buffer-builder.ts';
+import { ControlledAction, type ControlledFragmentHandler } from '../subscription/handlers.ts';
+import type { Header } from '../subscription/header.ts';
+import type { Image } from '../subscription/image.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+
+/** A peer with no more images than this never rests. */
+const FEW_IMAGES = 16;
+/** About 25 times what it costs to find an image empty. */
+const REST_PER_IMAGE_NS = 5000;
+const MAX_REST_NS = 1_000_000;
+/** For this long after its last request, a peer counts as sending. */
+const SENDING_NS = 2_000_000;
+
+interface Peer {
+  /** Those that may have frames. */
+  readonly images: Image[];
+  /** The image that is read first in its next turn. */
+  nextIndex: number;
+  readonly restEnd: Int64Cell;
+}
+
+export class PeerReader {
+  readonly #assembler: PeerAssembler;
+  /** See `wakes`. Undefined while all images are read in each poll. */
+  #duty: Duty | undefined;
+  /** For each image, the duty that its signals wake. */
+  readonly #listeners = new Map<Image, Duty>();
+  /** The subscription replaces this array whenever an image comes or goes. */
+  #images: readonly Image[] = [];
+  #peersByIdentity = new Map<string, Peer>();
+  /** Those that may have frames. */
+  #peers: Peer[] = [];
+  #nextIndex = 0;
+  #sender: Peer | undefined;
+  readonly #sendingEnd = new Int64Cell();
+
+  /**
+   * @param handler gets whole messages.
+   * @param assembly limits the memory for incomplete messages.
+   */
+  constructor(handler: ControlledFragmentHandler, assembly: Ledger, onError: ErrorHandler) {
+    this.#assembler = new PeerAssembler(handler, assembly, onError);
+  }
+
+  /**
+   * Makes the subscription wake the duty that polls this reader. It stays due while frames are left.
+   *
+   * @param duty of a stage above 0.
+   * @cold
+   */
+  wakes(duty: Duty, subscription: Subscription): void {
+    subscription.wakeSource.wakes(duty);
+    this.#duty = duty.schedule.watches?.isWoken === true ? duty : undefined;
+    this.#regroup(subscription.images);
+  }
+
+  /** Call it when the subscription closes. @cold */
+  close(): void {
+    this.#regroup([]);
+  }
+
+  /**
+   * Use one reader for each subscription.
+   *
+   * @param nowNs if it is given, a peer whose many images were all empty rests for a moment while another peer is sending.
+   * @returns the number of fragments read.
+   */
+  poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
+    if (images !== this.#images) {
+      this.#regroup(images);
+    }
+    const peers = this.#peers;
+    const start = this.#nextIndex < peers.length ? this.#nextIndex : 0;
+    let count = 0;
+    for (let i = 0; i < peers.length && count < fragmentLimit; i++) {
+      const index = start + i < peers.length ? start + i : start + i - peers.length;
+      const peer = peers[index] as Peer;
+      if (nowNs !== undefined && nowNs < peer.restEnd.value) {
+        continue;
+      }
+      const peerCount = this.#pollPeer(peer, fragmentLimit - count);
+      if (nowNs !== undefined) {
+        this.#note(peer, peerCount, nowNs);
+      }
+      if (count === 0 && peerCount > 0) {
+        this.#nextIndex = index + 1;
+      }
+      count += peerCount;
+    }
+    if (this.#duty !== undefined && this.#forgetIdle()) {
+      if (count > 0) {
+        this.#duty.wake();
+      } else {
+        this.#duty.poll(); // the handler takes nothing at the moment
+      }
+    }
+    return count;
+  }
+
+  /** @returns whether an image has frames left. */
+  #forgetIdle(): boolean {
+    const peers = this.#peers;
+    for (let i = peers.length - 1; i >= 0; i--) {
+      const { images } = peers[i] as Peer;
+      for (let k = images.length - 1; k >= 0; k--) {
+        if (!(images[k] as Image).hasUnread) {
+          images.copyWithin(k, k + 1).pop();
+        }
+      }
+      if (images.length === 0) {
+        peers.copyWithin(i, i + 1).pop();
+      }
+    }
+    return peers.length > 0;
+  }
+
+  #note(peer: Peer, fragmentCount: number, nowNs: number): void {
+    if (fragmentCount > 0) {
+      this.#sender = peer;
+      this.#sendingEnd.value = nowNs + SENDING_NS;
+    } else if (peer.images.length > FEW_IMAGES && peer !== this.#sender && nowNs < this.#sendingEnd.value) {
+      peer.restEnd.value = nowNs + Math.min(peer.images.length * REST_PER_IMAGE_NS, MAX_REST_NS);
+    }
+  }
+
+  /** As above, whoever was served first comes last in the next poll. */
+  #pollPeer(peer: Peer, fragmentLimit: number): number {
+    const { images } = peer;
+    const { onFragment } = this.#assembler;
+    const start = peer.nextIndex < images.length ? peer.nextIndex : 0;
+    let count = 0;
+    for (let i = 0; i < images.length && count < fragmentLimit; i++) {
+      const index = start + i < images.length ? start + i : start + i - images.length;
+      const imageCount = (images[index] as Image).controlledPoll(onFragment, fragmentLimit - count);
+      if (count === 0 && imageCount > 0) {
+        peer.nextIndex = index + 1;
+      }
+      count += imageCount;
+    }
+    return count;
+  }
+
+  /** @cold */
+  #regroup(images: readonly Image[]): void {
+    for (const image of this.#images.filter(({ isClosed }) => isClosed)) {
+      this.#assembler.free(image);
+    }
+    const peers = new Map<string, Peer>();
+    const unread = new Set(this.#peers.flatMap((peer) => peer.images));
+    for (const image of images) {
+      const { identity } = image;
+      const peer = peers.get(identity) ?? {
+        images: [],
+        nextIndex: this.#peersByIdentity.get(identity)?.nextIndex ?? 0,
+        restEnd: new Int64Cell(),
+      };
+      if (unread.has(image) || !this.#listeners.has(image)) {
+        peer.images.push(image);
+      }
+      peers.set(identity, peer);
+    }
+    this.#images = images;
+    this.#sender = undefined;
+    this.#sendingEnd.value = Number.NEGATIVE_INFINITY;
+    this.#peersByIdentity = peers;
+    this.#peers = [...peers.values()].filter((peer) => peer.images.length > 0);
+    this.#listen(new Set(images));
+  }
+
+  /** @cold */
+  #listen(images: ReadonlySet<Image>): void {
+    for (const [image, listener] of this.#listeners) {
+      if (!images.has(image)) {
+        this.#listeners.delete(image);
+        listener.close();
+      }
+    }
+    const duty = this.#duty;
+    for (const image of images) {
+      if (duty !== undefined && !image.isClosed && !this.#listeners.has(image)) {
+        const listener = duty.schedule.add({ doWork: () => this.#onSignal(image, duty) });
+        image.dataWatch.close();
+        image.dataWatch = listener.watch(image.dataTopic);
+        this.#listeners.set(image, listener);
+      }
+    }
+  }
+
+  #onSignal(image: Image, duty: Duty): number {
+    if (image.hasUnread) {
+      const peer = this.#peersByIdentity.get(image.identity) as Peer;
+      if (!peer.images.includes(image) && peer.images.push(image) === 1) {
+        this.#peers.push(peer);
+      }
+      duty.wake();
+    }
+    return 0;
+  }
+}
+
+// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity reach their limit,
+// its messages are completed one after the other, and its other images wait. So an honest client is only slowed down.
+
+class PeerAssembler {
+  readonly #delegate: ControlledFragmentHandler;
+  readonly #ledger: Ledger;
+  readonly #onError: ErrorHandler;
+  readonly #builders = new Map<Image, BufferBuilder>();
+  /** By identity: the one image that may complete its message beyond the limit. */
+  readonly #overdrawn = new Map<string, Image>();
+
+  /**
+   * @param ledger counts the capacity of the buffers.
+   */
+  constructor(delegate: ControlledFragmentHandler, ledger: Ledger, onError: ErrorHandler) {
+    this.#delegate = delegate;
+    this.#ledger = ledger;
+    this.#onError = onError;
+  }
+
+  /** Pass this function to `controlledPoll`. */
+  readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) =>
+    (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+      ? this.#delegate(buffer, offset, length, header)
+      : this.#onPart(buffer, offset, length, header);
+
+  /** Frees the buffer of an image. Call it when the image has ended. @cold */
+  free(image: Image): void {
+    this.#ledger.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
+    this.#builders.delete(image);
+    if (this.#overdrawn.get(image.identity) === image) {
+      this.#overdrawn.delete(image.identity);
+    }
+  }
+
+  #onPart(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const image = header.context as Image;
+    const isFirst = (header.flags & DATA_HEADER_BEGIN_FLAG) !== 0;
+    const builder = this.#builders.get(image) ?? (isFirst ? this.#add(image) : undefined);
+    if (builder === undefined) {
+      return ControlledAction.CONTINUE;
+    }
+    const { limit, capacity } = builder;
+    const required = (isFirst ? 0 : limit) + length;
+    if (required > computeMaxMessageLength(image.termBufferLength)) {
+      this.#refuse(image);
+      return ControlledAction.CONTINUE;
+    }
+    if (required > capacity && !this.#mayGrow(image, required - capacity)) {
+      return ControlledAction.ABORT;
+    }
+    if (isFirst) {
+      beginMessage(builder, buffer, offset, length, header);
+    }
+    const isComplete = !isFirst && continueMessage(builder, buffer, offset, length, header);
+    if (builder.capacity !== capacity) {
+      this.#ledger.take(image.identity, builder.capacity - capacity);
+    }
+    return isComplete ? this.#deliver(builder, limit, header) : ControlledAction.CONTINUE;
+  }
+
+  /** @param limit of the builder before the last fragment. */
+  #deliver(builder: BufferBuilder, limit: number, header: Header): ControlledAction {
+    const action = this.#delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+    const image = header.context as Image;
+    if (action === ControlledAction.ABORT) {
+      builder.limit = limit;
+    } else if (
+      this.#overdrawn.get(image.identity) === image ||
+      this.#ledger.heldBy(image.identity) > this.#ledger.each / 2
+    ) {
+      this.free(image);
+    } else {
+      builder.reset();
+    }
+    return action;
+  }
+
+  /** @cold */
+  #add(image: Image): BufferBuilder {
+    const builder = new BufferBuilder();
+    this.#builders.set(image, builder);
+    return builder;
+  }
+
+  /** @cold */
+  #mayGrow(image: Image, length: number): boolean {
+    const { identity } = image;
+    const ledger = this.#ledger;
+    const overdrawn = this.#overdrawn.get(identity);
+    if (overdrawn === image || ledger.heldBy(identity) + length <= ledger.each) {
+      return true;
+    }
+    if (overdrawn === undefined) {
+      ledger.count();
+      this.#overdrawn.set(identity, image);
+    }
+    return overdrawn === undefined;
+  }
+
+  /** No publication can send such a message. @cold */
+  #refuse(image: Image): void {
+    this.free(image);
+    this.#ledger.count();
+    const facts = `maxMessageLength=${computeMaxMessageLength(image.termBufferLength)} identity=${image.identity}`;
+    image.reject(`a message is longer than its term length allows: ${facts}`).catch(this.#onError);
+  }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A publication, subscription or counter that was requested from the media driver, for code that polls and never waits. */
+
+import { ErrorCode } from '@aeron/codecs/internal';
+import type { Aeron, CounterDetails } from '../api/aeron.ts';
+import type { Counter } from '../conductor/counter.ts';
+import type { ImageHandlers } from '../conductor/registrations.ts';
+import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { RegistrationError } from '../waiting/client-errors.ts';
+
+/** How one kind of resource is added to an Aeron client without waiting. */
+export interface ResourceCalls<R> {
+  /** Asks the media driver. @returns the registration id. */
+  add(): number;
+  /** @returns null while the driver has not answered. @throws RegistrationError if it refused. */
+  get(registrationId: number): R | null;
+  /** Removes the resource, or takes the request back. */
+  remove(registrationId: number): void;
+}
+
+/** The driver refuses temporarily while an end point of the same channel is closing. */
+const RETRY_DELAY_NS = 20_000_000;
+const NO_HANDLERS: ImageHandlers = { availableImageHandler: null, unavailableImageHandler: null };
+
+export class PendingResource<R> {
+  readonly #calls: ResourceCalls<R>;
+  /** Of the last request. It changes when a temporarily refused request is repeated. */
+  registrationId: number;
+  #retryAtNs: number | undefined;
+
+  constructor(calls: ResourceCalls<R>) {
+    this.#calls = calls;
+    this.registrationId = calls.add();
+  }
+
+  /**
+   * @returns undefined while the driver has not answered.
+   * @throws RegistrationError if the driver refused for good.
+   */
+  poll(nowNs: number): R | undefined {
+    if (this.#retryAtNs !== undefined) {
+      if (nowNs < this.#retryAtNs) {
+        return undefined;
+      }
+      this.#retryAtNs = undefined;
+      this.registrationId = this.#calls.add();
+    }
+    try {
+      return this.#calls.get(this.registrationId) ?? undefined;
+    } catch (error) {
+      if (!isTemporary(error)) {
+        throw error;
+      }
+      this.#retryAtNs = nowNs + RETRY_DELAY_NS;
+      return undefined;
+    }
+  }
+
+  /** Removes the resource, or cancels its request if the driver has not answered yet. */
+  cancel(): void {
+    if (this.#retryAtNs === undefined) {
+      this.#calls.remove(this.registrationId);
+    }
+  }
+}
+
+export function addPublication(aeron: Aeron, channel: string, streamId: number): PendingResource<ExclusivePublication> {
+  return new PendingResource({
+    add: () => aeron.asyncAddExclusivePublication(channel, streamId),
+    get: (registrationId) => aeron.getExclusivePublication(registrationId),
+    remove: (registrationId) => aeron.asyncRemovePublication(registrationId),
+  });
+}
+
+export function addSubscription(
+  aeron: Aeron,
+  channel: string,
+  streamId: number,
+  handlers: ImageHandlers = NO_HANDLERS,
+): PendingResource<Subscription> {
+  return new PendingResource({
+    add: () => aeron.asyncAddSubscription(channel, streamId, handlers),
+    get: (registrationId) => aeron.getSubscription(registrationId),
+    remove: (registrationId) => aeron.asyncRemoveSubscription(registrationId),
+  });
+}
+
+export function addCounter(
+  aeron: Aeron,
+  details: CounterDetails & { readonly typeId: number },
+): PendingResource<Counter> {
+  return new PendingResource({
+    add: () => aeron.asyncAddCounter(details.typeId, details),
+    get: (registrationId) => aeron.getCounter(registrationId),
+    remove: (registrationId) => aeron.asyncRemoveCounter(registrationId),
+  });
+}
+
+function isTemporary(error: unknown): boolean {
+  return error instanceof RegistrationError && error.errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
+}

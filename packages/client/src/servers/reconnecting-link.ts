@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the clients of archive and cluster share to keep a session open: one attempt to connect after the other, and a new Aeron client
+ * if their own has lost its media driver.
+ */
+import { toError } from '@aeron/core/internal';
+import { Aeron } from '../api/aeron.ts';
+import type { ConnectConfig } from './connect-dependencies.ts';
+import type { Connecting } from './session-runner.ts';
+
+/** Pause after an attempt that has failed at once, such as one with wrong credentials. */
+const RETRY_DELAY_NS = 1_000_000_000;
+
+type Config = ConnectConfig<{ readonly aeronDirectoryName: string | undefined; readonly clientName: string }>;
+
+/** An attempt that throws has closed itself. */
+export interface ConnectAttempt<Opened> extends Connecting<Opened> {
+  close(): void;
+}
+
+/**
+ * The options with which a client of an archive or a cluster connects an Aeron client of its own.
+ */
+export function ownAeronOptions(
+  { settings, platform, errorHandler, defaultClientName = '' }: Config,
+  signal?: AbortSignal,
+) {
+  const clientName = settings.clientName || defaultClientName;
+  return {
+    aeronDirectoryName: settings.aeronDirectoryName,
+    clientName,
+    platform,
+    errorHandler,
+    ...(signal && { signal }),
+  };
+}
+
+/** It works only while its subclass calls `connect`. */
+export abstract class ReconnectingLink<Opened> {
+  /** The client of the media driver. Unless the options have given it, an attempt to connect replaces one that has closed. */
+  aeron: Aeron;
+  /** No attempt begins or goes on before this time. */
+  protected retryAtNs = Number.NEGATIVE_INFINITY;
+  readonly #config: Config;
+  #attempt: ConnectAttempt<Opened> | undefined;
+  #isStopped = false;
+
+  constructor(aeron: Aeron, config: Config) {
+    this.aeron = aeron;
+    this.#config = config;
+  }
+
+  /** Closes the Aeron client, unless the options have given it. */
+  async closeOwnAeron(): Promise<void> {
+    if (this.#config.aeron === undefined) {
+      await this.aeron.close();
+    }
+  }
+
+  /** What it throws counts as a failed attempt. */
+  protected abstract beginAttempt(): ConnectAttempt<Opened>;
+
+  protected abstract onOpened(opened: Opened, nowNs: number): void;
+
+  /** The next attempt follows by itself. */
+  protected abstract onAttemptFailed(error: Error): void;
+
+  /** Lets a subclass put off the next attempt. */
+  protected mayBeginAttempt(): boolean {
+    return true;
+  }
+
+  /** The time at which `connect` has work that no wake-up announces. */
+  protected get nextConnectNs(): number {
+    return this.#attempt?.nextPollNs ?? this.retryAtNs;
+  }
+
+  /** Takes one step towards a session. Call it while there is none. @returns the work count. */
+  protected connect(): number {
+    const nowNs = this.#config.platform.clock.nanoTime();
+    if (this.#isStopped || nowNs < this.retryAtNs || (this.#attempt === undefined && !this.mayBeginAttempt())) {
+      return 0;
+    }
+    const step = this.#attempt?.step;
+    try {
+      if (this.#attempt === undefined) {
+        this.#renewAeron();
+        this.#attempt = this.beginAttempt();
+      }
+      const opened = this.#attempt.poll();
+      if (opened !== undefined) {
+        this.#attempt = undefined;
+        this.onOpened(opened, nowNs);
+      }
+    } catch (error) {
+      this.#attempt = undefined;
+      this.retryAtNs = nowNs + RETRY_DELAY_NS;
+      this.onAttemptFailed(toError(error));
+    }
+    return step === this.#attempt?.step ? 0 : 1;
+  }
+
+  /** Gives up the current attempt, and begins no other. */
+  protected stopConnecting(): void {
+    this.#isStopped = true;
+    this.#attempt?.close();
+  }
+
+  #renewAeron(): void {
+    if (this.aeron.isClosed && this.#config.aeron === undefined) {
+      this.aeron = Aeron.connectNow(ownAeronOptions(this.#config));
+    }
+  }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Polls a client of an archive or a cluster from the event loop. While something is awaited, every signal of its Aeron
+ * client makes it poll. Otherwise only its own subscription does. It also polls at its next deadline.
+ */
+
+import { type AgentInvoker, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import type { Aeron } from '../api/aeron.ts';
+import type { Subscription } from '../subscription/subscription.ts';
+import { Waiter, waitUntil } from '../waiting/waiter.ts';
+
+/** Rounds without work that follow each other as fast as the event loop turns, if nobody wakes the client. */
+const EAGER_ROUNDS = 100;
+/** The interval for retries, and for a subscription whose publisher wakes nobody. */
+const RETRY_INTERVAL_MS = 20;
+/** The application can make requests on a session directly. Their deadlines are found this late. */
+const LONGEST_PAUSE_NS = 1_000_000_000;
+
+/** A `nextPollNs` for a retry whose obstacle can disappear without a wake-up. */
+export const RETRY_SOON = Number.NEGATIVE_INFINITY;
+
+/** The dependencies that a client needs to run in the event loop. */
+export interface SessionRunnerConfig {
+  readonly platform: Platform;
+  /** Invoked while something is awaited. */
+  readonly agentInvoker: Pick<AgentInvoker, 'invoke'> | undefined;
+}
+
+export interface Polled {
+  readonly aeron: Aeron;
+  /** @returns the work count. */
+  poll(): number;
+  /** Whether somebody waits for a result. Only then the process stays alive. */
+  readonly isAwaited: boolean;
+  /** Whether only its subscription can end the waits. Hundreds of such clients then do not all poll at each signal. */
+  readonly awaitsOnlyMessages?: boolean;
+  /** The time at which `poll` has work that no wake-up announces. A time in the past is treated as `RETRY_SOON`. */
+  readonly nextPollNs: number;
+  /** The subscription for unsolicited messages. Undefined while the client is not connected. */
+  readonly subscription: Subscription | undefined;
+}
+
+/** The limits that end a wait early. */
+export interface WaitLimits {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs: number;
+}
+
+export class SessionRunner {
+  /** For each pending call of `until`: what probes again. */
+  readonly #conditions = new Set<() => void>();
+  readonly #polled: Polled;
+  readonly #config: SessionRunnerConfig;
+  readonly #run = (): void => this.#poll();
+  readonly #waiter: Waiter;
+  #isStopped = false;
+
+  constructor(polled: Polled, config: SessionRunnerConfig) {
+    this.#polled = polled;
+    this.#config = config;
+    this.#waiter = new Waiter(polled.aeron.waits.anything, { eagerTurns: EAGER_ROUNDS, keepAlive: false });
+    this.#waiter.pause(this.#run, 1);
+  }
+
+  /** Polls soon, because what is awaited has changed. */
+  wake(): void {
+    if (!this.#isStopped) {
+      this.#waiter.expectWork();
+      this.#waiter.yieldTurn(this.#run, true);
+    }
+  }
+
+  /**
+   * Calls `probe` now and after each poll.
+   *
+   * @returns its first result that is not undefined. Rejects with what it throws, the reason of the signal, or `timeoutError`.
+   */
+  until<T>(probe: () => T | undefined, { signal, timeoutMs }: WaitLimits, timeoutError: () => Error): Promise<T> {
+    const { clock } = this.#config.platform;
+    const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
+    let probeAgain = (): void => undefined;
+    // The wait has no duty of its own. So a poll comes before each probe, and an answer that has arrived wins over the deadline.
+    const afterNextPoll = {
+      idled: (callback: () => void): boolean => {
+        probeAgain = callback;
+        this.#conditions.add(callback);
+        return false;
+      },
+      wakeAt: (deadlineNs: number): void => this.#waiter.wakeAt(deadlineNs),
+      cancel: () => this.#conditions.delete(probeAgain),
+    };
+    const result = waitUntil(afterNextPoll, probe, { signal, timeout });
+    this.wake();
+    return this.#polled.aeron.waits.turns.pass(result);
+  }
+
+  /** Ends the waits whose condition holds, or whose time is over. Each poll does so. */
+  checkConditions(): void {
+    if (this.#conditions.size > 0) {
+      for (const probeAgain of [...this.#conditions]) {
+        probeAgain();
+      }
+    }
+  }
+
+  /** The conditions are checked a last time, and must throw then. */
+  stop(): void {
+    this.#isStopped = true;
+    this.checkConditions();
+    this.#waiter.cancel();
+  }
+
+  get #isAwaited(): boolean {
+    return this.#conditions.size > 0 || this.#polled.isAwaited;
+  }
+
+  #poll(): void {
+    try {
+      while (this.#pollOnce()) {
+        // the waiter needs another poll before it sleeps
+      }
+    } catch (error) {
+      this.wake(); // a listener of the application has thrown
+      throw error;
+    }
+  }
+
+  /** @returns whether to poll again at once. */
+  #pollOnce(): boolean {
+    const polled = this.#polled;
+    const waiter = this.#waiter;
+    if (this.#isAwaited) {
+      invokeAgents(polled.aeron, this.#config);
+    }
+    const workCount = polled.poll();
+    this.checkConditions();
+    if (workCount > 0) {
+      waiter.worked(workCount);
+    }
+    if (this.#isStopped || waiter.isScheduled) {
+      return false;
+    }
+    if (workCount > 0) {
+      waiter.yieldTurn(this.#run, true);
+      return false;
+    }
+    return this.#idle();
+  }
+
+  /** While nothing is awaited, it waits only for its subscription, and lets the process end. @returns whether to poll again at once. */
+  #idle(): boolean {
+    // Both are replaced when the media driver restarts.
+    const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#polled;
+    const waiter = this.#waiter;
+    const isAwaited = this.#isAwaited;
+    const mustPoll = hasInvokedAgents(aeron, this.#config);
+    const ownSource = awaitsOnlyMessages || !isAwaited ? subscription?.wakeSource : undefined;
+    waiter.source = ownSource ?? aeron.waits.anything;
+    waiter.keepAlive = isAwaited;
+    waiter.wakeAt(pollTimeNs(this.#config.platform.clock.nanoTime(), nextPollNs));
+    if (isAwaited) {
+      return waiter.idled(this.#run, mustPoll);
+    }
+    if (ownSource !== undefined && !mustPoll && aeron.waits.canBeWoken) {
+      return waiter.sleep(this.#run, RETRY_INTERVAL_MS);
+    }
+    waiter.pause(this.#run, RETRY_INTERVAL_MS);
+    return false;
+  }
+}
+
+/** The time of the next poll if no wake-up comes. */
+function pollTimeNs(nowNs: number, nextPollNs: number): number {
+  return nextPollNs <= nowNs ? nowNs + RETRY_INTERVAL_MS * NS_PER_MS : Math.min(nextPollNs, nowNs + LONGEST_PAUSE_NS);
+}
+
+/** Whether agents must be invoked. No wake-up announces their work. */
+export function hasInvokedAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): boolean {
+  return agentInvoker !== undefined || aeron.conductorAgentInvoker !== undefined;
+}
+
+/**
+ * Invokes agents of this thread, such as an embedded media driver, which must run before the awaited result can arrive.
+ */
+function invokeAgents(aeron: Aeron, { agentInvoker }: SessionRunnerConfig): void {
+  agentInvoker?.invoke();
+  aeron.conductorAgentInvoker?.invoke();
+}
+
+/**
+ * Calls `step` until it returns something: after each event of the driver, and once per millisecond.
+ *
+ * @returns what it returned. Rejects with what it threw, or with the reason of the signal.
+ */
+export function pollUntil<T>(
+  aeron: Aeron,
+  config: SessionRunnerConfig,
+  step: () => T | undefined,
+  signal?: AbortSignal,
+): Promise<T> {
+  const probe = (): T | undefined => {
+    invokeAgents(aeron, config);
+    return step();
+  };
+  return waitUntil(new Waiter(aeron.waits.anything, { eagerTurns: 0, mustPoll: true }), probe, { signal });
+}
+
+/** Opens a session in steps. */
+export interface Connecting<Session> {
+  readonly step: string;
+  /** See `Polled`. */
+  readonly nextPollNs: number;
+  poll(): Session | undefined;
+}
+
+/**
+ * Polls after each step, each signal and at each deadline. Rejects as `poll` throws, or with the reason of the signal.
+ */
+export function untilConnected<Session>(
+  aeron: Aeron,
+  config: SessionRunnerConfig,
+  connecting: Connecting<Session>,
+  signal?: AbortSignal,
+): Promise<Session> {
+  const waiter = new Waiter(aeron.waits.anything, { eagerTurns: 0, mustPoll: hasInvokedAgents(aeron, config) });
+  const probe = (): Session | undefined => {
+    invokeAgents(aeron, config);
+    const { step } = connecting;
+    const session = connecting.poll();
+    if (session !== undefined) {
+      return session;
+    }
+    if (step !== connecting.step) {
+      return probe(); // the next step may not have to wait
+    }
+    waiter.wakeAt(pollTimeNs(config.platform.clock.nanoTime(), connecting.nextPollNs));
+    return undefined;
+  };
+  return waitUntil(waiter, probe, { signal });
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The four assemblers of fragmented messages: for a subscription or for one image, and for a plain or a controlled
+ * poll.
+ *
+ * @hot
+ */
+import { DATA_HEADER_BEGIN_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core';
+import { beginMessage, continueMessage } from './assembly.ts';
+import { BufferBuilder } from './buffer-builder.ts';
+import { ControlledAction, type ControlledFragmentHandler, type FragmentHandler } from './handlers.ts';
+import type { Header } from './header.ts';
+import { SessionBuilders } from './session-builders.ts';
+
+// Assembles fragmented messages of any number of sessions. Messages in one frame are passed on without a copy. Fragments are copied
+// until the last one has arrived.
+
+/**
+ * Assembles fragmented messages. Pass `onFragment` to `poll`; the delegate then receives whole messages.
+ *
+ * @source aeron-client/FragmentAssembler
+ */
+export class FragmentAssembler {
+  /** Receives whole messages. */
+  readonly delegate: FragmentHandler;
+  /** Pass this function to `poll`. It is bound to the assembler. */
+  readonly onFragment: FragmentHandler;
+  readonly #builders: SessionBuilders;
+
+  /**
+   * @param delegate receives whole messages.
+   * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
+   */
+  constructor(delegate: FragmentHandler, initialBufferLength = 0) {
+    this.delegate = delegate;
+    this.#builders = new SessionBuilders(initialBufferLength);
+    this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
+  }
+
+  /** Frees the buffer of a session that has ended. @returns false if it had none. */
+  freeSessionBuffer(sessionId: number): boolean {
+    return this.#builders.remove(sessionId);
+  }
+
+  /** Frees the buffers of all sessions and drops their incomplete messages. */
+  clear(): void {
+    this.#builders.clear();
+  }
+
+  #onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
+    const flags = header.flags;
+    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+      this.delegate(buffer, offset, length, header);
+      return;
+    }
+    if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(this.#builders.findOrCreate(header.sessionId), buffer, offset, length, header);
+      return;
+    }
+    const builder = this.#builders.find(header.sessionId);
+    if (builder !== undefined && continueMessage(builder, buffer, offset, length, header)) {
+      this.delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+      builder.reset();
+    }
+  }
+}
+
+// Assembles fragmented messages of any number of sessions for a controlled handler. Messages in one frame are passed on without a
+// copy. Fragments are copied until the last one has arrived.
+
+/** As {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
+export class ControlledFragmentAssembler {
+  /** Receives whole messages. */
+  readonly delegate: ControlledFragmentHandler;
+  /** Pass this function to `controlledPoll`. It is bound to the assembler. */
+  readonly onFragment: ControlledFragmentHandler;
+  readonly #builders: SessionBuilders;
+
+  /**
+   * @param delegate receives whole messages.
+   * @param initialBufferLength initial size of the buffer for each session, in bytes. It grows as needed.
+   */
+  constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
+    this.delegate = delegate;
+    this.#builders = new SessionBuilders(initialBufferLength);
+    this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
+  }
+
+  /** Frees the buffer of a session that has ended. @returns false if it had none. */
+  freeSessionBuffer(sessionId: number): boolean {
+    return this.#builders.remove(sessionId);
+  }
+
+  /** Frees the buffers of all sessions and drops their incomplete messages. */
+  clear(): void {
+    this.#builders.clear();
+  }
+
+  #onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const flags = header.flags;
+    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+      return this.delegate(buffer, offset, length, header);
+    }
+    if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(this.#builders.findOrCreate(header.sessionId), buffer, offset, length, header);
+      return ControlledAction.CONTINUE;
+    }
+    const builder = this.#builders.find(header.sessionId);
+    if (builder === undefined) {
+      return ControlledAction.CONTINUE;
+    }
+    const limit = builder.limit;
+    if (!continueMessage(builder, buffer, offset, length, header)) {
+      return ControlledAction.CONTINUE;
+    }
+    const action = this.delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+    if (action === ControlledAction.ABORT) {
+      builder.limit = limit;
+    } else {
+      builder.reset();
+    }
+    return action;
+  }
+}
+
+// Assembles fragmented messages of one image. As it has a single session, it needs no look-up by session.
+
+/** As {@link FragmentAssembler}, for the fragments of one image. @source aeron-client/ImageFragmentAssembler */
+export class ImageFragmentAssembler {
+  /** Receives whole messages. */
+  readonly delegate: FragmentHandler;
+  /** Pass this function to `Image.poll`. It is bound to the assembler. */
+  readonly onFragment: FragmentHandler;
+  readonly #builder: BufferBuilder;
+
+  /**
+   * @param delegate receives whole messages.
+   * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
+   */
+  constructor(delegate: FragmentHandler, initialBufferLength = 0) {
+    this.delegate = delegate;
+    this.#builder = new BufferBuilder(initialBufferLength);
+    this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
+  }
+
+  /** Drops an incomplete message and frees its memory. */
+  clear(): void {
+    this.#builder.reset();
+    this.#builder.compact();
+  }
+
+  #onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
+    const flags = header.flags;
+    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+      this.delegate(buffer, offset, length, header);
+      return;
+    }
+    if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(this.#builder, buffer, offset, length, header);
+      return;
+    }
+    const builder = this.#builder;
+    if (continueMessage(builder, buffer, offset, length, header)) {
+      this.delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+      builder.reset();
+    }
+  }
+}
+
+// Assembles fragmented messages of one image for a controlled handler. As it has a single session, it needs no look-up by session.
+
+/**
+ * As {@link ControlledFragmentAssembler}, for the fragments of one image.
+ *
+ * @source aeron-client/ImageControlledFragmentAssembler
+ */
+export class ImageControlledFragmentAssembler {
+  /** Receives whole messages. */
+  readonly delegate: ControlledFragmentHandler;
+  /** Pass this function to `Image.controlledPoll`. It is bound to the assembler. */
+  readonly onFragment: ControlledFragmentHandler;
+  readonly #builder: BufferBuilder;
+
+  /**
+   * @param delegate receives whole messages.
+   * @param initialBufferLength initial size of the buffer in bytes. It grows as needed.
+   */
+  constructor(delegate: ControlledFragmentHandler, initialBufferLength = 0) {
+    this.delegate = delegate;
+    this.#builder = new BufferBuilder(initialBufferLength);
+    this.onFragment = (buffer, offset, length, header) => this.#onFragment(buffer, offset, length, header);
+  }
+
+  /** Drops an incomplete message and frees its memory. */
+  clear(): void {
+    this.#builder.reset();
+    this.#builder.compact();
+  }
+
+  #onFragment(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const flags = header.flags;
+    if ((flags & UNFRAGMENTED) === UNFRAGMENTED) {
+      return this.delegate(buffer, offset, length, header);
+    }
+    if ((flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(this.#builder, buffer, offset, length, header);
+      return ControlledAction.CONTINUE;
+    }
+    const builder = this.#builder;
+    const limit = builder.limit;
+    if (!continueMessage(builder, buffer, offset, length, header)) {
+      return ControlledAction.CONTINUE;
+    }
+    const action = this.delegate(builder.buffer, 0, builder.limit, builder.completeHeader(header));
+    if (action === ControlledAction.ABORT) {
+      builder.limit = limit;
+    } else {
+      builder.reset();
+    }
+    return action;
+  }
+}

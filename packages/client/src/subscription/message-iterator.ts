@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * `for await` over a subscription. The iterator pulls: it reads a message when the loop asks for it. Messages that were not asked
+ * for stay unread in the log, so flow control limits the publisher and memory stays bounded.
+ *
+ * Available messages are yielded within the current turn of the event loop for about a millisecond. Then other work of the event
+ * loop gets its turn.
+ */
+import { AeronError } from '@aeron/core';
+import type { IdleStrategy } from '@aeron/core/internal';
+import { onAbort } from '../waiting/on-abort.ts';
+import type { ClientPort } from '../waiting/ports.ts';
+import { Waiter } from '../waiting/waiter.ts';
+import type { Image } from './image.ts';
+import type { Message } from './message.ts';
+import type { IteratedSubscription, MessageReader, ReadMode } from './message-reader.ts';
+
+const DEFAULT_FRAGMENT_LIMIT = 64;
+
+/** Options of an iteration. */
+export interface MessagesOptions {
+  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
+  readonly copy?: boolean;
+  /** Assembles fragmented messages. If false, each fragment is yielded on its own. Default true. */
+  readonly assemble?: boolean;
+  /** Number of fragments that one image may deliver before the next image gets its turn. Default 64. */
+  readonly fragmentLimit?: number;
+  /** Ends the iteration, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /**
+   * Ends the iteration when all publishers have ended and everything was read. It rejects with IMAGE_LOST if one of them
+   * has gone without ending its stream. By default the iteration waits for new publishers and
+   * ends when the subscription or the client closes.
+   */
+  readonly endOnDisconnect?: boolean;
+  /** How to wait for messages. By default the iterator sleeps until it is woken. With a Java or C process on the stream it polls. */
+  readonly idleStrategy?: IdleStrategy;
+}
+
+interface Request {
+  readonly resolve: (result: IteratorResult<Message, undefined>) => void;
+  readonly reject: (reason: unknown) => void;
+}
+
+const DONE: IteratorResult<Message, undefined> = { done: true, value: undefined };
+
+/** The iterator that `Subscription.messages` returns. A subscription can have only one active iteration. */
+export class MessageIterator implements AsyncIterableIterator<Message, undefined> {
+  readonly #subscription: IteratedSubscription;
+  readonly #conductor: ClientPort;
+  readonly #reader: MessageReader;
+  readonly #mode: ReadMode;
+  readonly #waiter: Waiter;
+  readonly #signal: AbortSignal | undefined;
+  readonly #endsOnDisconnect: boolean;
+  readonly #onTurn = (): void => this.#serve();
+  /** Pending calls of `next`, in order. Usually none or one. */
+  readonly #requests: Request[] = [];
+  #removeAbortListener: () => void = () => undefined;
+  #hasStarted = false;
+  #isDone = false;
+  /** The last list of images that was not empty. Only kept for `endOnDisconnect`. */
+  #lastImages: readonly Image[] = [];
+  #failure: { readonly reason: unknown } | undefined;
+
+  constructor(
+    subscription: IteratedSubscription,
+    conductor: ClientPort,
+    reader: MessageReader,
+    options: MessagesOptions = {},
+  ) {
+    const fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
+    if (!(fragmentLimit >= 1)) {
+      throw new AeronError('INVALID_ARGUMENT', `fragment limit must be at least 1: fragmentLimit=${fragmentLimit}`);
+    }
+    this.#subscription = subscription;
+    this.#conductor = conductor;
+    this.#reader = reader;
+    this.#mode = { copy: options.copy ?? false, assemble: options.assemble ?? true, fragmentLimit };
+    this.#waiter = new Waiter(subscription.wakeSource, { idleStrategy: options.idleStrategy });
+    this.#signal = options.signal;
+    this.#endsOnDisconnect = options.endOnDisconnect ?? false;
+  }
+
+  /** Bytes that are available in the log and were not yielded yet. */
+  get lag(): number {
+    return this.#subscription.lag;
+  }
+
+  /**
+   * Waits for the next message. Several calls may be pending; they are answered in order.
+   *
+   * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of a failed read.
+   */
+  next(): Promise<IteratorResult<Message, undefined>> {
+    if (!this.#hasStarted || this.#isDone) {
+      return this.#nextAtEdge();
+    }
+    const message = this.#readAtOnce();
+    if (message !== undefined) {
+      return Promise.resolve({ value: message, done: false });
+    }
+    return this.#request();
+  }
+
+  /** Ends the iteration. The last yielded message counts as read; the following ones stay unread. */
+  async return(): Promise<IteratorResult<Message, undefined>> {
+    this.#failure = undefined;
+    this.#end();
+    return DONE;
+  }
+
+  /** Ends the iteration as `return` does, and rejects with `error`. */
+  async throw(error: unknown): Promise<IteratorResult<Message, undefined>> {
+    this.#end();
+    throw error;
+  }
+
+  /** Returns this iterator, so that `for await` can use it. */
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  /** As `return`, for `await using`. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#end();
+  }
+
+  /** A loop of new or ended iterations would never use up the turn of one of them. */
+  #nextAtEdge(): Promise<IteratorResult<Message, undefined>> {
+    if (!this.#hasStarted) {
+      this.#start();
+    }
+    return this.#conductor.waits.turns.pass(this.#request());
+  }
+
+  #start(): void {
+    this.#hasStarted = true;
+    try {
+      this.#signal?.throwIfAborted();
+      this.#reader.acquire(this);
+      this.#removeAbortListener = onAbort(this.#signal, () => this.#fail(this.#signal?.reason));
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Apart from `next`, because a closure makes every call of its function allocate. */
+  #request(): Promise<IteratorResult<Message, undefined>> {
+    return new Promise((resolve, reject) => {
+      this.#requests.push({ resolve, reject });
+      if (!this.#waiter.isScheduled) {
+        this.#serve();
+      }
+    });
+  }
+
+  /** The fast path: a message is available and no other call of `next` is pending. */
+  #readAtOnce(): Message | undefined {
+    const { isTurnOver, isScheduled } = this.#waiter;
+    if (isTurnOver || isScheduled || this.#isDone || this.#requests.length > 0 || this.#isOver()) {
+      return undefined;
+    }
+    try {
+      const message = this.#reader.read(this.#mode);
+      if (message !== undefined) {
+        this.#waiter.worked(this.#reader.fragmentsRead);
+      }
+      return message;
+    } catch (error) {
+      this.#fail(error);
+      return undefined;
+    }
+  }
+
+  /** Answers pending requests while messages are available and the turn of the event loop is not over. */
+  #serve(): void {
+    try {
+      while (this.#requests.length > 0) {
+        if (this.#isDone || this.#isOver()) {
+          const reason = this.#isDone ? undefined : this.#conductor.closeReason;
+          this.#failure ??= reason && { reason };
+          this.#end();
+        } else if (!this.#step()) {
+          return;
+        }
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Tries to answer the first request. @returns whether to continue in this turn of the event loop. */
+  #step(): boolean {
+    if (this.#waiter.isTurnOver) {
+      this.#waiter.yieldTurn(this.#onTurn);
+      return false;
+    }
+    const message = this.#reader.read(this.#mode);
+    const { fragmentsRead } = this.#reader;
+    if (fragmentsRead > 0) {
+      this.#waiter.worked(fragmentsRead);
+      if (message !== undefined) {
+        this.#requests.shift()?.resolve({ value: message, done: false });
+      }
+      return true;
+    }
+    if (this.#hasDisconnected()) {
+      this.#end();
+      return false;
+    }
+    return this.#waiter.idled(this.#onTurn);
+  }
+
+  #isOver(): boolean {
+    return this.#subscription.isClosed || this.#conductor.isClosed;
+  }
+
+  /** @throws AeronError IMAGE_LOST if a publisher has gone without ending its stream. */
+  #hasDisconnected(): boolean {
+    if (!this.#endsOnDisconnect) {
+      return false;
+    }
+    const { images } = this.#subscription;
+    const lost = this.#lastImages.find((image) => image.isClosed && !image.isEndOfStream);
+    if (lost !== undefined) {
+      const facts = `sessionId=${lost.sessionId} position=${lost.position} source=${lost.sourceIdentity}`;
+      throw new AeronError('IMAGE_LOST', `a publisher was lost before the end of its stream: ${facts}`);
+    }
+    this.#lastImages = images.length > 0 ? images : this.#lastImages;
+    return this.#lastImages.length > 0 && images.every((image) => image.isEndOfStream);
+  }
+
+  #end(): void {
+    this.#finish();
+    const failure = this.#failure;
+    this.#failure = undefined;
+    for (const { resolve, reject } of this.#requests.splice(0)) {
+      if (failure === undefined) {
+        resolve(DONE);
+      } else {
+        reject(failure.reason);
+      }
+    }
+  }
+
+  /** Rejects the pending calls of `next`, or the next call if there are none. */
+  #fail(reason: unknown): void {
+    this.#failure = { reason };
+    if (this.#requests.length > 0) {
+      this.#end();
+    } else {
+      this.#finish();
+    }
+  }
+
+  #finish(): void {
+    this.#isDone = true;
+    this.#waiter.cancel();
+    this.#removeAbortListener();
+    this.#reader.surrender(this);
+  }
+}
+
+// `for await` over arrays of messages. The wait for a promise takes longer than reading a short message, so one wait for many messages is
+// much faster than one for each.
+
+const DEFAULT_MAX_MESSAGES = 256;
+
+/** Options of an iteration over batches. */
+export interface BatchesOptions {
+  /** Maximum number of messages in a batch. Default 256. */
+  readonly maxMessages?: number;
+  /** Ends the iteration, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+}
+
+/** @internal For `Subscription.batches`. */
+export async function* messageBatches(
+  subscription: IteratedSubscription,
+  conductor: ClientPort,
+  reader: MessageReader,
+  { maxMessages = DEFAULT_MAX_MESSAGES, signal }: BatchesOptions,
+): AsyncGenerator<Message[], undefined> {
+  const owner = {};
+  const waiter = new Waiter(subscription.wakeSource);
+  reader.acquire(owner);
+  const removeListener = onAbort(signal, () => waiter.wake());
+  try {
+    await conductor.waits.turns.due();
+    while (!subscription.isClosed && !conductor.isClosed) {
+      signal?.throwIfAborted();
+      const batch = reader.readBatch(maxMessages);
+      const { fragmentsRead } = reader;
+      if (batch.length > 0) {
+        yield batch;
+      }
+      await waiter.untilNextPoll(fragmentsRead);
+    }
+    if (conductor.closeReason !== undefined) {
+      throw conductor.closeReason;
+    }
+  } finally {
+    waiter.cancel();
+    removeListener();
+    reader.surrender(owner);
+  }
+}

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads single messages from a subscription. A message that is handed out as a view counts as read only when the next one is
+ * requested or the reading ends. Until then the publisher cannot overwrite it.
+ *
+ * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at any point.
+ */
+import { alignFrame, DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH, UNFRAGMENTED } from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer } from '@aeron/core';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
+import { beginMessage, continueMessage } from './assembly.ts';
+import { BufferBuilder } from './buffer-builder.ts';
+import type { Header } from './header.ts';
+import type { Image } from './image.ts';
+import { copyMessage, Message } from './message.ts';
+
+/** The part of a subscription that an iteration uses. */
+export interface IteratedSubscription {
+  readonly images: readonly Image[];
+  readonly wakeSource: WakeSource;
+  readonly isClosed: boolean;
+  readonly lag: number;
+}
+
+/** The part of a subscription that the reader uses. */
+export interface MessageSource {
+  readonly images: readonly Image[];
+}
+
+export interface ReadMode {
+  /** Whether messages are copies, which the application may keep. */
+  readonly copy: boolean;
+  /** Whether fragments are assembled. If not, each fragment is a message. */
+  readonly assemble: boolean;
+  /** Number of fragments that one image may deliver before the next one gets its turn, and that one `read` may take. */
+  readonly fragmentLimit: number;
+}
+
+/** Number of fragments that one image may add to a batch before the next one gets its turn. */
+const BATCH_TURN_FRAGMENTS = 64;
+
+export class MessageReader {
+  /** Number of fragments that the last `read` has taken. 0 means that nothing was available. */
+  fragmentsRead = 0;
+  readonly #source: MessageSource;
+  readonly #builders = new WeakMap<Image, BufferBuilder>();
+  #imageIndex = 0;
+  #turnCount = 0;
+  #heldImage: Image | undefined;
+  #heldPosition = 0;
+  #owner: object | undefined;
+  #batch: Message[] = [];
+  readonly #addToBatch = (buffer: AtomicBuffer, offset: number, length: number, header: Header): void => {
+    const message =
+      (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+        ? copyMessage(buffer, offset, length, header)
+        : this.#assemble(offset, length, header, true);
+    if (message !== undefined) {
+      this.#batch.push(message);
+    }
+  };
+
+  constructor(source: MessageSource) {
+    this.#source = source;
+  }
+
+  /** Reserves the reader. @throws AeronError AERON while another owner has it, because both would invalidate each other's views. */
+  acquire(owner: object): void {
+    if (this.#owner !== undefined && this.#owner !== owner) {
+      throw new AeronError('AERON', 'the subscription has an active iteration already: end that one first');
+    }
+    this.#owner = owner;
+  }
+
+  /** Releases the reader and counts the last message as read. */
+  surrender(owner: object): void {
+    if (this.#owner === owner) {
+      this.#owner = undefined;
+      this.#release();
+    }
+  }
+
+  /** Reads the next message and counts the previous one as read. @returns undefined when no message is complete. */
+  read(mode: ReadMode): Message | undefined {
+    const header =
+      this.#turnCount < mode.fragmentLimit && !mode.copy
+        ? this.#heldImage?.advanceToMessage(this.#heldPosition)
+        : undefined;
+    if (header === undefined) {
+      return this.#readAnyImage(mode);
+    }
+    // The fast path: the next view from the same image.
+    const { buffer, offset } = header;
+    const length = (buffer.int32[offset >> 2] as number) - DATA_HEADER_BLOCK_LENGTH;
+    const position = this.#heldPosition + alignFrame(length + DATA_HEADER_BLOCK_LENGTH);
+    this.#heldPosition = position;
+    this.#turnCount++;
+    this.fragmentsRead = 1;
+    return new Message(buffer.view, offset + DATA_HEADER_BLOCK_LENGTH, length, header, position);
+  }
+
+  #readAnyImage(mode: ReadMode): Message | undefined {
+    this.#release();
+    this.fragmentsRead = 0;
+    const { images } = this.#source;
+    let emptyCount = 0;
+    while (emptyCount < images.length && this.fragmentsRead < mode.fragmentLimit) {
+      if (this.#imageIndex >= images.length || this.#turnCount >= mode.fragmentLimit) {
+        this.#endTurn(images.length);
+      }
+      const image = images[this.#imageIndex] as Image;
+      const header = image.peekFrame();
+      if (header === undefined) {
+        emptyCount++;
+        this.#endTurn(images.length);
+        continue;
+      }
+      emptyCount = 0;
+      this.#turnCount++;
+      this.fragmentsRead++;
+      const message = this.#take(image, header, mode);
+      if (message !== undefined) {
+        return message;
+      }
+    }
+    return undefined;
+  }
+
+  /** Reads the available messages as copies. @param limit maximum number. */
+  readBatch(limit: number): Message[] {
+    const batch = this.#batch;
+    const { images } = this.#source;
+    const fragmentLimit = Math.max(limit, BATCH_TURN_FRAGMENTS);
+    let fragmentsRead = 0;
+    let emptyCount = 0;
+    while (emptyCount < images.length && batch.length < limit && fragmentsRead < fragmentLimit) {
+      this.#endTurn(images.length);
+      const image = images[this.#imageIndex] as Image;
+      const count = image.poll(this.#addToBatch, Math.min(limit - batch.length, BATCH_TURN_FRAGMENTS));
+      emptyCount = count === 0 ? emptyCount + 1 : 0;
+      fragmentsRead += count;
+    }
+    this.fragmentsRead = fragmentsRead;
+    this.#batch = [];
+    return batch;
+  }
+
+  #take(image: Image, header: Header, mode: ReadMode): Message | undefined {
+    const offset = header.offset + DATA_HEADER_BLOCK_LENGTH;
+    const length = header.frameLength - DATA_HEADER_BLOCK_LENGTH;
+    const message =
+      !mode.assemble || (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+        ? messageOf(header.buffer, offset, length, header, mode.copy)
+        : this.#assemble(offset, length, header, mode.copy);
+    if (message === undefined) {
+      image.advanceTo(header.position);
+    } else {
+      this.#settle(image, message.position, mode.copy);
+    }
+    return message;
+  }
+
+  /** Adds a fragment to the message of its image. @returns the message if it is complete. */
+  #assemble(offset: number, length: number, header: Header, isCopy: boolean): Message | undefined {
+    const builder = this.#builderOf(header.context as Image);
+    if ((header.flags & DATA_HEADER_BEGIN_FLAG) !== 0) {
+      beginMessage(builder, header.buffer, offset, length, header);
+    } else if (continueMessage(builder, header.buffer, offset, length, header)) {
+      const message = messageOf(builder.buffer, 0, builder.limit, builder.completeHeader(header), isCopy);
+      builder.reset();
+      return message;
+    }
+    return undefined;
+  }
+
+  /** A copy counts as read at once. A view counts as read with the next `read`. */
+  #settle(image: Image, position: number, isCopy: boolean): void {
+    if (isCopy) {
+      image.advanceTo(position);
+    } else {
+      this.#heldImage = image;
+      this.#heldPosition = position;
+    }
+  }
+
+  #release(): void {
+    this.#heldImage?.advanceTo(this.#heldPosition);
+    this.#heldImage = undefined;
+  }
+
+  #endTurn(imageCount: number): void {
+    this.#imageIndex = this.#imageIndex + 1 < imageCount ? this.#imageIndex + 1 : 0;
+    this.#turnCount = 0;
+  }
+
+  #builderOf(image: Image): BufferBuilder {
+    let builder = this.#builders.get(image);
+    if (builder === undefined) {
+      builder = new BufferBuilder();
+      this.#builders.set(image, builder);
+    }
+    return builder;
+  }
+}
+
+function messageOf(buffer: AtomicBuffer, offset: number, length: number, header: Header, isCopy: boolean): Message {
+  return isCopy
+    ? copyMessage(buffer, offset, length, header)
+    : new Message(buffer.view, offset, length, header, header.position);
+}

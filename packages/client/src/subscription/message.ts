@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A message as an iteration yields it: the payload, and the values of its frame header. They stay valid after the iteration has moved
+ * on, except for a payload that is a view.
+ *
+ * Creating a Buffer takes longer than reading a short message. So a message only notes where its payload is, until `data` is used.
+ */
+import {
+  DATA_HEADER_RESERVED_VALUE_OFFSET,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_STREAM_ID_OFFSET,
+} from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core';
+import type { Header } from './header.ts';
+import type { Image } from './image.ts';
+
+const TWO_POW_32 = 4294967296;
+
+/** The class of Node's Buffers. Calling it takes 26 ns, and `Buffer.from` takes 87 ns. */
+const BufferView = Reflect.get(Buffer, Symbol.species) as new (
+  memory: ArrayBufferLike,
+  offset: number,
+  length: number,
+) => Buffer;
+
+/** A received message. Its getters read little-endian numbers, and throw a RangeError outside of the payload. */
+export class Message {
+  /** Length of the payload in bytes. */
+  readonly length: number = 0;
+  /** The image that the message was read from. */
+  readonly image: Image;
+  readonly sessionId: number = 0;
+  readonly streamId: number = 0;
+  /** Stream position after the message. */
+  readonly position: number;
+  readonly #view: DataView;
+  readonly #offset: number = 0;
+  readonly #reservedLow: number = 0;
+  readonly #reservedHigh: number = 0;
+  #data: Buffer | undefined;
+
+  /** For the iteration. @param view holds the payload at `offset`. @param header of the frame; its values are copied. */
+  constructor(view: DataView, offset: number, length: number, header: Header, position: number) {
+    const words = header.buffer.int32;
+    const frameOffset = header.offset;
+    this.length = length;
+    this.image = header.context as Image;
+    this.sessionId = words[(frameOffset + DATA_HEADER_SESSION_ID_OFFSET) >> 2] as number;
+    this.streamId = words[(frameOffset + DATA_HEADER_STREAM_ID_OFFSET) >> 2] as number;
+    this.position = position;
+    this.#view = view;
+    this.#offset = offset;
+    this.#reservedLow = words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET) >> 2] as number;
+    this.#reservedHigh = words[(frameOffset + DATA_HEADER_RESERVED_VALUE_OFFSET + 4) >> 2] as number;
+  }
+
+  /**
+   * The payload. With the option `copy` it belongs to the application. Otherwise it is a view, valid only until the next message is
+   * requested.
+   */
+  get data(): Buffer {
+    if (this.#data === undefined) {
+      const memory = this.#view.buffer;
+      const isUnmapped = memory.byteLength === 0;
+      this.#data = isUnmapped
+        ? Buffer.alloc(0)
+        : new BufferView(memory, this.#view.byteOffset + this.#offset, this.length);
+    }
+    return this.#data;
+  }
+
+  /** The 64-bit value that the publisher has put into the frame header. 0 by default. */
+  get reservedValue(): bigint {
+    return (BigInt(this.#reservedHigh) << 32n) | BigInt(this.#reservedLow >>> 0);
+  }
+
+  /** Decodes the payload as UTF-8. */
+  text(): string {
+    return this.data.toString('utf8');
+  }
+
+  /** Reads a signed byte. */
+  getInt8(offset: number): number {
+    return this.#view.getInt8(this.#locate(offset, 1));
+  }
+
+  /** Reads an unsigned byte. */
+  getUint8(offset: number): number {
+    return this.#view.getUint8(this.#locate(offset, 1));
+  }
+
+  /** Reads a signed 16-bit integer. */
+  getInt16(offset: number): number {
+    return this.#view.getInt16(this.#locate(offset, 2), true);
+  }
+
+  /** Reads an unsigned 16-bit integer. */
+  getUint16(offset: number): number {
+    return this.#view.getUint16(this.#locate(offset, 2), true);
+  }
+
+  /** Reads a signed 32-bit integer. */
+  getInt32(offset: number): number {
+    return this.#view.getInt32(this.#locate(offset, 4), true);
+  }
+
+  /** Reads an unsigned 32-bit integer. */
+  getUint32(offset: number): number {
+    return this.#view.getUint32(this.#locate(offset, 4), true);
+  }
+
+  /** Reads a 32-bit floating-point number. */
+  getFloat32(offset: number): number {
+    return this.#view.getFloat32(this.#locate(offset, 4), true);
+  }
+
+  /** Reads a 64-bit floating-point number. */
+  getFloat64(offset: number): number {
+    return this.#view.getFloat64(this.#locate(offset, 8), true);
+  }
+
+  /** Reads a signed 64-bit integer with all its bits. */
+  getBigInt64(offset: number): bigint {
+    return this.#view.getBigInt64(this.#locate(offset, 8), true);
+  }
+
+  /** Reads a signed 64-bit integer as a number, exact up to 2^53. */
+  getInt64(offset: number): number {
+    return this.getInt32(offset + 4) * TWO_POW_32 + this.getUint32(offset);
+  }
+
+  /** Text for logs, without the payload. */
+  toString(): string {
+    const { sessionId, streamId, position, length } = this;
+    return `Message{length=${length} sessionId=${sessionId} streamId=${streamId} position=${position}}`;
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+
+  /** The view also holds other messages, so its own bounds check is not enough. */
+  #locate(offset: number, length: number): number {
+    if (!(offset >= 0 && offset + length <= this.length)) {
+      throwOutside(offset, length, this.length);
+    }
+    return this.#offset + offset;
+  }
+}
+
+function throwOutside(offset: number, length: number, messageLength: number): never {
+  throw new RangeError(
+    `access outside of the message: offset=${offset} length=${length} messageLength=${messageLength}`,
+  );
+}
+
+/** A copy of `length` bytes at `offset`. */
+function copyOf(buffer: AtomicBuffer, offset: number, length: number): Buffer {
+  const copy = Buffer.allocUnsafe(length);
+  buffer.getBytes(offset, copy, 0, length);
+  return copy;
+}
+
+// Messages that own their payload. Short payloads share blocks of Node's buffer pool, so that a copy creates no object of its own.
+
+/** The most that Node takes from its pool. Memory of the pool can't be transferred away from the other messages in it. */
+const BLOCK_LENGTH = 4088;
+const MAX_SHARED_LENGTH = 512;
+
+let block = AtomicBuffer.allocate(0);
+let blockOffset = 0;
+
+/** Copies the arguments of a fragment handler into a message that the application may keep. */
+export function copyMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): Message {
+  if (length > MAX_SHARED_LENGTH) {
+    const copy = copyOf(buffer, offset, length);
+    return new Message(new DataView(copy.buffer), copy.byteOffset, length, header, header.position);
+  }
+  if (blockOffset + length >= block.bytes.length) {
+    block = new AtomicBuffer(Buffer.allocUnsafe(BLOCK_LENGTH));
+    blockOffset = 0;
+  }
+  const start = blockOffset;
+  blockOffset = (start + length + 7) & ~7; // aligned copies go word by word
+  block.putBytes(start, buffer, offset, length);
+  return new Message(block.view, start, length, header, header.position);
+}

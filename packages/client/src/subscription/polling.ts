@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Polls a subscription from the event loop, so that an application needs no loop of its own, which would block the event loop.
+ */
+import type { IdleStrategy } from '@aeron/core/internal';
+import { onAbort } from '../waiting/on-abort.ts';
+import type { ClientPort } from '../waiting/ports.ts';
+import type { WakeSource } from '../waiting/wait-schedule.ts';
+import { Waiter } from '../waiting/waiter.ts';
+import type { FragmentHandler } from './handlers.ts';
+
+const DEFAULT_FRAGMENT_LIMIT = 10;
+
+/** Options for polling from the event loop. */
+export interface PollingOptions {
+  /** Maximum number of fragments per poll. Default 10. */
+  readonly fragmentLimit?: number;
+  /** How to wait for messages. By default it sleeps until it is woken. With a Java or C process on the stream it polls. */
+  readonly idleStrategy?: IdleStrategy;
+  /** Whether polling keeps the process alive. Default true. */
+  readonly keepAlive?: boolean;
+  /** Stops the polling. */
+  readonly signal?: AbortSignal;
+}
+
+/** The part of a subscription that polling uses. */
+export interface Pollable {
+  readonly isClosed: boolean;
+  /** @internal */
+  readonly wakeSource: WakeSource;
+  poll(handler: FragmentHandler, fragmentLimit: number): number;
+}
+
+/** Active polling, started by `Subscription.startPolling`. */
+export class Polling {
+  /**
+   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll throws, that is, when the subscriber error
+   * handler throws. The client's error handler gets that error, too.
+   */
+  readonly finished: Promise<void>;
+  readonly #pollable: Pollable;
+  readonly #conductor: ClientPort;
+  readonly #handler: FragmentHandler;
+  readonly #fragmentLimit: number;
+  readonly #waiter: Waiter;
+  readonly #run = (): void => this.#pollWhileTurnLasts();
+  #resolve: () => void = () => undefined;
+  #reject: (error: unknown) => void = () => undefined;
+  #removeAbortListener: () => void = () => undefined;
+  #isRunning = true;
+
+  constructor(pollable: Pollable, conductor: ClientPort, handler: FragmentHandler, options: PollingOptions = {}) {
+    this.#pollable = pollable;
+    this.#conductor = conductor;
+    this.#handler = handler;
+    this.#fragmentLimit = options.fragmentLimit ?? DEFAULT_FRAGMENT_LIMIT;
+    this.#waiter = new Waiter(pollable.wakeSource, options);
+    this.finished = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    // The application may ignore this promise, so the error is also reported.
+    this.finished.catch((error: unknown) => error === conductor.closeReason || conductor.reportError(error));
+    if (options.signal?.aborted) {
+      this.stop();
+    } else {
+      this.#removeAbortListener = onAbort(options.signal, () => this.stop());
+      this.#waiter.yieldTurn(this.#run);
+    }
+  }
+
+  /** Whether polling is active. False after `stop`, after the subscription was closed, and after an error. */
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** Sets whether a message is expected. Only then does polling keep the process alive. @internal */
+  setAwaited(isAwaited: boolean): void {
+    this.#waiter.keepAlive = isAwaited;
+    if (isAwaited) {
+      this.#waiter.expectWork();
+    }
+  }
+
+  /** Stops polling. No handler is called after this returns; if called inside a handler, the current poll is completed first. Idempotent. */
+  stop(): void {
+    if (this.#isRunning) {
+      this.#finish();
+      this.#resolve();
+    }
+  }
+
+  /** As `stop`, for `using`. */
+  [Symbol.dispose](): void {
+    this.stop();
+  }
+
+  #pollWhileTurnLasts(): void {
+    try {
+      while (this.#isRunning) {
+        if (this.#pollable.isClosed || this.#conductor.isClosed) {
+          if (this.#conductor.closeReason !== undefined) {
+            throw this.#conductor.closeReason;
+          }
+          this.stop();
+          return;
+        }
+        const fragmentsRead = this.#pollable.poll(this.#handler, this.#fragmentLimit);
+        if (fragmentsRead === 0) {
+          if (!this.#isRunning || !this.#waiter.idled(this.#run)) {
+            return;
+          }
+          continue;
+        }
+        this.#waiter.worked(fragmentsRead);
+        if (this.#isRunning && this.#waiter.isTurnOver) {
+          this.#waiter.yieldTurn(this.#run);
+          return;
+        }
+      }
+    } catch (error) {
+      if (this.#isRunning) {
+        this.#finish();
+        this.#reject(error);
+      } else {
+        this.#conductor.reportError(error);
+      }
+    }
+  }
+
+  #finish(): void {
+    this.#isRunning = false;
+    this.#waiter.cancel();
+    this.#removeAbortListener();
+  }
+}

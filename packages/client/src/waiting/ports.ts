@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What publications, subscriptions and images may ask of their client. They see only these
+ * interfaces, so tests can create them without a client.
+ */
+
+import type { Clock, Scheduler } from '@aeron/core/internal';
+import type { WaitSchedule } from './wait-schedule.ts';
+
+/** Options of a call that waits. */
+export interface WaitOptions {
+  /** Ends the wait. The promise rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+  /** Ends the wait with a timeout error. Commands to the driver use `driverTimeoutMs` by default. */
+  readonly timeoutMs?: number;
+}
+
+/** A destination is a channel. REMOVE_DESTINATION also accepts its registration id. */
+export type DestinationChange = readonly [
+  command: 'ADD_DESTINATION' | 'REMOVE_DESTINATION' | 'ADD_RCV_DESTINATION' | 'REMOVE_RCV_DESTINATION',
+  resourceRegistrationId: number,
+  destination: string | number | bigint,
+];
+
+/** What every resource may ask of its client. */
+export interface ClientPort {
+  /** Whether the client is closed or closing. Then only `isClosed` and `reportError` may be used. */
+  readonly isClosed: boolean;
+  /** The error that has closed the client. Undefined while it is open, and if the application has closed it. */
+  readonly closeReason?: Error | undefined;
+  readonly clock: Clock;
+  readonly scheduler: Scheduler;
+  readonly waits: WaitSchedule;
+  /** Whether the application runs the client's duty cycles. */
+  readonly isInvoked?: boolean;
+  /** Passes an error to the application's error handler. */
+  reportError(error: unknown): void;
+  /** Status of a channel endpoint, by the id of its status counter. */
+  channelStatus(channelStatusId: number): number;
+  /** Local addresses of a channel endpoint, as `ip:port`. Empty until bound. */
+  localSocketAddresses(channelStatusId: number): string[];
+  /** Runs a duty cycle of the client, so that a waiting resource sees the driver's messages. @returns work count. */
+  service(): number;
+  /** @returns the correlation id, which is also the registration id of an added destination. */
+  changeDestination(change: DestinationChange, options?: WaitOptions): Promise<number>;
+  /** Without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  asyncChangeDestination(change: DestinationChange): number;
+}
+
+/** What an image needs of its client. */
+export interface ImagePort extends ClientPort {
+  /** Makes the driver reject an image at `position`. */
+  rejectImage(imageCorrelationId: number, position: number, reason: string, options?: WaitOptions): Promise<void>;
+}

@@ -1,0 +1,356 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Opens a session with a cluster step by step: each `poll` does what can be done without waiting.
+ *
+ * ```text
+ *   subscription for egress → a member takes messages → connect request ─┬──────────────────────────→ session
+ *                                     ↑                                  ├→ challenge ⇄ its response ─┘
+ *                                     └── another member leads ──────────┘
+ * ```
+ *
+ * The timeout counts from the last progress. A member that does not answer may only be slow, so its answer still counts
+ * after another member was asked. See ADR 187.
+ */
+import {
+  type Aeron,
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type Image,
+  type Subscription,
+} from '@aeron/client';
+import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';
+import { withSecurity } from '../protocol/client-security.ts';
+import { isReaderId, newSessionSecret, type SessionName } from '../state/session-owner.ts';
+import { loopbackAdvice } from './cluster-channels.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
+import { type ConnectedMember, IngressMembers } from './ingress-members.ts';
+import type { MemberIngress } from './member-ingress.ts';
+import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
+
+const FRAGMENT_LIMIT = 10;
+/** After this time without an answer, the next member is asked. One that starts an election drops requests silently. */
+const RESPONSE_TIMEOUT_NS = 3e9;
+const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+
+/** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
+export interface OpenedSession {
+  readonly clusterSessionId: number;
+  /** Correlation id of the request that opened the session. */
+  readonly correlationId: number | bigint;
+  /** The text of the leader's answer. */
+  readonly detail: string;
+  readonly leadershipTermId: number;
+  readonly leaderMemberId: number;
+  readonly subscription: Subscription;
+  /** Egress from the leader. */
+  readonly image: Image;
+  /** @internal */
+  readonly ingress: MemberIngress;
+  /** -1 if the cluster's version does not send it. */
+  readonly leaderHeartbeatTimeoutNs: number;
+}
+
+/** The cluster's answer to a connect request, or to the response to a challenge. */
+type Answer = { readonly member: ConnectedMember } & (
+  | { readonly challenge: { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array } }
+  | {
+      readonly challenge?: undefined;
+      readonly event: ClusterSessionEvent;
+      readonly image: Image;
+      readonly leaderHeartbeatTimeoutNs: number;
+    }
+);
+
+/** Opens a session without waiting. Call `poll` until it returns the session. */
+export class AsyncConnect {
+  /** @internal If it is set, it gets each TIMEOUT in place of the caller of `poll`, and the attempt goes on. */
+  onTimeout: ((error: AeronError) => void) | undefined;
+  readonly #aeron: Aeron;
+  readonly #config: ClusterClientConfig;
+  readonly #replaced: SessionName | undefined;
+  readonly #members: IngressMembers;
+  readonly #cancelSubscription: (() => void)[] = [];
+  readonly #task: Task<OpenedSession, ConnectStep>;
+  #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
+  #deadlineNs = 0;
+  /** What has happened so far. Each thing counts as progress once, so that members can't keep a client busy for ever. */
+  readonly #milestones = new Set<string>();
+  /** The time at which the client stops waiting for the member that it asked. */
+  #overdueNs = Number.POSITIVE_INFINITY;
+  #session: OpenedSession | undefined;
+
+  /**
+   * @param replaced the last session of this client, which the cluster may end at once.
+   * @param likelyLeader the ingress endpoint to ask before all others.
+   */
+  constructor(
+    aeron: Aeron,
+    config: ClusterClientConfig,
+    replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
+    likelyLeader?: string,
+  ) {
+    this.#replaced = replaced;
+    this.#aeron = aeron;
+    this.#config = config;
+    this.#reach(this.#step);
+    this.#members = new IngressMembers(aeron, config, likelyLeader);
+    this.#task = this.#run();
+  }
+
+  /** The current step. */
+  get step(): ConnectStep {
+    return this.#step;
+  }
+
+  /** @internal The time at which `poll` has work that no wake-up announces. Connections and answers cause wake-ups. */
+  get nextPollNs(): number {
+    if (!this.#step.startsWith('AWAIT_')) {
+      return RETRY_SOON;
+    }
+    const nextNs = this.#step === 'AWAIT_INGRESS_CONNECTED' ? this.#members.nextPollNs : this.#overdueNs;
+    return Math.min(nextNs, this.#deadlineNs);
+  }
+
+  /**
+   * One step.
+   *
+   * @returns the session once it is open; undefined until then.
+   * @throws AeronError CLUSTER if the cluster refuses, AUTHENTICATION_REJECTED, TIMEOUT if nothing has advanced for the
+   * message timeout; CLOSED; RegistrationError. Everything is closed then.
+   */
+  poll(): OpenedSession | undefined {
+    if (this.#session !== undefined) {
+      return this.#session;
+    }
+    try {
+      if (this.#aeron.isClosed) {
+        throw this.#aeron.closeReason ?? new AeronError('CLOSED', 'the Aeron client is closed');
+      }
+      const { done, value } = this.#task.next();
+      if (done) {
+        this.#session = value;
+      } else {
+        this.#step = value;
+        this.#reach(value);
+        this.#checkDeadline();
+      }
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+    return this.#session;
+  }
+
+  /** Gives up. An open session stays open. */
+  close(): void {
+    if (this.#session === undefined) {
+      this.#members.close();
+      for (const cancel of this.#cancelSubscription.splice(0)) {
+        cancel();
+      }
+    }
+  }
+
+  *#run(): Task<OpenedSession, ConnectStep> {
+    const subscription = yield* this.#subscribe();
+    const responseChannel = yield* until('ADD_EGRESS_SUBSCRIPTION', () => subscription.tryResolveChannelEndpointPort());
+    const answers = new AnswerReader(subscription);
+    let answer: Answer | undefined;
+    for (;;) {
+      answer = answer?.challenge
+        ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
+        : yield* this.#requestSession(responseChannel, answers);
+      if (answer === undefined || answer.challenge !== undefined || answer.event.code === 'CLOSED') {
+        continue; // CLOSED comes from a member that takes part in an election
+      }
+      const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
+      // A leader of the reference knows no readers, and opens an ordinary session.
+      const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
+      if (isFromVoter && this.#config.settings.readsStandby) {
+        const text = 'the member is no standby, or its service has no onStandbyQuery';
+        throw new AeronError('CLUSTER_NOT_STANDBY', `${text}: ingress=${member.ingress.channel}`);
+      }
+      switch (event.code) {
+        case 'OK':
+          this.#members.close(member.ingress);
+          return { ...event, subscription, image, ingress: member.ingress, leaderHeartbeatTimeoutNs };
+        case 'REDIRECT':
+          this.#reach('REDIRECT');
+          this.#members.redirect(event.detail, event.leaderMemberId);
+          break;
+        case 'AUTHENTICATION_REJECTED':
+          throw new AeronError('AUTHENTICATION_REJECTED', `the cluster rejects the credentials: ${event.detail}`);
+        default:
+          throw new AeronError('CLUSTER', `the cluster refuses a session: ${event.detail}`);
+      }
+    }
+  }
+
+  *#subscribe(): Task<Subscription, ConnectStep> {
+    const { clock } = this.#config.platform;
+    const egress = withSecurity(this.#aeron, this.#config.channels.egress, 'replies');
+    const pending = addSubscription(this.#aeron, egress, this.#config.channels.egressStreamId, NO_HANDLERS);
+    this.#cancelSubscription.push(() => pending.cancel());
+    return yield* until('ADD_EGRESS_SUBSCRIPTION', () => pending.poll(clock.nanoTime()));
+  }
+
+  /** Asks the next member. @returns the answer of any member; undefined if this one has gone or is overdue. */
+  *#requestSession(responseChannel: string, answers: AnswerReader): Task<Answer | undefined, ConnectStep> {
+    const member = yield* until('AWAIT_INGRESS_CONNECTED', () => answers.poll() ?? this.#members.next());
+    if ('member' in member) {
+      return member;
+    }
+    // By the same id, a member recognises a request that it is still working on.
+    const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host);
+    const request = { correlationId, responseChannel, replaced: this.#replaced };
+    answers.expect(correlationId, member);
+    const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
+    return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, answers);
+  }
+
+  *#answerChallenge(
+    member: ConnectedMember,
+    { clusterSessionId, encodedChallenge }: NonNullable<Answer['challenge']>,
+    answers: AnswerReader,
+  ): Task<Answer | undefined, ConnectStep> {
+    const encodedCredentials = this.#config.credentialsSupplier.onChallenge(encodedChallenge);
+    const correlationId = newSessionSecret(this.#config.platform.host);
+    answers.expect(correlationId, member);
+    const offer = (): number =>
+      offerChallengeResponse(member.publication, correlationId, { clusterSessionId, encodedCredentials });
+    return yield* this.#exchange(['SEND_CHALLENGE_RESPONSE', 'AWAIT_CHALLENGE_RESPONSE'], member, offer, answers);
+  }
+
+  *#exchange(
+    [sendStep, awaitStep]: readonly [ConnectStep, ConnectStep],
+    { publication }: ConnectedMember,
+    offer: () => number,
+    answers: AnswerReader,
+  ): Task<Answer | undefined, ConnectStep> {
+    const { clock } = this.#config.platform;
+    this.#overdueNs = clock.nanoTime() + RESPONSE_TIMEOUT_NS;
+    for (let isSent = false; ; yield isSent ? awaitStep : sendStep) {
+      isSent ||= offer() > 0;
+      const answer = answers.poll();
+      if (answers.hasImage) {
+        this.#reach('IMAGE');
+      }
+      if (answer !== undefined || !publication.isConnected || clock.nanoTime() >= this.#overdueNs) {
+        return answer;
+      }
+    }
+  }
+
+  #reach(event: ConnectStep | 'IMAGE' | 'REDIRECT'): void {
+    // After a redirect, the same steps are taken with the leader.
+    const milestone = event !== 'REDIRECT' && this.#milestones.has('REDIRECT') ? `${event} again` : event;
+    if (!this.#milestones.has(milestone)) {
+      this.#milestones.add(milestone);
+      this.#restartDeadline();
+    }
+  }
+
+  #restartDeadline(): void {
+    this.#deadlineNs = this.#config.platform.clock.nanoTime() + this.#config.settings.messageTimeoutNs;
+  }
+
+  #checkDeadline(): void {
+    if (this.#config.platform.clock.nanoTime() < this.#deadlineNs) {
+      return;
+    }
+    const { settings, channels } = this.#config;
+    const facts =
+      `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}`;
+    const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
+    if (this.onTimeout === undefined) {
+      throw error;
+    }
+    this.#restartDeadline();
+    this.onTimeout(error);
+  }
+}
+
+/** Reads messages up to the next answer to any request of this attempt, and no further. */
+class AnswerReader {
+  readonly #subscription: Subscription;
+  readonly #assembler: ControlledFragmentAssembler;
+  /** The members that owe an answer, by correlation id. */
+  readonly #pending = new Map<number | bigint, ConnectedMember>();
+  #answer: Answer | undefined;
+
+  constructor(subscription: Subscription) {
+    this.#subscription = subscription;
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>(CLUSTER_SCHEMA, {
+      SessionEvent: (message, image) => {
+        const member = this.#take(message.correlationId);
+        const { leaderHeartbeatTimeoutNs } = message;
+        this.#answer = member && { member, event: sessionEventOf(message), image, leaderHeartbeatTimeoutNs };
+      },
+      Challenge: ({ clusterSessionId, correlationId, encodedChallenge }) => {
+        const member = this.#take(correlationId);
+        const challenge = { clusterSessionId, encodedChallenge: encodedChallenge.slice() };
+        this.#answer = member && { member, challenge };
+      },
+    });
+    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) => {
+      if (this.#answer !== undefined) {
+        return ControlledAction.ABORT; // BREAK has ended the poll of one image only
+      }
+      if (CLUSTER_SCHEMA.header.schemaId(buffer, offset) === CLUSTER_SCHEMA.id) {
+        router.route(buffer, offset, length, header.context as Image);
+      }
+      return this.#answer === undefined ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+    });
+  }
+
+  /** Whether a member has reached the egress channel. */
+  get hasImage(): boolean {
+    return this.#subscription.isConnected;
+  }
+
+  expect(correlationId: number | bigint, member: ConnectedMember): void {
+    this.#pending.set(correlationId, member);
+  }
+
+  /** The id of the message that this member has not answered yet, if any. */
+  pendingIdOf({ ingress }: ConnectedMember): number | bigint | undefined {
+    return [...this.#pending].find(([, member]) => member.ingress === ingress)?.[0];
+  }
+
+  /** @returns each answer once. */
+  poll(): Answer | undefined {
+    this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+    const answer = this.#answer;
+    this.#answer = undefined;
+    return answer;
+  }
+
+  /** A session is bound to the publication that has asked for it. */
+  #take(correlationId: number | bigint): ConnectedMember | undefined {
+    const member = this.#pending.get(correlationId);
+    this.#pending.delete(correlationId);
+    return member?.ingress.isClosed ? undefined : member;
+  }
+}
+
+// The steps of connecting to a cluster. The text says what is wrong if the step takes too long, and what to check.
+
+/** The steps of connecting, with the advice for a timeout in each. @source aeron-cluster/AeronCluster.AsyncConnect */
+export const CONNECT_STEPS = {
+  ADD_EGRESS_SUBSCRIPTION: 'the media driver did not add the subscription to egressChannel',
+  AWAIT_INGRESS_CONNECTED:
+    'no member accepts messages: does the cluster run, does it have a leader, and are the ingress endpoints right? If it has keys, does it trust the key of this driver?',
+  SEND_CONNECT_REQUEST: "can't send the connect request: the member is overloaded",
+  AWAIT_CONNECT_RESPONSE:
+    'a member has the connect request, but no response arrives: is a leader elected, and can the members reach egressChannel?',
+  SEND_CHALLENGE_RESPONSE: "can't send the challenge response: the member is overloaded",
+  AWAIT_CHALLENGE_RESPONSE: "the cluster's authenticator did not answer the challenge response",
+} as const;
+
+/** Name of a step. */
+export type ConnectStep = keyof typeof CONNECT_STEPS;

@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Reads what the cluster sends to one session and gives it to a listener. Clients that share an egress channel read
+ * each other's messages, too; these are skipped.
+ *
+ * @source aeron-cluster/EgressAdapter, aeron-cluster/ControlledEgressAdapter
+ */
+import {
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type Header,
+  type Image,
+  type Subscription,
+} from '@aeron/client';
+import {
+  AdminResponseCode,
+  type AdminResponseFlyweight,
+  CLUSTER_SCHEMA,
+  EventCode,
+  type SessionEventFlyweight,
+  SessionMessageHeaderFlyweight,
+} from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { enumNames } from '../protocol/enum-names.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+
+const FRAGMENT_LIMIT = 10;
+const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId;
+const eventCodeName = enumNames(EventCode);
+const adminResponseCodeName = enumNames(AdminResponseCode);
+
+/** Receives the events of the session itself. The image belongs to the member that sent the event. */
+export interface SessionObserver {
+  onSessionEvent(event: ClusterSessionEvent, image: Image): void;
+  onNewLeader(leader: NewLeader, image: Image): void;
+}
+
+export class EgressStream {
+  readonly subscription: Subscription;
+  readonly #clusterSessionId: number;
+  readonly #listener: EgressListener;
+  readonly #assembler: ControlledFragmentAssembler;
+  readonly #message = new SessionMessageHeaderFlyweight();
+  readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>;
+
+  constructor(
+    subscription: Subscription,
+    clusterSessionId: number,
+    listener: EgressListener,
+    observer: SessionObserver,
+  ) {
+    this.subscription = subscription;
+    this.#clusterSessionId = clusterSessionId;
+    this.#listener = listener;
+    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length, header) =>
+      this.#onMessage(buffer, offset, length, header),
+    );
+    const isOwn = (message: { readonly clusterSessionId: number }): boolean =>
+      message.clusterSessionId === clusterSessionId;
+    this.#router = new SbeRouter(CLUSTER_SCHEMA, {
+      SessionEvent: (message, image) => {
+        if (isOwn(message)) {
+          observer.onSessionEvent(sessionEventOf(message), image);
+        }
+      },
+      NewLeaderEvent: (message, image) => {
+        if (isOwn(message)) {
+          const { leadershipTermId, leaderMemberId, ingressEndpoints } = message;
+          observer.onNewLeader({ leadershipTermId, leaderMemberId, ingressEndpoints }, image);
+        }
+      },
+      AdminResponse: (message) => {
+        if (isOwn(message)) {
+          listener.onAdminResponse?.(adminResponseOf(message));
+        }
+      },
+    });
+  }
+
+  /** @returns the number of fragments read. */
+  poll(): number {
+    return this.subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+  }
+
+  /** Drops messages of which only the beginning has arrived: a new leader does not send the rest. */
+  dropIncomplete(): void {
+    this.#assembler.clear();
+  }
+
+  #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    const { header: sbe, id } = CLUSTER_SCHEMA;
+    if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
+      return this.#listener.onForeignMessage?.(buffer, offset, length, header) as ControlledAction;
+    }
+    if (length >= SESSION_HEADER_LENGTH && sbe.templateId(buffer, offset) === MESSAGE_TEMPLATE_ID) {
+      const message = this.#message.wrap(buffer, offset);
+      if (message.clusterSessionId !== this.#clusterSessionId) {
+        return ControlledAction.CONTINUE;
+      }
+      const { timestamp } = message;
+      const messageLength = length - SESSION_HEADER_LENGTH;
+      return this.#listener.onMessage(
+        timestamp,
+        buffer,
+        offset + SESSION_HEADER_LENGTH,
+        messageLength,
+        header,
+      ) as ControlledAction;
+    }
+    this.#router.route(buffer, offset, length, header.context as Image);
+    return ControlledAction.CONTINUE;
+  }
+}
+
+/** A copy of the message. */
+export function sessionEventOf(message: SessionEventFlyweight): ClusterSessionEvent {
+  const { correlationId, clusterSessionId, leadershipTermId, leaderMemberId, detail } = message;
+  const code = eventCodeName(message.code) ?? 'ERROR';
+  return { correlationId, clusterSessionId, leadershipTermId, leaderMemberId, code, detail };
+}
+
+function adminResponseOf(message: AdminResponseFlyweight): ClusterAdminResponse {
+  const { correlationId, responseCode, message: text, payload } = message;
+  return {
+    correlationId,
+    code: adminResponseCodeName(responseCode) ?? 'ERROR',
+    message: text,
+    payload: payload.slice(),
+  };
+}
+
+/** A message of the cluster. It belongs to the application. */
+export class ClusterMessage {
+  readonly data: Buffer;
+  /** Cluster time at which the service has sent it, in the time unit of the cluster. */
+  readonly timestamp: number;
+
+  constructor(data: Buffer, timestamp: number) {
+    this.data = data;
+    this.timestamp = timestamp;
+  }
+
+  /** Decodes the payload as UTF-8. */
+  text(): string {
+    return this.data.toString('utf8');
+  }
+
+  /** A short description for logs. */
+  toString(): string {
+    return `ClusterMessage{length=${this.data.length} timestamp=${this.timestamp}}`;
+  }
+
+  /** The text for `console.log`. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+}
+
+// The messages and events that a client receives from the cluster.
+
+/** A change of the session, reported by the cluster. */
+export interface ClusterSessionEvent {
+  readonly correlationId: number | bigint;
+  readonly clusterSessionId: number;
+  readonly leadershipTermId: number;
+  readonly leaderMemberId: number;
+  readonly code: keyof typeof EventCode;
+  readonly detail: string;
+}
+
+/** Another member leads the cluster. */
+export interface NewLeader {
+  readonly leadershipTermId: number;
+  readonly leaderMemberId: number;
+  /** The endpoints at which the members accept clients. */
+  readonly ingressEndpoints: string;
+}
+
+/** The cluster answers an administrative request. */
+export interface ClusterAdminResponse {
+  readonly correlationId: number | bigint;
+  readonly code: keyof typeof AdminResponseCode;
+  /** The reason why the request was refused. */
+  readonly message: string;
+  readonly payload: Uint8Array;
+}
+
+/**
+ * Receives what the cluster sends to a session. Buffers are valid only during the call. A call that returns a
+ * `ControlledAction` controls the poll: with ABORT the same message comes again.
+ *
+ * @source aeron-cluster/EgressListener, aeron-cluster/ControlledEgressListener, aeron-cluster/EgressListenerExtension
+ */
+export interface EgressListener {
+  /**
+   * A message of a service.
+   *
+   * @param timestamp cluster time at which the service has sent it, in the time unit of the cluster.
+   */
+  onMessage(timestamp: number, buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
+  /** The cluster has closed the session, or reports an error. */
+  onSessionEvent?(event: ClusterSessionEvent): void;
+  /** The session goes on with another leader. */
+  onNewLeader?(leader: NewLeader): void;
+  /** The answer to a request for a snapshot. */
+  onAdminResponse?(response: ClusterAdminResponse): void;
+  /** A message of another SBE schema, of an extension of the consensus module. It starts with its message header. */
+  onForeignMessage?(buffer: AtomicBuffer, offset: number, length: number, header: Header): unknown;
+}

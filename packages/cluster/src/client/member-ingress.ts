@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The publication of a client to one member, or to a cluster that one channel reaches. If the media driver refuses it,
+ * for example because a name has no address yet, it is asked again after a pause.
+ */
+
+import type { Aeron, Publication } from '@aeron/client';
+import { PendingResource } from '@aeron/client/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { toError } from '@aeron/core/internal';
+import type { SessionName } from '../state/session-owner.ts';
+import { isSessionSecret } from '../state/session-owner.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+import { offerChallengeResponse } from './session-request.ts';
+
+const RETRY_DELAY_NS = 250_000_000;
+const NO_CREDENTIALS = new Uint8Array(0);
+
+export class MemberIngress {
+  readonly channel: string;
+  readonly endpoint: string | undefined;
+  /** The media driver's last error for this publication. */
+  error: Error | undefined;
+  readonly #aeron: Aeron;
+  readonly #config: ClusterClientConfig;
+  #pending: PendingResource<Publication> | undefined;
+  #publication: Publication | undefined;
+  #retryAtNs = Number.NEGATIVE_INFINITY;
+  /** The session whose secret has not been sent to the member yet. */
+  #unproven: SessionName | undefined;
+
+  /**
+   * @param endpoint of the member; undefined if the ingress channel reaches it as it is.
+   * @param continued the session that goes on with this member.
+   */
+  constructor(aeron: Aeron, config: ClusterClientConfig, endpoint?: string, continued?: SessionName) {
+    this.#unproven = isSessionSecret(continued?.correlationId) ? continued : undefined;
+    this.#aeron = aeron;
+    this.#config = config;
+    this.endpoint = endpoint;
+    const uri = ChannelUri.parse(config.channels.ingress);
+    if (endpoint !== undefined) {
+      uri.put('endpoint', endpoint);
+    }
+    this.channel = uri.toString();
+  }
+
+  /**
+   * The time at which `poll` has work that no wake-up announces. It is in the past until the driver has added the
+   * publication.
+   */
+  get nextPollNs(): number {
+    return this.#publication === undefined ? this.#retryAtNs : Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * The publication, as soon as it is there and has carried the session's secret, if any. It may not be connected yet.
+   */
+  poll(): Publication | undefined {
+    const nowNs = this.#config.platform.clock.nanoTime();
+    if (this.#publication === undefined && nowNs >= this.#retryAtNs) {
+      try {
+        this.#pending ??= this.#add();
+        this.#publication = this.#pending.poll(nowNs);
+      } catch (error) {
+        this.error = toError(error);
+        this.#pending = undefined;
+        this.#retryAtNs = nowNs + RETRY_DELAY_NS;
+      }
+    }
+    return this.#unproven === undefined ? this.#publication : this.#prove(this.#unproven);
+  }
+
+  /** Whether the media driver has not yet answered the first request for the publication. */
+  get isQueued(): boolean {
+    return this.#pending !== undefined && this.#publication === undefined && this.error === undefined;
+  }
+
+  get isClosed(): boolean {
+    return this.#retryAtNs === Number.POSITIVE_INFINITY;
+  }
+
+  close(): void {
+    this.#pending?.cancel();
+    this.#pending = undefined;
+    this.#publication = undefined;
+    this.#retryAtNs = Number.POSITIVE_INFINITY;
+  }
+
+  #prove({ clusterSessionId, correlationId }: SessionName): Publication | undefined {
+    const publication = this.#publication;
+    const proof = { clusterSessionId, encodedCredentials: NO_CREDENTIALS };
+    if (publication?.isConnected !== true || offerChallengeResponse(publication, correlationId, proof) < 0) {
+      return undefined;
+    }
+    this.#unproven = undefined;
+    return publication;
+  }
+
+  #add(): PendingResource<Publication> {
+    const aeron = this.#aeron;
+    const { ingressStreamId, isIngressExclusive } = this.#config.settings;
+    const remove = (registrationId: number): void => aeron.asyncRemovePublication(registrationId);
+    return isIngressExclusive
+      ? new PendingResource<Publication>({
+          add: () => aeron.asyncAddExclusivePublication(this.channel, ingressStreamId),
+          get: (registrationId) => aeron.getExclusivePublication(registrationId),
+          remove,
+        })
+      : new PendingResource<Publication>({
+          add: () => aeron.asyncAddPublication(this.channel, ingressStreamId),
+          get: (registrationId) => aeron.getPublication(registrationId),
+          remove,
+        });
+  }
+}

@@ -1,0 +1,346 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Requests that wait for their answers. They are sent in the order of the calls, and one answer settles one of them.
+ */
+import type { MessageBytes, MessageParts } from '@aeron/client';
+import { type PendingCall, PendingCalls } from '@aeron/client/internal';
+import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
+import type { ClusterMessage } from './egress-stream.ts';
+
+/** Limits the repetitions of a request that makes the service close the session. */
+const CLOSE_LIMIT = 3;
+/** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
+const SUSPECT_AFTER_NS = 7e9;
+
+/** A protocol in which one message can carry several requests or answers. */
+export interface Envelope {
+  /** The greatest sum of the lengths of items that share a message. */
+  readonly maxListLength: number;
+  /** Makes one message of the items. */
+  pack(items: unknown[]): MessageBytes;
+  /** Calls `onAnswer` for each answer in a message. */
+  unpack(data: Buffer, onAnswer: (key: RequestKey, answer: unknown) => void): void;
+}
+
+interface RequestPort {
+  readonly clock: Clock;
+  readonly keyOf: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
+  readonly onError: ErrorHandler;
+  offer(message: MessageBytes | MessageParts, isQuery: boolean): number;
+  /** The last time at which the stream to the leader was connected. */
+  leaderSeenNs(): number;
+  /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
+  obstacle(): string;
+}
+
+/** The options of `ClusterClient.addRequest`. See `ClusterRequestOptions`. */
+export interface RequestLimits {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
+  /** Called each time that the request has been sent. */
+  readonly onSent: (() => void) | undefined;
+  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
+  readonly itemLength: number;
+}
+
+export class PendingRequests {
+  /** With an envelope, requests by key resolve with what it unpacks. */
+  envelope: Envelope | undefined;
+  readonly #port: RequestPort;
+  readonly #calls: PendingCalls<PendingRequest>;
+  readonly #unsent = new RequestList();
+  readonly #sentWithPredicate = new RequestList();
+  readonly #onAnswer = (key: RequestKey, answer: unknown): void => this.#calls.take(key)?.resolve(answer);
+  #keyedCount = 0;
+  /** Whether a microtask will send. Items that are added until then share a message. */
+  #isCollecting = false;
+
+  constructor(port: RequestPort) {
+    this.#port = port;
+    this.#calls = new PendingCalls({
+      clock: port.clock,
+      timeoutError: ({ timeoutMs }) =>
+        new AeronError(
+          'TIMEOUT',
+          `timed out waiting for the answer of the cluster: timeoutMs=${timeoutMs}${port.obstacle()}`,
+        ),
+      onRemoved: (request) => {
+        request.list?.remove(request);
+        this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
+      },
+    });
+  }
+
+  get size(): number {
+    return this.#calls.size;
+  }
+
+  get nextDeadlineNs(): number {
+    return this.#calls.nextDeadlineNs;
+  }
+
+  /** Whether a request that may change the service waits for its answer. */
+  get hasUnansweredCommands(): boolean {
+    return this.#calls.all().some(({ isRepeatable, itemLength }) => !isRepeatable || itemLength > 0);
+  }
+
+  /** Whether an item with this key waits for its answer. */
+  hasItem(key: RequestKey): boolean {
+    return (this.#calls.get(key)?.itemLength ?? 0) > 0;
+  }
+
+  add<Answer>(
+    message: unknown,
+    match: PendingRequest['match'],
+    { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength }: RequestLimits,
+  ): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      if (!(timeoutMs >= 0)) {
+        throw new AeronError('INVALID_ARGUMENT', `expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
+      }
+      if (typeof match !== 'function') {
+        this.#checkKey(match);
+        this.#keyedCount++;
+      }
+      const request: PendingRequest = {
+        key: typeof match === 'function' ? resolve : match,
+        message,
+        itemLength,
+        match,
+        isRepeatable,
+        isQuery,
+        onSent,
+        timeoutMs,
+        deadlineNs: this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS,
+        signal,
+        resolve,
+        reject,
+        closeCount: 0,
+        sentAtNs: 0,
+        list: undefined,
+        previous: undefined,
+        next: undefined,
+      };
+      this.#calls.add(request);
+      this.#unsent.push(request);
+      if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
+        this.send();
+      } else if (this.#unsent.size === 1) {
+        this.#isCollecting = true;
+        queueMicrotask(this.send);
+      }
+    });
+  }
+
+  /** Whether a request has not been taken yet. */
+  get hasUnsent(): boolean {
+    return this.#unsent.size > 0;
+  }
+
+  /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
+  poll(): number {
+    this.#calls.expire();
+    return this.send();
+  }
+
+  onMessage(message: ClusterMessage): void {
+    const request = this.#findByKey(message) ?? this.#findByPredicate(message);
+    if (request !== undefined) {
+      this.#calls.take(request.key)?.resolve(message);
+    }
+  }
+
+  /**
+   * Queues the repeatable requests again, in front of later ones. A query that may have blocked the service of the last
+   * leader fails instead. Any other request is in the log by then, so holding it back would protect nobody.
+   */
+  repeat(): void {
+    for (const request of this.#calls.all()) {
+      const waitedNs = this.#port.leaderSeenNs() - request.sentAtNs;
+      if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
+        const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
+        this.#calls.fail(
+          request,
+          new AeronError('TIMEOUT', `${problem}: waitedMs=${Math.round(waitedNs / NS_PER_MS)}`),
+        );
+      } else if (request.isRepeatable || request.list === this.#unsent) {
+        this.#unsent.push(request);
+      }
+    }
+  }
+
+  onSessionLost(cause: Error, isClosedByService: boolean): void {
+    const lost = (text: string) => new AeronError('CLUSTER_SESSION_LOST', `${text}: ${cause.message}`, { cause });
+    const sent = this.#calls.all().filter(({ list }) => list !== this.#unsent);
+    const [oldest] = sent;
+    if (isClosedByService && oldest !== undefined && ++oldest.closeCount === CLOSE_LIMIT) {
+      const advice = "the leader's error log tells if the answer is too long for the egress channel";
+      this.#calls.fail(oldest, lost(`the service has closed ${CLOSE_LIMIT} sessions instead of answering (${advice})`));
+    }
+    for (const request of sent.filter(({ isRepeatable }) => !isRepeatable)) {
+      this.#calls.fail(request, lost('the session was lost before the answer of the cluster came'));
+    }
+    this.repeat();
+  }
+
+  failAll(reason: Error): void {
+    this.#calls.failAll(() => reason);
+  }
+
+  #checkKey(key: RequestKey): void {
+    if (typeof key !== 'number' && typeof key !== 'string' && typeof key !== 'bigint') {
+      throw new AeronError('INVALID_ARGUMENT', `expected a key, or a function that finds the answer: match=${key}`);
+    }
+    if (this.#port.keyOf === undefined && this.envelope === undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `a request by key needs the option keyOf of connect: key=${key}`);
+    }
+    if (this.#calls.get(key) !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `another request with this key is pending: key=${key}`);
+    }
+  }
+
+  /** Sends what waits, as far as the cluster takes it. @returns how many requests were sent. */
+  readonly send = (): number => {
+    let count = 0;
+    this.#isCollecting = false;
+    for (let first = this.#unsent.first; first !== undefined; first = this.#unsent.first) {
+      const requests = this.#sharingMessage(first);
+      try {
+        const message =
+          first.itemLength > 0 ? this.envelope?.pack(requests.map((each) => each.message)) : first.message;
+        if (this.#port.offer(message as MessageBytes | MessageParts, first.isQuery) < 0) {
+          break;
+        }
+        count += requests.length;
+        requests.forEach(this.#onSent);
+      } catch (error) {
+        for (const request of requests) {
+          this.#calls.fail(request, error);
+        }
+      }
+    }
+    return count;
+  };
+
+  readonly #onSent = (request: PendingRequest): void => {
+    if (typeof request.match === 'function') {
+      this.#sentWithPredicate.push(request);
+    } else {
+      request.list?.remove(request);
+    }
+    request.sentAtNs = request.isQuery ? this.#port.clock.nanoTime() : 0;
+    request.onSent?.();
+  };
+
+  /** The first request, and if that is an item, the items behind it that fit into the same message. */
+  #sharingMessage(first: PendingRequest): PendingRequest[] {
+    const requests = [first];
+    let room = first.itemLength > 0 ? (this.envelope?.maxListLength ?? 0) - first.itemLength : 0;
+    for (
+      let next = first.next;
+      next !== undefined && next.itemLength > 0 && next.itemLength <= room;
+      next = next.next
+    ) {
+      requests.push(next);
+      room -= next.itemLength;
+    }
+    return requests;
+  }
+
+  #findByKey(message: ClusterMessage): PendingRequest | undefined {
+    if (this.#keyedCount === 0) {
+      return undefined;
+    }
+    try {
+      this.envelope?.unpack(message.data, this.#onAnswer);
+      const key = this.#port.keyOf?.(message);
+      return key === undefined ? undefined : this.#calls.get(key);
+    } catch (error) {
+      this.#port.onError(toError(error));
+      return undefined;
+    }
+  }
+
+  #findByPredicate(message: ClusterMessage): PendingRequest | undefined {
+    let request = this.#sentWithPredicate.first;
+    while (request !== undefined) {
+      const { match, next } = request;
+      try {
+        if (typeof match === 'function' && match(message)) {
+          return request;
+        }
+      } catch (error) {
+        this.#calls.fail(request, error);
+      }
+      // A predicate can abort other requests.
+      request = next === undefined || next.list !== undefined ? next : this.#sentWithPredicate.first;
+    }
+    return undefined;
+  }
+}
+
+// Requests in the order of their calls. Unlike in a Set, finding the first one costs the same after many removals.
+
+/** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
+export type RequestKey = number | bigint | string;
+
+export interface PendingRequest extends PendingCall {
+  /** Bytes, or an item of a list that the envelope packs. */
+  readonly message: unknown;
+  /** For an item, the upper bound of its packed length. 0 for bytes. */
+  readonly itemLength: number;
+  readonly match: RequestKey | ((message: ClusterMessage) => boolean);
+  readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
+  readonly onSent?: (() => void) | undefined;
+  readonly timeoutMs: number;
+  resolve(answer: unknown): void;
+  /** The number of times that the service closed the session while this was the oldest unanswered request. */
+  closeCount: number;
+  /** When a query was last sent. */
+  sentAtNs: number;
+  list: RequestList | undefined;
+  previous: PendingRequest | undefined;
+  next: PendingRequest | undefined;
+}
+
+class RequestList {
+  first: PendingRequest | undefined;
+  size = 0;
+  #last: PendingRequest | undefined;
+
+  /** Moves the request to the end of this list. */
+  push(request: PendingRequest): void {
+    request.list?.remove(request);
+    request.list = this;
+    request.previous = this.#last;
+    if (this.#last === undefined) {
+      this.first = request;
+    } else {
+      this.#last.next = request;
+    }
+    this.#last = request;
+    this.size++;
+  }
+
+  remove(request: PendingRequest): void {
+    const { previous, next } = request;
+    if (previous === undefined) {
+      this.first = next;
+    } else {
+      previous.next = next;
+    }
+    if (next === undefined) {
+      this.#last = previous;
+    } else {
+      next.previous = previous;
+    }
+    request.list = undefined;
+    request.previous = undefined;
+    request.next = undefined;
+    this.size--;
+  }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The messages by which a client asks for a session. */
+import type { Publication } from '@aeron/client';
+import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
+import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
+import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import { asReader, type SessionName, withReplacedSession } from '../state/session-owner.ts';
+import type { ClusterClientConfig } from './cluster-client-options.ts';
+
+export interface ConnectFacts {
+  readonly correlationId: number | bigint;
+  readonly responseChannel: string;
+  /** The last session of this client, which the cluster may end at once. */
+  readonly replaced: SessionName | undefined;
+}
+
+/** The ids that tie a response to its challenge. */
+export interface ChallengeFacts {
+  readonly clusterSessionId: number;
+  readonly encodedCredentials: Uint8Array;
+}
+
+/** @returns as `Publication.offer`. */
+export function offerConnectRequest(
+  publication: Publication,
+  config: ClusterClientConfig,
+  { correlationId, responseChannel, replaced }: ConnectFacts,
+): number {
+  const { clientName, readsStandby } = config.settings;
+  const encodedCredentials = config.credentialsSupplier.encodedCredentials();
+  const facts = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
+  const info = readsStandby ? asReader(facts) : facts;
+  const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
+  const length = SessionConnectRequestFlyweight.computeLength(
+    responseChannel.length,
+    encodedCredentials.length,
+    clientInfo.length,
+  );
+  const buffer = AtomicBuffer.allocate(length);
+  new SessionConnectRequestFlyweight().wrapAndApplyHeader(buffer, 0).set({
+    correlationId,
+    responseStreamId: config.channels.egressStreamId,
+    version: CLUSTER_PROTOCOL_VERSION,
+    responseChannel,
+    encodedCredentials,
+    clientInfo,
+  });
+  return publication.offer(buffer, 0, length);
+}
+
+/** @returns as `Publication.offer`. */
+export function offerChallengeResponse(
+  publication: Publication,
+  correlationId: number | bigint,
+  { clusterSessionId, encodedCredentials }: ChallengeFacts,
+): number {
+  const length = ChallengeResponseFlyweight.computeLength(encodedCredentials.length);
+  const buffer = AtomicBuffer.allocate(length);
+  new ChallengeResponseFlyweight()
+    .wrapAndApplyHeader(buffer, 0)
+    .set({ correlationId, clusterSessionId, encodedCredentials });
+  return publication.offer(buffer, 0, length);
+}

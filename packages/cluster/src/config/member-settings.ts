@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Settings rows of a member: elections, operation, and standby snapshots. */
+import { boolean, duration, integer, settingsTable, size } from '@aeron/core/internal';
+
+// Settings rows of a member: how it finds a leader, and when it gives one up.
+
+export const electionSettings = settingsTable(
+  {
+    appointedLeaderId: integer({
+      property: 'aeron.cluster.appointed.leader.id',
+      default: -1,
+      doc: 'The only member that may lead; -1 for any. Without this member there is no leader.',
+    }),
+    startupCanvassTimeoutNs: duration({
+      property: 'aeron.cluster.startup.canvass.timeout',
+      doc:
+        'How long a member that starts waits for all others, before a majority is enough for an election. ' +
+        'Unset: 60s, or 3s if it has a log, all members are ours, and the heartbeat timeout is unset too.',
+    }),
+    foundingDelayNs: duration({
+      property: 'aeron.cluster.founding.delay',
+      default: '1s',
+      doc: 'How long a member with an empty directory listens for a running cluster that still lists its address, before it founds a new one.',
+    }),
+    electionTimeoutNs: duration({
+      property: 'aeron.cluster.election.timeout',
+      default: '1s',
+      min: '1ms',
+      doc: 'How long a candidate waits for votes. While ballots keep expiring, it doubles up to eight times this value.',
+    }),
+    electionStatusIntervalNs: duration({
+      property: 'aeron.cluster.election.status.interval',
+      default: '100ms',
+      min: '1ms',
+      doc: 'How often members tell each other how far their logs go, while there is no leader.',
+    }),
+    leaderHeartbeatTimeoutNs: duration({
+      property: 'aeron.cluster.leader.heartbeat.timeout',
+      min: '1ms',
+      doc:
+        'How long a leader may be silent, hear no majority, or commit nothing, before another one is elected. Unset: 10s, ' +
+        'but if all members are ours, silence counts after 1.5s (7.5 heartbeat intervals), or later while they are overloaded.',
+    }),
+    leaderHeartbeatIntervalNs: duration({
+      property: 'aeron.cluster.leader.heartbeat.interval',
+      default: '200ms',
+      min: '1ms',
+      doc: 'How often a leader without news tells that it is there.',
+    }),
+    terminationTimeoutNs: duration({
+      property: 'aeron.cluster.termination.timeout',
+      default: '10s',
+      doc: 'How long the leader waits for the other members when the cluster shuts down.',
+    }),
+    serviceStallTimeoutNs: duration({
+      property: 'aeron.cluster.service.stall.timeout',
+      debugFactor: 1,
+      default: '30s',
+      doc: 'How long a service of the leader may leave committed entries unread, except during a snapshot. Then the member ends, so that another one leads. 0 for no limit.',
+    }),
+    serviceJoinTimeoutNs: duration({
+      default: '60s',
+      min: '1ms',
+      doc: 'How long the services may take until they read a new log. After that the member starts an election.',
+    }),
+  },
+  'Elections',
+);
+
+// Settings rows of a member: leadership transfer, retention and disk replacement. The reference has none of them.
+
+export const operatingSettings = settingsTable(
+  {
+    leadershipTransferTimeoutNs: duration({
+      property: 'aeron.cluster.leadership.transfer.timeout',
+      default: '5s',
+      min: '1ms',
+      doc: 'How long a leadership transfer waits for the new leader.',
+    }),
+    leadershipTransferOnSignal: boolean({
+      property: 'aeron.cluster.leadership.transfer.on.signal',
+      default: true,
+      doc: 'Whether a leader that `aeron-cluster node` runs transfers leadership before it ends on SIGTERM or SIGINT.',
+    }),
+    snapshotLogLength: size({
+      property: 'aeron.cluster.snapshot.log.length',
+      default: '0',
+      doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never. `serve` has 128m, and so has `aeron-cluster node` if it runs all services and they take snapshots.',
+    }),
+    snapshotIntervalNs: duration({
+      property: 'aeron.cluster.snapshot.interval',
+      default: '0',
+      doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never. `serve` and `aeron-cluster node` have one hour, under the same condition.',
+    }),
+    retentionSnapshotCount: integer({
+      property: 'aeron.cluster.retention.snapshots',
+      default: 0,
+      min: 0,
+      doc: 'Number of snapshot sets to keep. Older sets and the log before them are deleted once that many exist. Up to twice as many stay for a member that is catching up. 0: nothing is deleted. `serve` and `aeron-cluster node` keep 2, under the same condition.',
+    }),
+    retentionIntervalNs: duration({
+      property: 'aeron.cluster.retention.interval',
+      default: '10s',
+      min: '10ms',
+      doc: 'How often the member checks whether it can delete something.',
+    }),
+    rejoinEnabled: boolean({
+      property: 'aeron.cluster.rejoin.enabled',
+      default: true,
+      doc: 'Whether a member with an empty, damaged or outdated directory first asks the others and copies their snapshots. With false a damaged one stops, and an empty one votes at once, which can lose committed entries.',
+    }),
+  },
+  'Leadership transfer, retention and disk replacement',
+);
+
+// Settings rows of a member: snapshots that standby nodes take for it.
+
+export const standbySettings = settingsTable(
+  {
+    acceptStandbySnapshots: boolean({
+      property: 'aeron.cluster.accept.standby.snapshots',
+      default: false,
+      doc: 'Whether standby nodes may announce snapshots. The member copies the newest ones when it starts, and when an operator asks.',
+    }),
+    standbySnapshotNotificationProcessingDelayNs: duration({
+      property: 'aeron.cluster.standby.snapshot.notification.processing.delay',
+      default: '0',
+      doc: 'How long an announced snapshot waits after its position is committed, before it enters the recording log.',
+    }),
+  },
+  'Standby snapshots',
+);

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * While there is no leader: members compare their logs (CANVASS), a good one campaigns after a random delay (NOMINATE,
+ * CANDIDATE_BALLOT), and others vote for it (FOLLOWER_BALLOT).
+ */
+import { MEMBER_PROTOCOL_VERSION } from '../config/versions.ts';
+import { type ConflictingSuffix, compareWithLeader } from './compare-with-leader.ts';
+import { defersToOthers } from './leader-progress.ts';
+import { announceTransfer, defersToTransferee, statusIntervalMs, transfereeId } from './leadership-transfer.ts';
+import type { Member } from './member.ts';
+import { type CanvassPosition, type NewLeadershipTerm, NULL_VALUE, type RequestVote, type Vote } from './messages.ts';
+import type { Peer } from './peers.ts';
+import { compareLogs, type LogEnd } from './quorum.ts';
+import { skipFiller, withoutSkipped } from './reference-peers.ts';
+import { Follower } from './roles.ts';
+import { startElection } from './start-election.ts';
+import type { StateRules } from './state-rules.ts';
+
+const comparing: StateRules = {
+  CanvassPosition: onCanvassPosition,
+  RequestVote: onRequestVote,
+  NewLeadershipTerm: meetLeader,
+};
+
+export const INIT: StateRules = {
+  tick: (member) => {
+    if (!member.log.isClosing) {
+      begin(member);
+    }
+  },
+  logClosed: (member, { appendPosition }) => {
+    member.log.onClosed(appendPosition);
+    begin(member);
+  },
+};
+
+export const CANVASS: StateRules = {
+  ...comparing,
+  enter: (member) => member.peers.forgetElection(),
+  tick: (member) => {
+    canvass(member);
+    if (!member.isPaused && canCampaign(member)) {
+      member.enter('NOMINATE', 'has a log that others would vote for');
+    }
+  },
+};
+
+export const NOMINATE: StateRules = {
+  ...comparing,
+  enter: (member) => {
+    member.asElector.randomDelayMs = (member.settings.random() * member.backoff.ballotTimeoutMs) / 2;
+  },
+  tick: (member) => {
+    if (!hasPreVotes(member)) {
+      member.enter('CANVASS', 'has lost its support');
+    } else if (
+      (member.hasBeenInStateFor(nominationDelayMs(member)) && !defersToTransferee(member)) ||
+      transfereeId(member) === member.memberId
+    ) {
+      member.enter('CANDIDATE_BALLOT', 'no other member campaigned');
+    } else {
+      canvass(member);
+    }
+  },
+};
+
+export const CANDIDATE_BALLOT: StateRules = {
+  ...comparing,
+  enter: (member) => {
+    member.campaign();
+    requestVotes(member);
+  },
+  Vote: onVote,
+  tick: (member) => {
+    if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
+      member.backoff.onBallotExpired();
+      member.enter('CANVASS', 'not enough votes');
+    } else {
+      requestVotes(member);
+    }
+  },
+};
+
+export const FOLLOWER_BALLOT: StateRules = {
+  ...comparing,
+  // Its failures may have been those of the last leader, and the next one needs its voters.
+  enter: (member) => member.backoff.endPause(),
+  tick: (member) => {
+    if (member.hasBeenInStateFor(member.backoff.ballotTimeoutMs)) {
+      member.backoff.onBallotExpired();
+      member.enter('CANVASS', 'the candidate was not elected');
+    }
+  },
+};
+
+/**
+ * Followers lose their leader at the same moment, and a split vote costs a whole ballot. So in a quick failover the
+ * newest log goes first, and of equal logs the lowest id. That member waits only until it has heard the others.
+ */
+function nominationDelayMs({ asElector, backoff, detector, log, memberId, peers, settings }: Member): number {
+  if (!detector.isQuickFailover || backoff.hasBallotExpired) {
+    return asElector.randomDelayMs;
+  }
+  const goesFirst = peers.voters.every(
+    (peer) =>
+      peer.log === undefined ||
+      peer.memberId === asElector.departedLeaderId ||
+      (compareLogs(log.end, peer.log) || peer.memberId - memberId) > 0,
+  );
+  return goesFirst ? settings.electionStatusIntervalMs : settings.electionTimeoutMs / 2 + asElector.randomDelayMs;
+}
+
+function begin(member: Member): void {
+  if (member.peers.voters.length > 0) {
+    member.enter('CANVASS');
+  } else if (!member.isPaused) {
+    member.campaign();
+    member.lead('the only member');
+  }
+}
+
+function canvass(member: Member): void {
+  if (member.isSendDue(statusIntervalMs(member))) {
+    announceTransfer(member);
+    member.sendToAll(member.canvassPosition());
+  }
+}
+
+function onCanvassPosition(member: Member, message: CanvassPosition): void {
+  const { followerMemberId, logLeadershipTermId, logPosition } = message;
+  const peer = member.peers.get(followerMemberId);
+  peer.log = { logLeadershipTermId, logPosition };
+  peer.lastLog = peer.log;
+}
+
+/**
+ * A member campaigns at once if all members would vote for it. It waits for silent members, because they may have a
+ * leader or a newer log: for `firstCanvassMs` after a start, and later for the leader timeout.
+ */
+function canCampaign(member: Member): boolean {
+  const { asElector, detector, log, nowMs, peers } = member;
+  const { appointedLeaderId, memberId } = member.settings;
+  if (!member.voters.includesSelf || (appointedLeaderId !== NULL_VALUE && appointedLeaderId !== memberId)) {
+    return false;
+  }
+  if (!hasPreVotes(member) || defersToTransferee(member) || !canVoteFor(member, log.end)) {
+    return false;
+  }
+  const isUnanimous = peers.voters.every(
+    (peer) => peer.memberId === asElector.departedLeaderId || supports(member, peer),
+  );
+  const hasWaited =
+    detector.isLeaderSilent(nowMs) && (!member.isFirstCanvass || member.hasBeenInStateFor(firstCanvassMs(member)));
+  return transfereeId(member) === memberId || ((isUnanimous || hasWaited) && !defersToOthers(member));
+}
+
+function firstCanvassMs({ log, peers, settings }: Member): number {
+  const { startupCanvassTimeoutMs, restartCanvassTimeoutMs = startupCanvassTimeoutMs } = settings;
+  return log.appendPosition > 0 && !peers.hasReference ? restartCanvassTimeoutMs : startupCanvassTimeoutMs;
+}
+
+/** Raft's pre-vote: a term is raised only while a quorum has no leader, and would vote for this log. */
+function hasPreVotes(member: Member): boolean {
+  return member.peers.voters.filter((peer) => supports(member, peer)).length + 1 >= member.voters.quorum;
+}
+
+/** A peer stops canvassing when it has found a leader, so its support expires. */
+function supports({ backoff, log, nowMs, settings }: Member, peer: Peer): boolean {
+  const isRecent = nowMs - peer.lastHeardMs <= backoff.ballotTimeoutMs + settings.electionStatusIntervalMs;
+  return isRecent && peer.log !== undefined && compareLogs(peer.log, log.end) <= 0;
+}
+
+/**
+ * A member that has lost data can't judge by its own log. It votes only for a log that is as new as those of all other
+ * members. A log that ends before a committed position is damaged, whatever its term.
+ */
+function canVoteFor({ isRejoining, log, peers }: Member, end: LogEnd): boolean {
+  const isCovered = (other: LogEnd | undefined): boolean => other !== undefined && compareLogs(other, end) <= 0;
+  return (
+    isCovered(log.end) &&
+    end.logPosition >= log.quorumPosition &&
+    (!isRejoining || peers.voters.every(({ lastLog }) => isCovered(lastLog)))
+  );
+}
+
+function requestVotes(member: Member): void {
+  if (!member.isSendDue(statusIntervalMs(member))) {
+    return;
+  }
+  for (const { memberId, vote } of member.peers.voters) {
+    if (vote === undefined) {
+      member.send(memberId, {
+        type: 'RequestVote',
+        ...member.log.end,
+        candidateTermId: member.votes.termId,
+        candidateMemberId: member.memberId,
+        protocolVersion: MEMBER_PROTOCOL_VERSION,
+      });
+    }
+  }
+}
+
+function onVote(member: Member, message: Vote): void {
+  const peer = member.peers.get(message.followerMemberId);
+  const isForThis = message.candidateTermId === member.votes.termId && message.candidateMemberId === member.memberId;
+  if (!isForThis) {
+    return;
+  }
+  // Members of the reference implementation refuse a repeated request, also if they have agreed to the first.
+  peer.vote = peer.vote === true || message.vote;
+  const { logLeadershipTermId, logPosition } = message;
+  peer.log = { logLeadershipTermId, logPosition };
+  const votes =
+    member.peers.voters.filter(({ vote }) => vote === true).length + (canVoteFor(member, member.log.end) ? 1 : 0);
+  if (votes >= member.voters.quorum) {
+    member.lead(`${votes} votes`);
+  }
+}
+
+/** Grants one vote per term. A candidate whose log is behind this one gets none: it may lack committed entries. */
+function onRequestVote(member: Member, request: RequestVote): void {
+  const { candidateMemberId, candidateTermId } = request;
+  const isRepeated = candidateTermId === member.votes.termId && candidateMemberId === member.votes.memberId;
+  const isFree = candidateTermId > member.votes.termId && candidateTermId > member.log.terms.lastTermId;
+  const vote = isRepeated || (isFree && member.voters.includesSelf && canVoteFor(member, request));
+  if (vote && !isRepeated) {
+    member.votes.cast(candidateTermId, candidateMemberId, member.log.appendPosition);
+    member.votes.promise();
+  }
+  member.send(candidateMemberId, {
+    type: 'Vote',
+    candidateTermId,
+    ...member.log.end,
+    candidateMemberId,
+    followerMemberId: member.memberId,
+    vote,
+  });
+  if (vote && !isRepeated) {
+    member.enter('FOLLOWER_BALLOT', `voted for member ${candidateMemberId}`);
+  }
+}
+
+// A member without a leader hears from one. These rules decide whether it may follow, and how its log must change
+// first.
+
+function meetLeader(member: Member, message: NewLeadershipTerm): void {
+  const { leadershipTermId, leaderMemberId } = message;
+  const { log } = member;
+  if (member.isPaused) {
+    return;
+  }
+  if (leadershipTermId < earliestTerm(member)) {
+    if (member.electionState === 'CANVASS') {
+      rejectLeader(member, leaderMemberId);
+    }
+    return;
+  }
+  const difference = compareWithLeader(log.terms, log.appendPosition, withoutSkipped(member, message));
+  switch (difference.type) {
+    case 'unknown':
+      if (member.electionState !== 'CANVASS') {
+        member.enter('CANVASS', `member ${leaderMemberId} leads, but its message is for another log`);
+      }
+      break;
+    case 'conflictingSuffix':
+      truncate(member, message, difference);
+      break;
+    case 'missingEntries':
+      member.follow(new Follower(message, difference.stopPosition));
+      break;
+    case 'missingTerm':
+      if (difference.term.leadershipTermId === leadershipTermId) {
+        member.storeCurrentTerm(difference.term);
+        member.follow(new Follower(message));
+      } else if (difference.stopPosition !== NULL_VALUE && !skipFiller(member, message)) {
+        log.storeTerm(difference.term);
+        member.follow(new Follower(message, difference.stopPosition));
+      }
+      break;
+    case 'none':
+      if (member.configuration.termId < leadershipTermId) {
+        member.storeConfiguration({ ...member.configuration, termId: leadershipTermId }); // the term came with a snapshot
+      }
+      member.follow(new Follower(message));
+      break;
+  }
+}
+
+/** The earliest term that the member may take part in. Its vote for itself binds it as long as it may win. */
+function earliestTerm({ electionState, log, votes }: Member): number {
+  return Math.max(log.terms.lastTermId, electionState === 'CANDIDATE_BALLOT' ? votes.termId : votes.promisedTermId);
+}
+
+/**
+ * The member has promised not to follow this leader, so it can return only in a later term. A refused vote tells our
+ * members that term. The reference reacts only to a candidate.
+ */
+function rejectLeader(member: Member, leaderMemberId: number): void {
+  const { log, memberId, peers, settings } = member;
+  if (!peers.get(leaderMemberId).isReference) {
+    const ids = { candidateMemberId: memberId, followerMemberId: memberId };
+    member.sendToAll({ type: 'Vote', candidateTermId: earliestTerm(member), ...log.end, ...ids, vote: false });
+  } else if (member.hasBeenInStateFor(settings.electionTimeoutMs / 2)) {
+    member.enter('CANDIDATE_BALLOT', `member ${leaderMemberId} leads a term before the last vote`);
+  }
+}
+
+/** A leader lacks committed entries only if disks have lost data unnoticed. This member may have the last copy. */
+function truncate(member: Member, message: NewLeadershipTerm, suffix: ConflictingSuffix): void {
+  const { leaderMemberId, leadershipTermId } = message;
+  const { asElector: elector, effects, log } = member;
+  if (suffix.position >= log.quorumPosition) {
+    elector.skipped = undefined;
+    startElection(member, `has entries that member ${leaderMemberId} does not have`, suffix);
+  } else if (elector.refusal?.leadershipTermId !== leadershipTermId) {
+    const reason =
+      `the leader lacks committed entries, which this member keeps: leaderMemberId=${leaderMemberId} ` +
+      `leadershipTermId=${leadershipTermId} commonPosition=${suffix.position} commitPosition=${log.quorumPosition}`;
+    elector.refusal = { leadershipTermId, reason };
+    effects.push({ type: 'truncationRefused', commonPosition: suffix.position, reason });
+  }
+}

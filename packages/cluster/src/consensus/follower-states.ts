@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The states between the first message of a leader and following it:
+ *
+ *     FOLLOWER_LOG_REPLICATION   copies a missing term from the leader's archive ─▶ CANVASS, to ask for the next
+ *     FOLLOWER_REPLAY            has the log up to the leader's term; applies it as far as it is committed
+ *     FOLLOWER_CATCHUP_…         the leader replays what it has written since then, until the live log takes over
+ *     FOLLOWER_LOG_…             or nothing was written, and the live log is enough
+ */
+
+import { checkLeader, following, onRecorded, reportPosition } from './following.ts';
+import type { Member } from './member.ts';
+import { APPEND_POSITION_CATCHUP, APPEND_POSITION_NOT_JOINED } from './messages.ts';
+import { failElection } from './start-election.ts';
+import type { StateRules } from './state-rules.ts';
+
+export const FOLLOWER_LOG_REPLICATION: StateRules = {
+  ...following,
+  enter: (member) => {
+    const { copyStopPosition: stopPosition, leader } = member.asFollower;
+    if (member.log.appendPosition >= stopPosition) {
+      member.enter('CANVASS', 'nothing to copy');
+      return;
+    }
+    const { leaderMemberId, leaderRecordingId } = leader;
+    member.effects.push({ type: 'replicateLog', leaderMemberId, leaderRecordingId, stopPosition });
+  },
+  replicationProgress: (member, { position }) => {
+    if (member.log.recordTo(position)) {
+      member.onProgress();
+    }
+  },
+  replicationEnded: (member, { position }) => {
+    member.log.recordTo(position);
+    member.enter('CANVASS', `copied up to ${position}`);
+  },
+  tick: (member) => {
+    if (checkLeader(member)) {
+      reportPosition(member, APPEND_POSITION_NOT_JOINED);
+      checkProgress(member, member.settings.logCopyTimeoutMs, 'the copy of the log makes no progress');
+    }
+  },
+};
+
+export const FOLLOWER_REPLAY: StateRules = {
+  ...following,
+  enter: (member) => {
+    reportPosition(member, APPEND_POSITION_NOT_JOINED);
+    replay(member);
+  },
+  tick: (member) => {
+    if (checkLeader(member)) {
+      reportPosition(member, APPEND_POSITION_NOT_JOINED);
+      replay(member);
+    }
+  },
+  logProgress: (member, { polledPosition }) => member.log.commitTo(polledPosition),
+  replayEnded: (member, { position }) => {
+    member.log.commitTo(position);
+    member.asFollower.isReplaying = false;
+    replay(member);
+  },
+};
+
+export const FOLLOWER_CATCHUP_INIT: StateRules = {
+  ...following,
+  enter: (member) => joinLog(member, true),
+  catchupEndpointReady: (member, { catchupEndpoint }) => {
+    member.asFollower.catchupEndpoint = catchupEndpoint;
+    member.enter('FOLLOWER_CATCHUP_AWAIT', `listens at ${catchupEndpoint}`);
+  },
+  tick: (member) => {
+    if (checkLeader(member)) {
+      reportPosition(member, APPEND_POSITION_NOT_JOINED);
+      checkJoining(member);
+    }
+  },
+};
+
+export const FOLLOWER_CATCHUP_AWAIT: StateRules = {
+  ...following,
+  enter: requestCatchup,
+  logJoined: (member) => member.enter('FOLLOWER_CATCHUP', 'the replay has begun'),
+  tick: (member) => {
+    if (checkLeader(member)) {
+      requestCatchup(member);
+      checkJoining(member);
+    }
+  },
+};
+
+export const FOLLOWER_CATCHUP: StateRules = {
+  ...following,
+  logProgress: (member, { recordedPosition, polledPosition }) => {
+    member.log.commitTo(polledPosition);
+    onRecorded(member, recordedPosition, APPEND_POSITION_CATCHUP);
+    addLiveLog(member);
+  },
+  // Under load a reported position never equals the leader's position, so no StopCatchup arrives.
+  localStatus: (member, { receivesLiveLog }) => {
+    if (receivesLiveLog && isNearLeader(member)) {
+      finishCatchup(member);
+    }
+  },
+  StopCatchup: (member, { followerMemberId, leadershipTermId }) => {
+    if (followerMemberId === member.memberId && leadershipTermId === member.leadershipTermId) {
+      finishCatchup(member);
+    }
+  },
+  tick: (member) => {
+    if (checkLeader(member)) {
+      addLiveLog(member);
+      reportPosition(member, APPEND_POSITION_CATCHUP);
+      checkProgress(member, member.settings.leaderHeartbeatTimeoutMs, 'catching up makes no progress');
+    }
+  },
+};
+
+export const FOLLOWER_LOG_INIT: StateRules = {
+  ...following,
+  enter: (member) => {
+    joinLog(member, false);
+    member.enter('FOLLOWER_LOG_AWAIT');
+  },
+};
+
+export const FOLLOWER_LOG_AWAIT: StateRules = {
+  ...following,
+  logJoined: (member) => member.enter('FOLLOWER_READY', 'reads the live log'),
+  // The leader does not wait for a follower that it does not need, so it may append while that one subscribes.
+  liveLogMissed: (member) => member.enter('FOLLOWER_CATCHUP_INIT', 'the live log has gone on'),
+  logFailed: (member, { reason }) => {
+    member.missedLiveLogTermId = member.leadershipTermId;
+    failElection(member, reason);
+  },
+  tick: (member) => {
+    if (checkLeader(member)) {
+      reportPosition(member, APPEND_POSITION_NOT_JOINED);
+      checkJoining(member);
+    }
+  },
+};
+
+export const FOLLOWER_READY: StateRules = {
+  ...following,
+  enter: (member) => {
+    reportPosition(member, 0);
+    member.completeElection();
+  },
+};
+
+/**
+ * The services must have applied all of the local log before they join the leader's: it begins where the local one
+ * ends.
+ */
+function replay(member: Member): void {
+  const { asFollower: follower, effects, log, module } = member;
+  if (follower.isReplaying || !module.isReading) {
+    return;
+  }
+  if (log.commitPosition >= log.appendPosition) {
+    const isLeaderAhead =
+      member.missedLiveLogTermId === member.leadershipTermId || follower.leaderPosition > log.appendPosition;
+    member.enter(isLeaderAhead ? 'FOLLOWER_CATCHUP_INIT' : 'FOLLOWER_LOG_INIT', 'has applied its log');
+  } else if (log.quorumPosition > log.commitPosition) {
+    follower.isReplaying = true;
+    effects.push({ type: 'replayLog', position: log.commitPosition, stopPosition: log.quorumPosition });
+  }
+}
+
+function joinLog({ asFollower, effects, log }: Member, isCatchup: boolean): void {
+  const { isStartup, leaderMemberId, logSessionId } = asFollower.leader;
+  const position = log.appendPosition;
+  effects.push({ type: 'joinLogAsFollower', leaderMemberId, logSessionId, position, isCatchup, isStartup });
+}
+
+function requestCatchup(member: Member): void {
+  const { asFollower: follower, leadershipTermId, log, memberId, settings } = member;
+  if (member.isSendDue(settings.leaderHeartbeatIntervalMs)) {
+    member.send(follower.leader.leaderMemberId, {
+      type: 'CatchupPosition',
+      leadershipTermId,
+      logPosition: log.appendPosition,
+      followerMemberId: memberId,
+      catchupEndpoint: follower.catchupEndpoint,
+    });
+  }
+}
+
+/** Within this distance the live log can retransmit what is missing. */
+function isNearLeader({ asFollower, log, settings }: Member): boolean {
+  return log.appendPosition >= asFollower.leaderPosition - settings.liveLogWindow;
+}
+
+function addLiveLog(member: Member): void {
+  const { asFollower: follower, effects } = member;
+  if (follower.mergePosition === undefined && isNearLeader(member)) {
+    follower.mergePosition = follower.leaderPosition;
+    effects.push({ type: 'addLiveLog' });
+  }
+}
+
+/** At the merge position, a rejoining member has recovered every entry that it helped to commit. */
+function finishCatchup(member: Member): void {
+  const { mergePosition } = member.asFollower;
+  if (mergePosition !== undefined && member.log.appendPosition >= mergePosition) {
+    member.effects.push({ type: 'removeCatchup' });
+    member.enter('FOLLOWER_READY', 'has caught up');
+  }
+}
+
+function checkJoining(member: Member): void {
+  const { serviceJoinTimeoutMs } = member.settings;
+  if (member.hasBeenInStateFor(serviceJoinTimeoutMs)) {
+    failElection(member, `the services did not join the log in ${serviceJoinTimeoutMs} ms`);
+  }
+}
+
+function checkProgress(member: Member, timeoutMs: number, reason: string): void {
+  if (member.module.isReading && member.stalledMs >= timeoutMs) {
+    failElection(member, reason);
+  }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The rules for all follower states: the member reports its log position, and watches the leader's heartbeats. */
+import type { Member } from './member.ts';
+import {
+  APPEND_POSITION_BUSY,
+  APPEND_POSITION_HEARD_CLIENT,
+  APPEND_POSITION_NOT_JOINED,
+  APPEND_POSITION_UNFIT,
+  type CommitPosition,
+  type LeadershipTransfer,
+  type NewLeadershipTerm,
+} from './messages.ts';
+import { joinMixedBallot, termToReport } from './reference-peers.ts';
+import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
+import type { StateRules } from './state-rules.ts';
+
+export const following: StateRules = {
+  NewLeadershipTerm: (member, message) => onLeaderPosition(member, message, message.commitPosition),
+  CommitPosition: (member, message) => onLeaderPosition(member, message, message.logPosition),
+  LeadershipTransfer: (member, message) => onLeaderPosition(member, message, message.logPosition),
+  RequestVote: joinMixedBallot,
+  CanvassPosition: (member, { followerMemberId, logLeadershipTermId }) => {
+    const { leaderMemberId, leadershipTermId } = member.asFollower.leader;
+    if (followerMemberId === leaderMemberId && logLeadershipTermId >= leadershipTermId) {
+      startElection(member, `member ${leaderMemberId} has given up its leadership`);
+      onDeparted(member, leaderMemberId);
+    }
+  },
+  logFailed: (member, { isEndOfStream, reason }) => {
+    const { leaderMemberId } = member.asFollower.leader;
+    failElection(member, reason);
+    if (isEndOfStream) {
+      onDeparted(member, leaderMemberId);
+    }
+  },
+};
+
+/** Follows a leader and reads its live log. */
+export const FOLLOWING: StateRules = {
+  ...following,
+  tick: (member) => {
+    if (member.log.appendPosition >= member.asFollower.leaderPosition || !member.module.isReading) {
+      member.onProgress();
+    }
+    if (checkLeader(member)) {
+      reportPosition(member, 0);
+    }
+  },
+  localStatus: ({ asFollower }, { hasHeardClient }) => {
+    asFollower.hasHeardClient ||= hasHeardClient;
+  },
+  logProgress: (member, { polledPosition, recordedPosition }) => {
+    member.log.commitTo(polledPosition);
+    onRecorded(member, recordedPosition, 0);
+  },
+};
+
+/** @returns whether there still is a leader. */
+export function checkLeader(member: Member): boolean {
+  const { detector, nowMs } = member;
+  if (!detector.isLeaderSilent(nowMs)) {
+    return true;
+  }
+  startElection(member, `the leader was silent for ${Math.round(detector.timeoutMs)} ms`);
+  return false;
+}
+
+/** Reports an advance in the leader's term at once, because a commit may wait for it. */
+export function onRecorded(member: Member, position: number, flags: number): void {
+  if (member.log.recordTo(position)) {
+    member.log.confirmTo(member.asFollower.leaderCommitPosition);
+    member.onProgress();
+    reportPosition(member, flags, 0);
+  }
+}
+
+/** Reports how far the log is recorded, in the last term that is stored: the leader counts nothing else. */
+export function reportPosition(
+  member: Member,
+  flags: number,
+  intervalMs = member.settings.leaderHeartbeatIntervalMs,
+): void {
+  if (!member.isSendDue(intervalMs)) {
+    return;
+  }
+  const { hasHeardClient, isReplaying, leader } = member.asFollower;
+  const isBusy = isReplaying || !member.module.isReading;
+  member.asFollower.hasHeardClient = false;
+  member.send(leader.leaderMemberId, {
+    type: 'AppendPosition',
+    leadershipTermId: termToReport(member, flags !== APPEND_POSITION_NOT_JOINED),
+    logPosition: member.log.appendPosition,
+    followerMemberId: member.memberId,
+    flags:
+      flags |
+      (isBusy ? APPEND_POSITION_BUSY : 0) |
+      (member.isUnfit ? APPEND_POSITION_UNFIT : 0) |
+      (hasHeardClient ? APPEND_POSITION_HEARD_CLIENT : 0),
+  });
+}
+
+function onLeaderPosition(
+  member: Member,
+  message: CommitPosition | LeadershipTransfer | NewLeadershipTerm,
+  commitPosition: number,
+): void {
+  const { leaderMemberId, leadershipTermId, logPosition } = message;
+  const { asFollower: follower, log } = member;
+  if (leadershipTermId !== follower.leader.leadershipTermId || leaderMemberId !== follower.leader.leaderMemberId) {
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`);
+    return;
+  }
+  follower.leaderCommitPosition = Math.max(follower.leaderCommitPosition, commitPosition);
+  follower.leaderPosition = Math.max(follower.leaderPosition, logPosition, commitPosition);
+  if (log.terms.lastTermId === leadershipTermId) {
+    log.confirmTo(commitPosition);
+  }
+}
+
+function onDeparted({ role }: Member, leaderMemberId: number): void {
+  if (role.name === 'ELECTOR') {
+    role.departedLeaderId = leaderMemberId;
+  }
+}

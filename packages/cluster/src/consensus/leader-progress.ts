@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A leader that can't make progress is replaced, if the others can do without it. See ADR 100.
+ *
+ *     low disk space                                  ─▶ leadership transfer to a follower that has space
+ *     its disk is much slower than the others'        ─▶ leadership transfer
+ *     clients reach only the others                   ─▶ leadership transfer
+ *     no commit: stalled disk, log does not arrive    ─▶ it steps down, and campaigns last in the election
+ *     its snapshot stands still, the others' are done ─▶ the same
+ */
+import type { LocalStatus } from './inputs.ts';
+import { transferTimeoutMs, transferToFitFollower } from './leadership-transfer.ts';
+import type { Member } from './member.ts';
+import { NULL_VALUE } from './messages.ts';
+import { compareLogs, quorumPosition } from './quorum.ts';
+import type { Progress } from './roles.ts';
+import { failElection } from './start-election.ts';
+
+/** Clients may miss the leader for this many of the timeouts for a silent leader, which grow on slow machines. */
+const MISSED_CLIENTS_TIMEOUTS = 2;
+/** A restart of the others takes less, so it causes no report. */
+const SILENT_VOTERS_MS = 5000;
+
+export function watchLeadership(member: Member, { hasHeardClient, publishedPosition }: LocalStatus): void {
+  const { asLeader: leader, log, module, nowMs, settings } = member;
+  if (publishedPosition <= log.commitPosition && !lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  // Only an active leader reads the messages of clients.
+  if (hasHeardClient || module.state !== 'ACTIVE') {
+    leader.missedClients.reset();
+  }
+  const weakness = weaknessOf(member);
+  if (weakness === undefined) {
+    leader.transferAtMs = undefined;
+  } else if (leader.transferAtMs === undefined) {
+    // Disks often fill up together, so the followers get time to report low space.
+    leader.transferAtMs = nowMs + settings.electionTimeoutMs;
+  } else if (nowMs >= leader.transferAtMs) {
+    leader.transferAtMs = nowMs + 2 * transferTimeoutMs(member);
+    // Slow service is better than none, so in the end any member will do that clients reach.
+    const { durationMs, followerId } = leader.missedClients;
+    const transfereeId = durationMs >= settings.leaderHeartbeatTimeoutMs ? followerId : NULL_VALUE;
+    transferToFitFollower(member, publishedPosition, weakness, transfereeId);
+  }
+  stepDownIfStalled(member);
+}
+
+/** Why another member would lead better, if one would. */
+function weaknessOf({ asLeader, backoff, detector, isStorageLow, nowMs, peers }: Member): string | undefined {
+  if (isStorageLow) {
+    return 'its disk is nearly full';
+  }
+  // The reference does not sync by default, so its speed says nothing about the disks.
+  if (asLeader.diskRace.isLost && !peers.hasReference && !backoff.isLastResort(nowMs)) {
+    return `its disk is much slower than those of the others: recordMs=${Math.round(asLeader.diskRace.ownMs)}`;
+  }
+  const isHidden = asLeader.missedClients.durationMs >= MISSED_CLIENTS_TIMEOUTS * detector.timeoutMs;
+  return isHidden ? 'clients reach only the other members' : undefined;
+}
+
+/** Call it when the leader or a follower has recorded more. */
+export function timeDisks({ asLeader: { diskRace, voters }, log, nowMs }: Member): void {
+  if (diskRace.isRunning) {
+    const withoutLeader = [NULL_VALUE, ...voters.map(({ confirmedPosition }) => confirmedPosition)];
+    diskRace.onRecorded(nowMs, log.appendPosition, quorumPosition(withoutLeader));
+  }
+}
+
+/** A replay may take any time. But the log can have a snapshot, and that needs the disk. */
+export function watchReplay(member: Member): void {
+  if (!lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  stepDownIfStalled(member);
+}
+
+export function stepDownIfStalled(member: Member): void {
+  if (member.stalledMs >= member.settings.leaderHeartbeatTimeoutMs && haveOthersQuorum(member)) {
+    failElection(member, stallReason(member));
+  }
+}
+
+/** A follower that the quorum needs may be far behind. That is not a failure of the leader. */
+export function onFollowerPosition(member: Member, follower: Progress, position: number, isBusy: boolean): void {
+  const isAwaited =
+    follower.isVoter && follower.confirmedPosition <= member.log.quorumPosition && !awaitsOwnArchive(member);
+  if (isAwaited && (isBusy || position !== follower.reportedPosition) && !lagsInSnapshot(member)) {
+    member.onProgress();
+  }
+  follower.reportedPosition = position;
+  follower.isBusy = isBusy;
+}
+
+/**
+ * An unfit member often has the longest log, and would win again. It waits while another one can win, but not for ever.
+ */
+export function defersToOthers(member: Member): boolean {
+  const { asElector, detector, log, nowMs, peers, settings } = member;
+  if (!member.isUnfit || settings.appointedLeaderId !== NULL_VALUE) {
+    return false;
+  }
+  const hasRival = peers.voters.some((peer) => peer.log !== undefined && compareLogs(peer.log, log.end) >= 0);
+  const patienceMs = 2 * (detector.timeoutMs + settings.electionTimeoutMs);
+  return nowMs - asElector.sinceMs < patienceMs && (hasRival || haveOthersQuorum(member));
+}
+
+/** See `ConsensusView.problem`. The text stays the same while the problem lasts. */
+export function problemOf(member: Member): string | undefined {
+  const { electionState, role, settings } = member;
+  if (role.name === 'ELECTOR' && role.refusal !== undefined) {
+    return role.refusal.reason;
+  }
+  if (member.isStorageLow && (role.name === 'LEADER' || electionState !== 'CLOSED')) {
+    return 'the member has less free disk space than aeron.cluster.storage.reserve';
+  }
+  if (electionState === 'CANVASS') {
+    return lackOfVoters(member);
+  }
+  if (electionState !== 'CLOSED' || member.stalledMs < settings.leaderHeartbeatTimeoutMs / 2) {
+    return undefined;
+  }
+  return role.name === 'LEADER' ? stallReason(member) : 'the follower does not receive or record the log';
+}
+
+function lackOfVoters({ isPaused, nowMs, peers, timeInStateMs, voters }: Member): string | undefined {
+  const silent = peers.voters.filter(({ lastHeardMs }) => nowMs - lastHeardMs >= SILENT_VOTERS_MS);
+  if (isPaused || timeInStateMs < SILENT_VOTERS_MS || voters.ids.length - silent.length >= voters.quorum) {
+    return undefined;
+  }
+  const facts = `voterIds=${voters.ids} silentIds=${silent.map(({ memberId }) => memberId)}`;
+  return `the member hears no leader and no majority of the voters: ${facts}`;
+}
+
+function stallReason(member: Member): string {
+  if (lagsInSnapshot(member)) {
+    return 'the leader does not finish its snapshot, although a quorum of the others has';
+  }
+  const cause = awaitsOwnArchive(member) ? 'its archive does not record the log' : 'no quorum confirms its log';
+  return `the leader can't commit: ${cause}`;
+}
+
+/**
+ * A leader appends nothing during a snapshot, so a stalled disk leaves no entry uncommitted. Only the followers show
+ * how long the snapshot should take. Those of the reference don't report it.
+ */
+function lagsInSnapshot({ asLeader, electionState, log, module, peers, voters }: Member): boolean {
+  const isAllCommitted =
+    electionState === 'LEADER_REPLAY' || (electionState === 'CLOSED' && log.commitPosition === log.appendPosition);
+  if (module.state !== 'SNAPSHOT' || !isAllCommitted) {
+    return false;
+  }
+  const isDone = ({ confirmedPosition, hasJoined, isBusy, memberId }: Progress): boolean =>
+    hasJoined && !isBusy && confirmedPosition >= log.appendPosition && !peers.get(memberId).isReference;
+  return asLeader.voters.filter(isDone).length >= voters.quorum;
+}
+
+function awaitsOwnArchive({ asLeader, electionState, log }: Member): boolean {
+  return (
+    electionState === 'CLOSED' &&
+    log.appendPosition === log.quorumPosition &&
+    (asLeader.voters.length === 0 || asLeader.voters.some((each) => each.confirmedPosition > log.appendPosition))
+  );
+}
+
+function haveOthersQuorum({ detector, nowMs, peers, settings, voters }: Member): boolean {
+  return (
+    settings.appointedLeaderId === NULL_VALUE &&
+    peers.countVotersHeardAfter(nowMs - detector.timeoutMs) >= voters.quorum
+  );
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Leadership transfer, a planned change of leader:
+ *
+ *     stop appending ─▶ the log is committed, and a follower has all of it ─▶ LeadershipTransfer ─▶ it campaigns
+ *
+ * These rules only decide who campaigns when. Votes are given as always, so a lost or late message costs time but
+ * never an entry.
+ *
+ * A change of the members ends a term in the same way. The leader stores the new configuration, and is its own
+ * transferee. The next election already counts the new voters. See ADR 204.
+ */
+import { assert } from '@aeron/core/internal';
+import { replaces, votersOf } from './configuration.ts';
+import type { ChangeMembers, ConfigurationHeard, TransferLeadership } from './inputs.ts';
+import type { Member } from './member.ts';
+import { type LeadershipTransfer, NULL_VALUE } from './messages.ts';
+import type { Progress } from './roles.ts';
+import { startElection } from './start-election.ts';
+import type { Handlers } from './state-rules.ts';
+
+/** Members ignore each other while they close their logs, so the first messages of an election are often lost. */
+const STATUS_INTERVAL_MS = 5;
+/** In an idle cluster a dead follower has the whole log too. */
+const MISSED_HEARTBEATS_MAX = 3;
+
+/** These rules apply in every election state. */
+export const leadershipTransferRules: Handlers = {
+  transferLeadership,
+  changeMembers,
+  configurationHeard,
+  LeadershipTransfer: onLeadershipTransfer,
+  tick: (member) => {
+    awaitTransferee(member);
+    leaveEndedTerm(member);
+  },
+};
+
+/** The member that may campaign at once while all others wait, or -1. */
+export function transfereeId({ nowMs, announcedTransfer }: Member): number {
+  return announcedTransfer !== undefined && nowMs < announcedTransfer.deadlineMs
+    ? announcedTransfer.message.transfereeMemberId
+    : NULL_VALUE;
+}
+
+/** The former leader waits longer than the others, which may have to wait for a silent member before they campaign. */
+export function defersToTransferee(member: Member): boolean {
+  const { detector, memberId, nowMs, announcedTransfer } = member;
+  if (
+    announcedTransfer?.message.leaderMemberId === memberId &&
+    announcedTransfer.message.transfereeMemberId !== memberId
+  ) {
+    return nowMs < announcedTransfer.deadlineMs + detector.timeoutMs;
+  }
+  const id = transfereeId(member);
+  return id !== NULL_VALUE && id !== memberId;
+}
+
+/** The interval at which a member repeats its messages in an election. */
+export function statusIntervalMs(member: Member): number {
+  const { electionStatusIntervalMs } = member.settings;
+  return transfereeId(member) === NULL_VALUE
+    ? electionStatusIntervalMs
+    : Math.min(electionStatusIntervalMs, STATUS_INTERVAL_MS);
+}
+
+/** No-op unless this member has just transferred leadership. */
+export function announceTransfer(member: Member): void {
+  const message = member.announcedTransfer?.message;
+  if (message?.leaderMemberId === member.memberId && transfereeId(member) !== NULL_VALUE) {
+    member.sendToAll(message);
+  }
+}
+
+/**
+ * No-op unless the leader can transfer leadership now, and a follower would do better.
+ *
+ * @param transfereeId a follower that does better even if it is unfit, or -1.
+ */
+export function transferToFitFollower(
+  member: Member,
+  logPosition: number,
+  weakness: string,
+  transfereeId: number,
+): void {
+  const request = { type: 'transferLeadership', transfereeId, logPosition } as const;
+  const isBetter = ({ isUnfit, memberId }: Progress): boolean => !isUnfit || memberId === transfereeId;
+  if (refusal(member, request) === undefined && candidates(member, request).some(isBetter)) {
+    transferLeadership(member, request, weakness);
+  }
+}
+
+/** The time for the end of the log to be committed. It may have to wait for a running sync of the leader's disk, and then for its own. */
+export function transferTimeoutMs({ asLeader, settings }: Member): number {
+  return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
+}
+
+function transferLeadership(member: Member, request: TransferLeadership, weakness?: string): void {
+  const reason = refusal(member, request);
+  if (reason === undefined) {
+    member.asLeader.pendingTransfer ??= { ...request, weakness, deadlineMs: member.nowMs + transferTimeoutMs(member) };
+  } else {
+    member.effects.push({ type: 'leadershipTransferFailed', reason });
+  }
+}
+
+function changeMembers(member: Member, { configuration, leadershipTermId, logPosition }: ChangeMembers): void {
+  const { memberId: transfereeId, module, voters } = member;
+  const isFree = member.mayChangeMembers && member.asLeader.pendingTransfer === undefined && module.isReading;
+  if (!isFree || leadershipTermId !== member.leadershipTermId) {
+    member.effects.push({ type: 'leadershipTransferFailed', reason: 'the member is busy, or does not lead' });
+    return;
+  }
+  const { ids, includesSelf } = votersOf(configuration, transfereeId);
+  const changedIds = [...ids, ...voters.ids].filter((id) => ids.includes(id) !== voters.ids.includes(id));
+  assert(includesSelf && changedIds.length <= 1, `a change adds or removes at most one other voter: voterIds=${ids}`);
+  member.asLeader.pendingTransfer = {
+    type: 'transferLeadership',
+    transfereeId,
+    logPosition,
+    weakness: undefined,
+    deadlineMs: member.nowMs + transferTimeoutMs(member),
+    configuration: { ...configuration, termId: leadershipTermId, changeTermId: leadershipTermId },
+  };
+}
+
+/** Votes and confirmations count only among the members for which they were given, so the member leaves its role. */
+function configurationHeard(member: Member, { configuration }: ConfigurationHeard): void {
+  if (!replaces(configuration, member.configuration)) {
+    return;
+  }
+  const { announcedTransfer, electionState, role } = member;
+  const reason = `the members have changed in term ${configuration.changeTermId}`;
+  member.storeConfiguration(configuration);
+  if (role.name === 'ELECTOR') {
+    if (electionState !== 'INIT' && electionState !== 'CANVASS') {
+      member.enter('CANVASS', reason);
+    }
+    return;
+  }
+  // A follower that knows of the change reads its term to the end first. The leader that has made it stays a member.
+  const { leadershipTermId } = announcedTransfer?.message ?? {};
+  const isExpected =
+    role.name === 'FOLLOWER' &&
+    leadershipTermId === role.leader.leadershipTermId &&
+    leadershipTermId === configuration.changeTermId;
+  if (!isExpected) {
+    startElection(member, reason);
+  }
+}
+
+/** The followers that read the live log, are near its end, and were heard lately. */
+export function followersInStep(member: Member): Progress[] {
+  const { asLeader, log, settings } = member;
+  return asLeader.followers.filter(
+    (follower) =>
+      isActive(member, follower) &&
+      !follower.isCatchingUp &&
+      follower.confirmedPosition >= log.commitPosition - settings.liveLogWindow,
+  );
+}
+
+function isActive({ nowMs, peers, settings }: Member, { hasJoined, memberId }: Progress): boolean {
+  const silentMs = nowMs - peers.get(memberId).lastHeardMs;
+  return hasJoined && silentMs <= MISSED_HEARTBEATS_MAX * settings.leaderHeartbeatIntervalMs;
+}
+
+function refusal(member: Member, request: TransferLeadership): string | undefined {
+  if (member.role.name !== 'LEADER' || member.electionState !== 'CLOSED') {
+    return 'this member does not lead';
+  }
+  if (member.settings.appointedLeaderId !== NULL_VALUE) {
+    return 'this member is the appointed leader';
+  }
+  if (!member.module.isReading) {
+    return `the member is busy: state=${member.module.state}`;
+  }
+  if (candidates(member, request).length > 0) {
+    return undefined;
+  }
+  return request.transfereeId === NULL_VALUE
+    ? 'there is no active follower'
+    : `the transferee is not an active follower: memberId=${request.transfereeId}`;
+}
+
+/** Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer. */
+function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
+  const { asLeader, peers } = member;
+  const active = asLeader.voters.filter(
+    (follower) => isActive(member, follower) && (transfereeId === NULL_VALUE || transfereeId === follower.memberId),
+  );
+  const fit = active.filter(({ isUnfit }) => !isUnfit);
+  const own = fit.filter(({ memberId }) => !peers.get(memberId).isReference);
+  return [own, fit].find(({ length }) => length > 0) ?? active;
+}
+
+function awaitTransferee(member: Member): void {
+  const { leadershipTermId, memberId: leaderMemberId, peers, role } = member;
+  if (role.name !== 'LEADER' || role.pendingTransfer === undefined) {
+    return;
+  }
+  const { pendingTransfer } = role;
+  const { configuration, logPosition, weakness } = pendingTransfer;
+  const [transferee] = candidates(member, pendingTransfer)
+    .filter(({ confirmedPosition }) => confirmedPosition >= logPosition)
+    .sort((left, right) => peers.get(right.memberId).lastHeardMs - peers.get(left.memberId).lastHeardMs);
+  const transfereeMemberId = configuration === undefined ? transferee?.memberId : leaderMemberId;
+  if (transfereeMemberId !== undefined && member.log.commitPosition >= logPosition) {
+    onLeadershipTransfer(member, {
+      type: 'LeadershipTransfer',
+      leadershipTermId,
+      logPosition,
+      leaderMemberId,
+      transfereeMemberId,
+    });
+    announceTransfer(member);
+    if (configuration !== undefined) {
+      member.storeConfiguration(configuration);
+      startElection(member, 'changes the members');
+      return;
+    }
+    if (weakness !== undefined) {
+      member.backoff.onFailureAsLeader(member.nowMs); // so that the next leader does not give it back
+    }
+    const cause = weakness === undefined ? '' : `, because ${weakness}`;
+    startElection(member, `transfers leadership to member ${transfereeMemberId}${cause}`);
+  } else if (member.nowMs >= pendingTransfer.deadlineMs) {
+    role.pendingTransfer = undefined;
+    member.effects.push({
+      type: 'leadershipTransferFailed',
+      reason: `no transferee has caught up in time: logPosition=${logPosition}`,
+    });
+  }
+}
+
+function onLeadershipTransfer(member: Member, message: LeadershipTransfer): void {
+  const { leadershipTermId } = message;
+  if (
+    leadershipTermId === member.leadershipTermId &&
+    leadershipTermId !== member.announcedTransfer?.message.leadershipTermId
+  ) {
+    member.backoff.forgetFailures(); // the log ends with the transfer, which is not a failure
+    if (message.transfereeMemberId === member.memberId) {
+      member.backoff.onChosen(member.nowMs);
+    }
+    member.announcedTransfer = {
+      message: { ...message },
+      deadlineMs: member.nowMs + member.settings.electionTimeoutMs,
+    };
+  }
+}
+
+/** A follower first reads the term to its end. That saves a replay from the archive. */
+function leaveEndedTerm(member: Member): void {
+  const message = member.announcedTransfer?.message;
+  if (
+    message !== undefined &&
+    member.role.name === 'FOLLOWER' &&
+    message.leadershipTermId === member.role.leader.leadershipTermId &&
+    member.log.commitPosition >= message.logPosition
+  ) {
+    const { leaderMemberId, transfereeMemberId: id } = message;
+    const action = id === leaderMemberId ? 'changes the members' : `transfers leadership to member ${id}`;
+    startElection(member, `member ${leaderMemberId} ${action}`);
+  }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The rules for all leader states, including those that wait for the archive or the services. The leader announces its
+ * term and counts the positions of its followers. It steps down when it sees a later term or loses contact with the
+ * quorum.
+ */
+
+import { onFollowerPosition, timeDisks, watchLeadership } from './leader-progress.ts';
+import type { Member } from './member.ts';
+import {
+  APPEND_POSITION_BUSY,
+  APPEND_POSITION_CATCHUP,
+  APPEND_POSITION_HEARD_CLIENT,
+  APPEND_POSITION_NOT_JOINED,
+  APPEND_POSITION_UNFIT,
+  type AppendPosition,
+  type CanvassPosition,
+  type CatchupPosition,
+  NULL_VALUE,
+  type RequestVote,
+} from './messages.ts';
+import { announceTermination } from './module-rules.ts';
+import type { Peer } from './peers.ts';
+import { quorumPosition } from './quorum.ts';
+import { countsForQuorum, joinMixedBallot, termsToName } from './reference-peers.ts';
+import type { Progress } from './roles.ts';
+import { failElection, leaveForLaterTerm, startElection } from './start-election.ts';
+import type { StateRules } from './state-rules.ts';
+
+export const leading: StateRules = {
+  CanvassPosition: onCanvassPosition,
+  AppendPosition: onAppendPosition,
+  CatchupPosition: onCatchupPosition,
+  RequestVote: onRequestVote,
+  Vote: (member, { candidateTermId, followerMemberId }) =>
+    leaveForLaterTerm(member, candidateTermId, `member ${followerMemberId} has voted in`),
+  NewLeadershipTerm: (member, { leadershipTermId, leaderMemberId }) =>
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+  CommitPosition: (member, { leadershipTermId, leaderMemberId }) =>
+    leaveForLaterTerm(member, leadershipTermId, `member ${leaderMemberId} leads`),
+  logFailed: (member, { reason }) => failElection(member, reason),
+  catchupReplayFailed: (member, { memberId }) => {
+    const follower = member.asLeader.follower(memberId);
+    if (follower !== undefined) {
+      follower.catchup = undefined;
+    }
+  },
+};
+
+/** Leads the term: its log is ready, clients are served. */
+export const LEADING: StateRules = {
+  ...leading,
+  tick: (member) => {
+    const { leaderHeartbeatIntervalMs, leaderHeartbeatTimeoutMs } = member.settings;
+    // A leader's timeout is longer than that of its followers: they can replace it without its help, unless they still
+    // hear it.
+    const timeoutMs = Math.min(leaderHeartbeatTimeoutMs, 2 * member.detector.timeoutMs);
+    if (checkQuorum(member, timeoutMs) && member.isSendDue(leaderHeartbeatIntervalMs)) {
+      sendCommitPosition(member);
+      reportLaggingQuorum(member, timeoutMs);
+      if (member.module.terminationPosition !== NULL_VALUE) {
+        announceTermination(member);
+      }
+    }
+  },
+  localStatus: watchLeadership,
+  logAppended: ({ asLeader, nowMs }, { publishedPosition }) => asLeader.diskRace.onAppended(nowMs, publishedPosition),
+  logProgress: (member, { recordedPosition }) => {
+    member.log.recordTo(recordedPosition);
+    advanceCommit(member);
+  },
+  AppendPosition: (member, message) => {
+    onAppendPosition(member, message);
+    advanceCommit(member);
+  },
+};
+
+/** Tells each peer the new term, and how to reach it from its log. Does nothing until the log publication is open. */
+export function announceTerm(member: Member): void {
+  for (const peer of member.peers.all) {
+    sendNewLeadershipTerm(member, peer);
+  }
+}
+
+/** @returns whether a quorum was heard in time. If not, the member steps down. */
+export function checkQuorum(member: Member, timeoutMs: number): boolean {
+  const { nowMs, peers, voters } = member;
+  if (!member.hasBeenInStateFor(timeoutMs) || peers.countVotersHeardAfter(nowMs - timeoutMs) + 1 >= voters.quorum) {
+    return true;
+  }
+  startElection(member, 'lost contact with the quorum');
+  return false;
+}
+
+/** Position that a quorum has confirmed in this term, and this member's own archive has too; -1 if there is none. */
+export function confirmedByQuorum({ asLeader, log }: Member): number {
+  const positions = [log.appendPosition];
+  for (const { confirmedPosition } of asLeader.voters) {
+    positions.push(confirmedPosition);
+  }
+  return Math.min(log.appendPosition, quorumPosition(positions));
+}
+
+/** Reports once for each commit position. That position itself never falls. */
+function reportLaggingQuorum({ asLeader, effects, log, nowMs, peers }: Member, timeoutMs: number): void {
+  const { commitPosition } = log;
+  const positions = asLeader.voters.map(({ confirmedPosition, memberId }) =>
+    peers.get(memberId).lastHeardMs > nowMs - timeoutMs ? Math.max(confirmedPosition, 0) : 0,
+  );
+  const position = quorumPosition([log.appendPosition, ...positions]);
+  if (position < commitPosition && commitPosition > asLeader.reportedCommitPosition) {
+    asLeader.reportedCommitPosition = commitPosition;
+    effects.push({ type: 'quorumFellBehind', commitPosition, quorumPosition: position });
+  }
+}
+
+function advanceCommit(member: Member): void {
+  const { log, module } = member;
+  const position = confirmedByQuorum(member);
+  timeDisks(member);
+  if (position > log.commitPosition) {
+    log.confirmTo(position);
+    log.commitTo(position);
+    module.onCommit(position);
+    member.onProgress();
+    member.onSent();
+    sendCommitPosition(member);
+  }
+}
+
+function sendCommitPosition(member: Member): void {
+  const { leadershipTermId, log, memberId: leaderMemberId } = member;
+  member.sendToAll({ type: 'CommitPosition', leadershipTermId, logPosition: log.quorumPosition, leaderMemberId });
+}
+
+function sendNewLeadershipTerm(member: Member, peer: Peer): void {
+  const { leadershipTermId, log } = member;
+  const { isStartup, logSessionId, termBaseLogPosition } = member.asLeader;
+  if (logSessionId === undefined) {
+    return;
+  }
+  const peerTermId = peer.log?.logLeadershipTermId ?? log.terms.lastUpTo(leadershipTermId - 1);
+  const [logLeadershipTermId, next] = termsToName(log.terms, peer, peerTermId);
+  const afterNext = next && log.terms.next(next.leadershipTermId);
+  member.send(peer.memberId, {
+    type: 'NewLeadershipTerm',
+    logLeadershipTermId,
+    nextLeadershipTermId: next?.leadershipTermId ?? NULL_VALUE,
+    nextTermBaseLogPosition: next?.termBaseLogPosition ?? NULL_VALUE,
+    nextLogPosition: afterNext?.termBaseLogPosition ?? NULL_VALUE,
+    leadershipTermId,
+    termBaseLogPosition,
+    logPosition: log.appendPosition,
+    commitPosition: log.quorumPosition,
+    leaderRecordingId: NULL_VALUE,
+    timestamp: 0,
+    leaderMemberId: member.memberId,
+    logSessionId,
+    appVersion: 0,
+    isStartup,
+  });
+}
+
+function onRequestVote(member: Member, request: RequestVote): void {
+  joinMixedBallot(member, request);
+  if (member.role.name === 'LEADER') {
+    sendNewLeadershipTerm(member, member.peers.get(request.candidateMemberId));
+  }
+}
+
+function onCanvassPosition(member: Member, message: CanvassPosition): void {
+  const { followerMemberId, logLeadershipTermId, logPosition } = message;
+  const follower = member.asLeader.follower(followerMemberId);
+  if (logLeadershipTermId > member.leadershipTermId) {
+    leaveForLaterTerm(member, logLeadershipTermId, `member ${followerMemberId} has`);
+  } else if (follower !== undefined) {
+    const peer = member.peers.get(followerMemberId);
+    onFollowerPosition(member, follower, logPosition, false);
+    peer.log = { logLeadershipTermId, logPosition };
+    follower.hasJoined = false;
+    stopCatchup(member, follower);
+    countLog(member, follower);
+    sendNewLeadershipTerm(member, peer);
+  }
+}
+
+/**
+ * Counts the log position that a member reported in the election. Its earlier confirmations may be lost with its disk.
+ */
+export function countLog(member: Member, follower: Progress): void {
+  const peer = member.peers.get(follower.memberId);
+  const { log } = peer;
+  follower.confirmedPosition = log !== undefined && countsForQuorum(member, peer, log) ? log.logPosition : NULL_VALUE;
+}
+
+/** A position counts only in the term for which it was reported: in another term it may refer to another log. */
+function onAppendPosition(member: Member, { flags, followerMemberId, leadershipTermId, logPosition }: AppendPosition) {
+  const follower = member.asLeader.follower(followerMemberId);
+  if (follower === undefined) {
+    return;
+  }
+  onFollowerPosition(member, follower, logPosition, (flags & APPEND_POSITION_BUSY) !== 0);
+  if (leadershipTermId !== member.leadershipTermId) {
+    return;
+  }
+  follower.confirmedPosition = logPosition;
+  follower.hasJoined = (flags & APPEND_POSITION_NOT_JOINED) === 0;
+  follower.isUnfit = (flags & APPEND_POSITION_UNFIT) !== 0;
+  if ((flags & APPEND_POSITION_HEARD_CLIENT) !== 0 && follower.isVoter) {
+    member.asLeader.missedClients.onHeardByFollower(member.nowMs, followerMemberId);
+  }
+  const isCatchingUp = (flags & APPEND_POSITION_CATCHUP) !== 0;
+  follower.isCatchingUp = isCatchingUp;
+  if ((isCatchingUp || follower.catchup !== undefined) && logPosition >= member.log.appendPosition) {
+    stopCatchup(member, follower);
+    member.send(followerMemberId, { type: 'StopCatchup', leadershipTermId, followerMemberId });
+  } else if (follower.hasJoined && !isCatchingUp && !member.peers.get(followerMemberId).isReference) {
+    stopCatchup(member, follower); // it has merged with the live log
+  }
+}
+
+function onCatchupPosition(member: Member, message: CatchupPosition): void {
+  const { catchupEndpoint, followerMemberId: memberId, leadershipTermId, logPosition: position } = message;
+  const follower = member.asLeader.follower(memberId);
+  if (follower === undefined || leadershipTermId !== member.leadershipTermId) {
+    return;
+  }
+  // A follower repeats its request until it receives something.
+  if (follower.catchup?.endpoint !== catchupEndpoint || follower.catchup.position !== position) {
+    follower.catchup = { endpoint: catchupEndpoint, position };
+    member.effects.push({ type: 'startCatchupReplay', memberId, position, catchupEndpoint });
+  }
+}
+
+function stopCatchup({ effects }: Member, follower: Progress): void {
+  if (follower.catchup !== undefined) {
+    follower.catchup = undefined;
+    effects.push({ type: 'stopCatchupReplay', memberId: follower.memberId });
+  }
+}

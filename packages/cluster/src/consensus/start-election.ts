@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A member leaves its term when it loses its leader, its followers or its log. */
+import type { ConflictingSuffix } from './compare-with-leader.ts';
+import type { Member } from './member.ts';
+
+/** Closes the log, ends all work on it, and starts an election. No-op for a member that is ending. */
+export function startElection(member: Member, reason: string, suffix?: ConflictingSuffix): void {
+  const { effects, leadershipTermId, log, module, announcedTransfer } = member;
+  if (module.isEnding || member.electionState === 'INIT') {
+    return;
+  }
+  const isPlanned = announcedTransfer?.message.leadershipTermId === leadershipTermId;
+  effects.push({ type: 'electionStarted', reason, isPlanned });
+  log.close(suffix);
+  module.onElection(log.commitPosition);
+  member.enter('INIT', reason);
+}
+
+/** Like `startElection`, after an error. The member pauses, and a leader lets the others campaign first. */
+export function failElection(member: Member, reason: string): void {
+  const { backoff, nowMs, settings } = member;
+  if (member.electionState === 'CLOSED' && member.hasBeenInStateFor(settings.electionTimeoutMs)) {
+    backoff.forgetFailures();
+  }
+  backoff.onFailure(nowMs);
+  if (member.role.name === 'LEADER') {
+    backoff.onFailureAsLeader(nowMs);
+  }
+  startElection(member, reason);
+}
+
+/** Leaves the current term if `termId` is later. @param event precedes the term in the reason. */
+export function leaveForLaterTerm(member: Member, termId: number, event: string): void {
+  const { leadershipTermId, role, votes } = member;
+  votes.observe(termId);
+  if (termId > (role.name === 'FOLLOWER' ? role.leader.leadershipTermId : leadershipTermId)) {
+    startElection(member, `${event} the later term ${termId}`);
+  }
+}

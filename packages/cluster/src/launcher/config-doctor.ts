@@ -1,0 +1,343 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-cluster config doctor`: finds mistakes in the settings of a node before it starts. It changes nothing. */
+
+import { ChannelUri, cncFilePath, mapCncFile } from '@aeron/codecs/internal';
+import { isAeronError, type Platform, parseSize, readErrorLog, type SocketAddress } from '@aeron/core/internal';
+import {
+  cncFileLength,
+  type DriverConfig,
+  inspectKeys,
+  type KeyInspection,
+  resolveDriverConfig,
+} from '@aeron/driver/internal';
+import { type ConsensusModuleConfig, resolveConsensusModuleConfig } from '../config/consensus-module-config.ts';
+
+type Values = Readonly<Record<string, string | undefined>>;
+
+export async function examineConfig(
+  sources: { readonly properties: Values; readonly environment: Values },
+  platform: Platform,
+): Promise<Finding[]> {
+  try {
+    const config = resolveConsensusModuleConfig(sources, platform);
+    const driver = resolveDriverConfig(sources, platform);
+    const { findings, others } = await checkNetwork(config, platform);
+    return [
+      checkMemberCount(config),
+      ...findings,
+      ...(await checkSecurity({ config, driver }, others, platform)),
+      checkSharedMemory(config, driver, platform.files.usableSpace(driver.aeronDirectoryName)),
+    ];
+  } catch (error) {
+    if (!isAeronError(error)) {
+      throw error;
+    }
+    return [{ level: 'error', check: 'settings', text: error.message }];
+  }
+}
+
+export function formatFinding({ level, check, text }: Finding): string {
+  return `${level.padEnd('warning'.length)} ${check}: ${text}`;
+}
+
+function checkMemberCount({ members: { length }, clusterMemberId, join }: ConsensusModuleConfig): Finding {
+  if (join.length > 0) {
+    return { level: 'ok', check: 'settings', text: `this member joins the cluster at ${join}` };
+  }
+  return length % 2 === 0
+    ? { level: 'warning', check: 'settings', text: `${length} members survive no more failures than ${length - 1}` }
+    : { level: 'ok', check: 'settings', text: `this is member ${clusterMemberId} of ${length}` };
+}
+
+// Checks the endpoints of the members from this machine's point of view. It sends nothing to them.
+
+const PURPOSES = ['ingress', 'consensus', 'log', 'catchup', 'archive'] as const;
+const MAX_PORT = 65_535;
+
+interface Endpoint {
+  readonly isOwn: boolean;
+  readonly purpose: (typeof PURPOSES)[number];
+  readonly memberId: number;
+  readonly host: string;
+  readonly port: number;
+}
+
+type ResolvedEndpoint = Endpoint & SocketAddress;
+
+export interface NetworkFindings {
+  readonly findings: readonly Finding[];
+  /** The consensus endpoints of the other members, as far as they resolve. */
+  readonly others: readonly MemberAddress[];
+}
+
+async function checkNetwork(config: ConsensusModuleConfig, platform: Platform): Promise<NetworkFindings> {
+  const endpoints = endpointsOf(config);
+  const hosts = new Set(endpoints.map(({ host }) => host));
+  const lookups = new Map([...hosts].map((host) => [host, platform.names.lookup(host)]));
+  await waitUntil(platform, () => [...lookups.values()].every(({ state }) => state !== 'pending'));
+  const resolved = endpoints.flatMap((endpoint) => {
+    const addresses = lookups.get(endpoint.host)?.addresses ?? [];
+    const address = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];
+    return address === undefined ? [] : [{ ...endpoint, ...address }];
+  });
+  const local = new Set(platform.datagrams.interfaces().map(({ address }) => address));
+  const isLocal = ({ address }: ResolvedEndpoint): boolean => local.has(address) || isLoopback(address);
+  const names = [...hosts].map((host) => {
+    const isOwn = endpoints.some((each) => each.host === host && each.isOwn);
+    const found = resolved.find((each) => each.host === host);
+    return found === undefined ? unknownName(host, isOwn) : knownName(found, isOwn && !isLocal(found));
+  });
+  const isOneMachine = resolved.length === endpoints.length && resolved.every(isLocal);
+  const ports = checkPortNumbers(resolved);
+  const own = resolved.filter((each) => each.isOwn && isLocal(each));
+  const findings = [
+    ...names,
+    checkLoopback(resolved, isOneMachine),
+    ...(ports.length > 0 ? ports : await checkBinding(own, platform)),
+  ];
+  const others = resolved
+    .filter(({ isOwn, purpose, port }) => !isOwn && purpose === 'consensus' && port > 0 && port <= MAX_PORT)
+    .map(({ memberId, family, address, port }) => ({ memberId, address: { family, address, port } }));
+  return { findings, others };
+}
+
+function endpointsOf({ members, clusterMemberId }: ConsensusModuleConfig): Endpoint[] {
+  return members.flatMap((member) =>
+    PURPOSES.map((purpose) => {
+      const text = member[`${purpose}Endpoint`];
+      const colon = text.lastIndexOf(':');
+      const host = text.slice(0, colon).replace(/^\[|\]$/g, '');
+      return {
+        isOwn: member.id === clusterMemberId,
+        purpose,
+        memberId: member.id,
+        host,
+        port: Number(text.slice(colon + 1)),
+      };
+    }),
+  );
+}
+
+function unknownName(host: string, isOwn: boolean): Finding {
+  const consequence = isOwn ? "This member can't bind its endpoints." : 'The node starts anyway and keeps trying.';
+  return { level: isOwn ? 'error' : 'warning', check: 'names', text: `${host} does not resolve. ${consequence}` };
+}
+
+function knownName({ host, address }: ResolvedEndpoint, isMisplaced: boolean): Finding {
+  if (address === '0.0.0.0' || address === '::') {
+    return {
+      level: 'error',
+      check: 'names',
+      text: `${host} is a wildcard. List an address that the others can send to.`,
+    };
+  }
+  if (isMisplaced) {
+    const text = `${host} is ${address}, which is not an address of this machine. Check aeron.cluster.member.id.`;
+    return { level: 'error', check: 'names', text };
+  }
+  return { level: 'ok', check: 'names', text: `${host} is ${address}` };
+}
+
+function checkLoopback(endpoints: readonly ResolvedEndpoint[], isOneMachine: boolean): Finding {
+  const hosts = [...new Set(endpoints.filter(({ address }) => isLoopback(address)).map(({ host }) => host))].join();
+  if (hosts === '') {
+    return { level: 'ok', check: 'loopback', text: 'no endpoint is on loopback' };
+  }
+  return isOneMachine
+    ? {
+        level: 'warning',
+        check: 'loopback',
+        text: `${hosts} is loopback. Only this machine or container can reach the cluster.`,
+      }
+    : {
+        level: 'error',
+        check: 'loopback',
+        text: `${hosts} is loopback, but other members are elsewhere. Check the list of members and /etc/hosts.`,
+      };
+}
+
+function checkPortNumbers(endpoints: readonly ResolvedEndpoint[]): Finding[] {
+  return endpoints.flatMap((endpoint): Finding[] => {
+    const { address, port, purpose } = endpoint;
+    if (port > MAX_PORT || (port === 0 && purpose !== 'catchup')) {
+      return [{ level: 'error', check: 'ports', text: `${describe(endpoint)} needs a port from 1 to ${MAX_PORT}` }];
+    }
+    const first = endpoints.find((other) => other.address === address && other.port === port) ?? endpoint;
+    return port === 0 || first === endpoint
+      ? []
+      : [{ level: 'error', check: 'ports', text: `${describe(endpoint)} is also ${describe(first)}` }];
+  });
+}
+
+async function checkBinding(endpoints: readonly ResolvedEndpoint[], platform: Platform): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const endpoint of endpoints) {
+    const { address, family, port } = endpoint;
+    const socket = platform.datagrams.open({ bind: { address, family, port } });
+    await waitUntil(platform, () => socket.state !== 'opening');
+    if (socket.error !== undefined) {
+      const text = `${describe(endpoint)} can't be bound: ${socket.error.message}. Does the node run already?`;
+      findings.push({ level: 'error', check: 'ports', text });
+    }
+    socket.close();
+  }
+  return findings.length > 0 || endpoints.length === 0
+    ? findings
+    : [{ level: 'ok', check: 'ports', text: `UDP ports ${endpoints.map(({ port }) => port).join()} are free` }];
+}
+
+function describe({ purpose, memberId, host, port }: Endpoint): string {
+  return `the ${purpose} endpoint of member ${memberId} (${host}:${port})`;
+}
+
+function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}
+
+async function waitUntil({ scheduler }: Platform, condition: () => boolean): Promise<void> {
+  while (!condition()) {
+    await new Promise<void>((resolve) => scheduler.after(1, resolve, true));
+  }
+}
+
+// Checks the keys of a node, and tries a handshake with each other member.
+
+const MEMBER_CHANNELS = [
+  'consensusChannel',
+  'logChannel',
+  'followerCatchupChannel',
+  'replicationChannel',
+  'leaderArchiveControlChannel',
+] as const;
+const LOGGED_MAX = 5;
+const RECENT_MS = 600_000;
+
+export interface MemberAddress {
+  readonly memberId: number;
+  readonly address: SocketAddress;
+}
+
+/** @param others the consensus endpoints of the other members. */
+async function checkSecurity(
+  { config, driver }: { readonly config: ConsensusModuleConfig; readonly driver: DriverConfig },
+  others: readonly MemberAddress[],
+  platform: Platform,
+): Promise<Finding[]> {
+  const logged = loggedProblems(driver, platform);
+  try {
+    const keys = inspectKeys(driver, platform);
+    if (keys === undefined) {
+      return [found('ok', 'this node has no keys: its UDP traffic is neither encrypted nor authenticated'), ...logged];
+    }
+    const answers = await Promise.all(others.map((other) => tryHandshake(keys, other)));
+    return [checkKeys(keys, config), ...checkChannels(config), ...answers, ...logged];
+  } catch (error) {
+    if (!isAeronError(error, 'CONFIGURATION')) {
+      throw error;
+    }
+    return [found('error', error.message)];
+  }
+}
+
+function checkKeys(
+  { fingerprint, role, memberCount, clientCount }: KeyInspection,
+  config: ConsensusModuleConfig,
+): Finding {
+  if (role !== 'member' && config.members.length > 1) {
+    const text = `the peers file does not list the key of this node (${fingerprint}) as a member. The files of the other members must.`;
+    return found('warning', text);
+  }
+  return memberCount < config.members.length && config.members.length > 1
+    ? found('warning', `the peers file has keys for ${memberCount} of ${config.members.length} members`)
+    : found('ok', `this node has the key ${fingerprint}. It trusts members=${memberCount} clients=${clientCount}`);
+}
+
+function checkChannels(config: ConsensusModuleConfig): Finding[] {
+  return MEMBER_CHANNELS.flatMap((name) => {
+    const security = ChannelUri.parse(config[name]).get('security', 'members');
+    return security === 'members'
+      ? []
+      : [found('warning', `${name} has security=${security}. Non-members can use it.`)];
+  });
+}
+
+async function tryHandshake(keys: KeyInspection, { memberId, address }: MemberAddress): Promise<Finding> {
+  const peer = await keys.keyAt(address);
+  return peer === undefined
+    ? found(
+        'warning',
+        `member ${memberId} does not answer a handshake. It does not run, it has no keys, or one of the two peers files ` +
+          'lacks the key of the other member. Run config doctor there.',
+      )
+    : found('ok', `member ${memberId} answers with the key ${peer}, and trusts this node`);
+}
+
+/** A driver can't tell a stranger why it is refused. It writes that to its own error log. */
+function loggedProblems({ aeronDirectoryName }: DriverConfig, platform: Platform): Finding[] {
+  const findings: Finding[] = [];
+  try {
+    const cnc = mapCncFile(platform, cncFilePath(aeronDirectoryName), { access: 'read-only' });
+    readErrorLog(cnc.errorLog, (_count, _firstMs, lastMs, text) => {
+      const ageMs = platform.clock.epochMs() - lastMs;
+      const problem = /\[SECURITY\]: (?:WARN - )?(.*)/.exec(text)?.[1];
+      if (problem !== undefined && ageMs < RECENT_MS) {
+        findings.push(found('warning', `${Math.round(ageMs / 1000)} s ago the driver has logged: ${problem}`));
+      }
+    });
+    cnc.close();
+  } catch (error) {
+    // No driver has run in the directory, or its files can't be read. The other checks do not need them.
+    if (!isAeronError(error)) {
+      throw error;
+    }
+  }
+  return findings.slice(-LOGGED_MAX);
+}
+
+function found(level: Finding['level'], text: string): Finding {
+  return { level, check: 'security', text };
+}
+
+// Estimates the shared memory of a node, and compares it with what is free.
+
+const MIB = 2 ** 20;
+const TERMS_PER_STREAM = 3;
+
+function checkSharedMemory(config: ConsensusModuleConfig, driver: DriverConfig, freeLength: number): Finding {
+  const stream = (channel: string): number => streamLength(channel, driver);
+  const peerCount = config.members.length - 1;
+  const partCount = config.serviceCount + 1;
+  const control =
+    peerCount * stream(config.consensusChannel) +
+    stream(config.controlChannel) +
+    partCount * stream(config.archiveControlChannel);
+  const needed = cncFileLength(driver) + stream(config.logChannel) + 2 * control;
+  // After an election the old log lingers, the member replays its own, and the leader replays to each follower.
+  // Snapshots are read back.
+  const peak = needed + (2 + peerCount) * stream(config.logChannel) + 2 * partCount * stream(config.snapshotChannel);
+  const lengths = { free: freeLength, needed, peak, perClient: 2 * stream(config.ingressChannel) };
+  const sizes = Object.entries(lengths).map(([name, length]) => `${name}=${Math.ceil(length / MIB)}m`);
+  const facts = `${sizes.join(' ')} directory=${driver.aeronDirectoryName}`;
+  if (freeLength >= peak) {
+    return { level: 'ok', check: 'shared memory', text: facts };
+  }
+  const advice = 'Raise shm_size, or shorten the terms in aeron.cluster.log.channel and aeron.ipc.term.buffer.length.';
+  return freeLength < needed
+    ? { level: 'error', check: 'shared memory', text: `too little to run: ${facts}. ${advice}` }
+    : { level: 'warning', check: 'shared memory', text: `elections and snapshots may not fit: ${facts}. ${advice}` };
+}
+
+function streamLength(channel: string, driver: DriverConfig): number {
+  const uri = ChannelUri.parse(channel);
+  const given = parseSize(uri.get('term-length') ?? '');
+  const byDefault = uri.isIpc ? driver.ipcTermBufferLength : driver.publicationTermBufferLength;
+  return TERMS_PER_STREAM * (given ?? byDefault) + driver.filePageSize;
+}
+
+/** One result of `config doctor`. With an error the node can't work. With a warning it may. */
+export interface Finding {
+  readonly level: 'ok' | 'warning' | 'error';
+  readonly check: 'settings' | 'names' | 'loopback' | 'ports' | 'security' | 'shared memory';
+  /** The finding, and what to do about it. */
+  readonly text: string;
+}

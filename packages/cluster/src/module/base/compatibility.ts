@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks that a log, a snapshot or another member uses the same format as this member. */
+import { ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { formatVersion } from '@aeron/codecs/internal';
+import { AgentTerminationError } from '@aeron/core';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { acceptsAppVersion } from '../../config/versions.ts';
+import { enumNames } from '../../protocol/enum-names.ts';
+
+export type EntryFormat = Pick<ConsensusModuleConfig, 'appVersion' | 'appVersionValidator' | 'timeUnit'>;
+
+/** The format as messages encode it. */
+interface FoundFormat {
+  readonly appVersion: number;
+  readonly timeUnit: number;
+}
+
+const timeUnitName = enumNames(ClusterTimeUnit);
+
+/** @returns a description of the difference, or undefined. */
+export function formatDifference(own: EntryFormat, { appVersion, timeUnit }: FoundFormat): string | undefined {
+  if (timeUnit !== ClusterTimeUnit[own.timeUnit]) {
+    return `another time unit (aeron.cluster.clock): found=${timeUnitName(timeUnit) ?? timeUnit} own=${own.timeUnit}`;
+  }
+  if (!acceptsAppVersion(own, appVersion)) {
+    return `an incompatible version of the services (appVersion): found=${formatVersion(appVersion)} own=${formatVersion(own.appVersion)}`;
+  }
+  return undefined;
+}
+
+/** @throws AgentTerminationError if this member would misunderstand the log or a snapshot. */
+export function checkCompatible(own: EntryFormat, found: FoundFormat): void {
+  const difference = formatDifference(own, found);
+  if (difference !== undefined) {
+    throw new AgentTerminationError(`the cluster has ${difference}`);
+  }
+}

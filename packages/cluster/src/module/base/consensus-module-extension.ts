@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The interface of code that runs inside the consensus module, and the calls that it may make. */
+
+import type { AeronArchive } from '@aeron/archive/low-level';
+import type { Aeron, AuthorisationService, Header } from '@aeron/client';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import type { AtomicBuffer } from '@aeron/core';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { ClusterRole, SessionCloseReason } from '../../state/service-log-state.ts';
+
+/**
+ * Takes the place of services. The leader's extension decides what goes into the log, and the extensions of all members
+ * apply what is committed. Its messages begin with an SBE message header whose schema id is not the cluster's (111).
+ * Buffers are valid only during a call.
+ *
+ * No callback may wait. An error ends the member, except in `onIngressMessage` and `onTakeSnapshot`.
+ *
+ * @source aeron-cluster/ConsensusModuleExtension
+ */
+export interface ConsensusModuleExtension {
+  /** The member starts. @param snapshot the messages of `onTakeSnapshot`; undefined without a snapshot. */
+  onStart?(control: ConsensusModuleControl, snapshot: readonly Buffer[] | undefined): void;
+  /**
+   * The leader has received a message. Anybody can send one, so check it, and do not change the replicated state here.
+   * The authenticator does not guard this call: anybody who reaches the ingress channel can send such a message.
+   *
+   * @returns false to get the same message again, as when `append` has no room.
+   */
+  onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean;
+  /** A message of `append` is committed. Called on every member, also on the leader. */
+  onLogMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): void;
+  /** The log opens a session. */
+  onSessionOpened?(clusterSessionId: number): void;
+  /** The log closes a session. */
+  onSessionClosed?(clusterSessionId: number, reason: SessionCloseReason): void;
+  /** A term begins in the log. */
+  onNewLeadershipTerm?(leadershipTermId: number): void;
+  /** This member leads or follows from now on. */
+  onElectionComplete?(role: ClusterRole): void;
+  /** An election begins. Messages that have not reached `onLogMessage` may be lost. */
+  onPrepareForNewLeadership?(): void;
+  /** Writes a snapshot. @returns the state as messages. The log waits until they are stored. */
+  onTakeSnapshot?(): Iterable<Uint8Array>;
+  /** Called in each duty cycle. @returns the work count. */
+  doWork?(nowNs: number): number;
+  /** Called in each duty cycle outside elections. @returns the work count. */
+  consensusWork?(nowNs: number): number;
+  /** Called about every 10 ms. */
+  slowTickWork?(nowNs: number): void;
+  /** The member ends. */
+  close?(): void;
+}
+
+/** The consensus module as its extension sees it. @source aeron-cluster/ConsensusModuleControl */
+export interface ConsensusModuleControl {
+  /** All settings, with the cluster id, the members and the time unit. */
+  readonly config: ConsensusModuleConfig;
+  /** The module's client of the media driver. */
+  readonly aeron: Aeron;
+  /** The extension's own client of this member's archive. The module closes it. */
+  readonly archive: AeronArchive;
+  readonly authorisationService: AuthorisationService;
+  readonly commitPositionCounterId: number;
+  /**
+   * The clock of this member, in the cluster's time unit. Put it into a message before the replicated state depends on
+   * it.
+   */
+  time(): number;
+  /**
+   * Appends a message to the log.
+   *
+   * @returns false if the log has no room now, or this member is not an active leader.
+   * @throws AeronError INVALID_ARGUMENT for a message without a header of another schema.
+   */
+  append(message: Uint8Array): boolean;
+  /**
+   * Sends to a client's `onForeignMessage`.
+   *
+   * @returns false if the client does not take it now, or this member does not lead.
+   * @throws as `append`.
+   */
+  send(clusterSessionId: number, message: Uint8Array): boolean;
+  /**
+   * The principal of an open session; undefined without such a session. Empty if the module has an authenticator
+   * and has loaded the session from a snapshot.
+   */
+  principalOf(clusterSessionId: number): Uint8Array | undefined;
+  /** Closes a session. `onSessionClosed` follows, through the log. */
+  closeSession(clusterSessionId: number): void;
+}
+
+/** Whether a message has an SBE header of another schema than the cluster's. */
+export function isForeignMessage(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const { header, id } = CLUSTER_SCHEMA;
+  return length >= header.length && header.schemaId(buffer, offset) !== id;
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of `ConsensusModule.launch`: the settings, and the options that are code. */
+import {
+  ALLOW_ALL,
+  ALLOW_ALL_AUTHENTICATOR,
+  type Authenticator,
+  type AuthorisationService,
+  DENY_ALL,
+} from '@aeron/client';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
+import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
+import {
+  type ConsensusModuleConfig,
+  type ConsensusModuleSettingsOptions,
+  resolveConsensusModuleConfig,
+} from '../../config/consensus-module-config.ts';
+import { type AppVersionValidator, withAppVersionValidator } from '../../config/versions.ts';
+import { consoleText } from '../../protocol/console-text.ts';
+import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
+
+/** The options that are code, not data. */
+export interface ConsensusModuleDependencies extends ServerDependencies {
+  /**
+   * The module runs in the calling thread as `guest` of its event loop (default), as `owner`, which is faster and
+   * blocks the loop, or as `invoked`: then nothing runs until the application calls `module.invoker.invoke()`.
+   */
+  readonly callingThread?: ThreadUse | 'invoked';
+  /** Decides which clients may connect. Replaces the setting `authenticatorSupplier`. */
+  readonly authenticator?: Authenticator;
+  /** Decides what clients may do. Replaces the setting `authorisationServiceSupplier`. */
+  readonly authorisationService?: AuthorisationService;
+  /** Runs inside the module in place of services. Replaces the setting `extensionModule`. */
+  readonly extension?: ConsensusModuleExtension;
+  /** Decides which other versions of the application are accepted. Replaces the setting `appVersionValidatorModule`. */
+  readonly appVersionValidator?: AppVersionValidator;
+}
+
+/** All options of a consensus module. */
+export type ConsensusModuleOptions = ConsensusModuleSettingsOptions & ConsensusModuleDependencies;
+
+/** The resolved options. */
+export interface ConsensusModulePlan {
+  readonly config: ConsensusModuleConfig;
+  readonly platform: Platform;
+  readonly onError: ErrorHandler;
+  readonly notice: (text: string) => void;
+  readonly callingThread: ThreadUse | 'invoked';
+  readonly authenticator: Authenticator;
+  readonly authorisationService: AuthorisationService;
+  readonly extension: ConsensusModuleExtension | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+const { BackupQuery, HeartbeatRequest, StandbySnapshot } = CLUSTER_SCHEMA.messages;
+const BACKUP_ACTIONS: readonly number[] = [BackupQuery, HeartbeatRequest, StandbySnapshot].map(
+  ({ templateId }) => templateId,
+);
+/** @source aeron-cluster/AllowBackupAndStandbyAuthorisationService */
+const ALLOW_BACKUP_AND_STANDBY: AuthorisationService = {
+  isAuthorised: (protocolId, actionId) => protocolId === CLUSTER_SCHEMA.id && BACKUP_ACTIONS.includes(actionId),
+};
+
+const AUTHENTICATORS: ReadonlyMap<string, Authenticator> = new Map([
+  ['io.aeron.security.DefaultAuthenticatorSupplier', ALLOW_ALL_AUTHENTICATOR],
+]);
+const AUTHORISATION_SERVICES: ReadonlyMap<string, AuthorisationService> = new Map([
+  ['ALLOW_BACKUP_AND_STANDBY', ALLOW_BACKUP_AND_STANDBY],
+  ['ALLOW_ALL', ALLOW_ALL],
+  ['DENY_ALL', DENY_ALL],
+]);
+
+/** @throws ConfigurationError, which names all invalid settings. */
+export async function planConsensusModule(options: ConsensusModuleOptions): Promise<ConsensusModulePlan> {
+  const {
+    errorHandler,
+    notice = (text) => console.error(text),
+    callingThread = 'guest',
+    authenticator,
+    authorisationService,
+    extension,
+    appVersionValidator,
+    properties = {},
+    signal,
+    platform = nodePlatform(),
+    environment = platform.host.environment,
+    ...settings
+  } = options;
+  const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
+  const { authenticatorSupplier, authorisationServiceSupplier } = config;
+  return {
+    config: await withAppVersionValidator(config, appVersionValidator),
+    platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
+    notice,
+    callingThread,
+    signal,
+    extension: await resolveExtension(config, extension),
+    onError: errorHandler ?? ((error) => notice(`consensus module: ${consoleText(error)}`)),
+    authenticator:
+      authenticator ??
+      AUTHENTICATORS.get(authenticatorSupplier) ??
+      (await createConfigured('aeron.cluster.authenticator.supplier', authenticatorSupplier, 'createAuthenticator')),
+    authorisationService:
+      authorisationService ??
+      AUTHORISATION_SERVICES.get(authorisationServiceSupplier) ??
+      (await createConfigured(
+        'aeron.cluster.authorisation.service.supplier',
+        authorisationServiceSupplier,
+        'createAuthorisationService',
+      )),
+  };
+}
+
+async function resolveExtension(
+  { extensionModule, serviceCount }: ConsensusModuleConfig,
+  given: ConsensusModuleExtension | undefined,
+): Promise<ConsensusModuleExtension | undefined> {
+  const hasExtension = given !== undefined || extensionModule !== undefined;
+  if (hasExtension !== (serviceCount === 0)) {
+    throw new ConfigurationError(
+      `a member has either services or an extension: aeron.cluster.service.count=${serviceCount} hasExtension=${hasExtension}`,
+    );
+  }
+  return given !== undefined || extensionModule === undefined
+    ? given
+    : createConfigured('aeron.cluster.consensus.module.extension', extensionModule, 'createExtension');
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The counter by which operators request an action from the leader. Tools set it with a compare-and-set, so there is
+ * one request at a time.
+ *
+ * @source aeron-cluster/ClusterControl
+ */
+import type { Counter } from '@aeron/client';
+import type { ControlAction } from '../../consensus/inputs.ts';
+
+const INACTIVE = 0;
+const NEUTRAL = 1;
+
+const ACTIONS: Readonly<Record<ControlAction, number>> = {
+  SUSPEND: 2,
+  RESUME: 3,
+  SNAPSHOT: 4,
+  SHUTDOWN: 5,
+  ABORT: 6,
+  STANDBY_SNAPSHOT: 7,
+};
+
+/** All values of the counter. */
+export const CLUSTER_TOGGLE = { INACTIVE, NEUTRAL, ...ACTIONS };
+
+const NAMES: ReadonlyMap<number, ControlAction> = new Map(
+  Object.entries(ACTIONS).map(([name, value]) => [value, name as ControlAction]),
+);
+
+export class ControlToggle {
+  readonly #counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>;
+
+  #isHeld = false;
+
+  constructor(counter: Pick<Counter, 'get' | 'set' | 'compareAndSet'>) {
+    this.#counter = counter;
+  }
+
+  /** The requested action. It stays until `reset`. */
+  get requested(): ControlAction | undefined {
+    return this.#isHeld ? undefined : NAMES.get(this.#counter.get());
+  }
+
+  /** Accepts the next request: the member has begun to lead, or the last request is done. */
+  reset(): void {
+    if (!this.#isHeld) {
+      this.#counter.set(NEUTRAL);
+    }
+  }
+
+  /** A request for a snapshot stays in the counter until `release`, so that tools see when the snapshot really ends. */
+  hold(): void {
+    this.#isHeld = this.#counter.get() === ACTIONS.SNAPSHOT;
+  }
+
+  release(): void {
+    if (this.#isHeld) {
+      this.#isHeld = false;
+      this.reset();
+    }
+  }
+
+  /** Refuses requests, because the member does not lead. */
+  deactivate(): void {
+    this.#isHeld = false;
+    this.#counter.set(INACTIVE);
+  }
+
+  /** Asks as a tool would. @returns false if the member does not lead, or is busy with another request. */
+  tryRequest(action: ControlAction): boolean {
+    return this.#counter.compareAndSet(NEUTRAL, ACTIONS[action]);
+  }
+}

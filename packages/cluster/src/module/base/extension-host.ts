@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs an extension, and stands in for the services towards the consensus rules.
+ *
+ * The extension sees the committed log. A follower passes on what it reads anyway. A leader does not read its log, so
+ * there the host subscribes to it.
+ */
+
+import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
+import {
+  type Aeron,
+  ControlledAction,
+  type FragmentHandler,
+  type Header,
+  type Image,
+  ImageFragmentAssembler,
+  type Subscription,
+} from '@aeron/client';
+import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import {
+  AgentTerminationError,
+  type AtomicBuffer,
+  assert,
+  type ErrorHandler,
+  type Platform,
+  settledPromise,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Effect } from '../../consensus/effects.ts';
+import type { Input } from '../../consensus/inputs.ts';
+import { enumNames } from '../../protocol/enum-names.ts';
+import type { ConsensusModuleControl, ConsensusModuleExtension } from './consensus-module-extension.ts';
+import { isForeignMessage } from './consensus-module-extension.ts';
+import type { ServiceLog } from './service-link.ts';
+
+const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
+const closeReasonName = enumNames(CloseReason);
+
+interface ExtensionHostDependencies {
+  readonly aeron: Aeron;
+  readonly config: ConsensusModuleConfig;
+  readonly platform: Platform;
+  readonly onError: ErrorHandler;
+}
+
+export class ExtensionHost {
+  /** Takes each fragment of the committed log once. */
+  readonly onLogFragment: FragmentHandler;
+  /** The snapshot that the member has loaded for `start`. */
+  loadedSnapshot: readonly Buffer[] | undefined;
+  readonly #extension: ConsensusModuleExtension;
+  readonly #dependencies: ExtensionHostDependencies;
+  #subscription: PendingResource<Subscription> | undefined;
+  #ownLog: Image | undefined;
+  #archive: AeronArchive | undefined;
+  /** The position at which a snapshot or the termination waits for the services. */
+  #ackPosition: number | undefined;
+
+  constructor(extension: ConsensusModuleExtension, dependencies: ExtensionHostDependencies) {
+    this.#extension = extension;
+    this.#dependencies = dependencies;
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, number>(CLUSTER_SCHEMA, {
+      SessionOpenEvent: ({ clusterSessionId }) => extension.onSessionOpened?.(clusterSessionId),
+      SessionCloseEvent: ({ clusterSessionId, closeReason }) =>
+        extension.onSessionClosed?.(clusterSessionId, closeReasonName(closeReason) ?? 'SERVICE_ACTION'),
+      NewLeadershipTermEvent: ({ leadershipTermId }) => extension.onNewLeadershipTerm?.(leadershipTermId),
+      ClusterActionRequest: ({ action, flags }, position) => {
+        if (action === ClusterAction.SNAPSHOT && flags === 0) {
+          this.#ackPosition = position;
+        }
+      },
+    });
+    this.onLogFragment = new ImageFragmentAssembler((buffer, offset, length, header) => {
+      try {
+        if (isForeignMessage(buffer, offset, length)) {
+          extension.onLogMessage(buffer, offset, length, header);
+        } else {
+          router.route(buffer, offset, length, header.position);
+        }
+      } catch (error) {
+        throw failure(error);
+      }
+    }).onFragment;
+  }
+
+  /**
+   * Opens the extension's session, on the response stream that a service would have.
+   *
+   * @param own the module's session.
+   */
+  *connectArchive(own: ArchiveSession): Task<void> {
+    const { aeron, config, onError, platform } = this.#dependencies;
+    const { clientName, controlResponseStreamId } = own.config.settings;
+    const connecting = AeronArchive.connect({
+      aeron,
+      platform,
+      errorHandler: onError,
+      controlRequestChannel: config.archiveControlChannel,
+      controlRequestStreamId: config.archiveControlStreamId,
+      controlResponseChannel: config.archiveControlChannel,
+      controlResponseStreamId: controlResponseStreamId + 1,
+      clientName: `${clientName} extension`,
+    });
+    this.#archive = yield* settledPromise('CONNECT_EXTENSION', connecting);
+  }
+
+  start(control: Omit<ConsensusModuleControl, 'archive'>): void {
+    assert(this.#archive !== undefined, 'the extension has no archive client');
+    this.#extension.onStart?.({ ...control, archive: this.#archive }, this.loadedSnapshot);
+    this.loadedSnapshot = undefined;
+  }
+
+  *join({ role, channel, streamId, sessionId, position }: ServiceLog): Task<void> {
+    if (role === 'LEADER') {
+      const { aeron, platform } = this.#dependencies;
+      const pending = addSubscription(aeron, channel, streamId, NO_HANDLERS);
+      this.#subscription = pending;
+      const image = yield* until('JOIN_EXTENSION', () =>
+        pending.poll(platform.clock.nanoTime())?.imageBySessionId(sessionId),
+      );
+      assert(
+        image.joinPosition === position,
+        `the log has advanced: joinPosition=${image.joinPosition} expected=${position}`,
+      );
+      this.#ownLog = image;
+    }
+  }
+
+  /** Call it before the effect is carried out. */
+  onEffect(effect: Effect): void {
+    if (effect.type === 'electionCompleted') {
+      this.#extension.onElectionComplete?.(effect.role);
+    } else if (effect.type === 'terminateServices') {
+      this.#ackPosition = effect.logPosition;
+    } else if (effect.type === 'closeLog') {
+      while (this.#readOwnLog(effect.commitPosition) > 0) {
+        // The next log begins at the commit position.
+      }
+      const position = this.#ownLog?.position ?? effect.commitPosition;
+      assert(
+        position === effect.commitPosition,
+        `the extension has lost the log: position=${position} commitPosition=${effect.commitPosition}`,
+      );
+      this.#subscription?.cancel();
+      this.#subscription = undefined;
+      this.#ownLog = undefined;
+      this.#extension.onPrepareForNewLeadership?.();
+    }
+  }
+
+  /** An error concerns only this message: a client must not be able to end the leader. */
+  onIngressMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    try {
+      return this.#extension.onIngressMessage(buffer, offset, length, header) === false
+        ? ControlledAction.ABORT
+        : ControlledAction.CONTINUE;
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+      return ControlledAction.CONTINUE;
+    }
+  }
+
+  /** One duty cycle. @returns the work count. */
+  work(nowNs: number, view: ConsensusView, submit: (input: Input) => void): number {
+    const fragments = this.#readOwnLog(view.commitPosition);
+    const logPosition = this.#ackPosition;
+    if (logPosition !== undefined && (this.#ownLog?.position ?? view.commitPosition) >= logPosition) {
+      this.#ackPosition = undefined;
+      submit({ type: 'servicesAcknowledged', logPosition, snapshotRecordingIds: [] });
+    }
+    try {
+      const consensusCount = view.electionState === 'CLOSED' ? this.#extension.consensusWork?.(nowNs) : 0;
+      return fragments + (consensusCount ?? 0) + (this.#extension.doWork?.(nowNs) ?? 0);
+    } catch (error) {
+      throw failure(error);
+    }
+  }
+
+  slowWork(nowNs: number): void {
+    try {
+      this.#extension.slowTickWork?.(nowNs);
+    } catch (error) {
+      throw failure(error);
+    }
+  }
+
+  takeSnapshot(): Iterable<Uint8Array> {
+    return this.#extension.onTakeSnapshot?.() ?? [];
+  }
+
+  close(): void {
+    try {
+      this.#extension.close?.();
+    } finally {
+      this.#archive?.close().catch(this.#dependencies.onError);
+    }
+  }
+
+  #readOwnLog(commitPosition: number): number {
+    return (
+      this.#ownLog?.boundedPoll(this.onLogFragment, commitPosition, this.#dependencies.config.logFragmentLimit) ?? 0
+    );
+  }
+}
+
+/** The state of the extension may differ from that on other members now. */
+function failure(cause: unknown): AgentTerminationError {
+  return new AgentTerminationError(`the extension has failed: ${toError(cause).message}`, { cause });
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Appends entries to the leader's log. Each method returns the entry's end position. It returns undefined on back
+ * pressure, and the caller tries again later.
+ *
+ * @source aeron-cluster/LogPublisher
+ */
+
+import { ADMIN_ACTION, BufferClaim, type ExclusivePublication, MAX_POSITION_EXCEEDED } from '@aeron/client';
+import {
+  ClusterAction,
+  ClusterActionRequestFlyweight,
+  ClusterTimeUnit,
+  NewLeadershipTermEventFlyweight,
+  SessionMessageHeaderFlyweight,
+  TimerEventFlyweight,
+} from '@aeron/codecs/cluster';
+import { AeronError, AtomicBuffer } from '@aeron/core';
+import type { ClusterActionName } from '../../consensus/inputs.ts';
+import { type ClusterMessageFields, MessageWriter } from '../../protocol/message-writer.ts';
+import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
+
+const ATTEMPTS = 3;
+
+export interface NewTermEntry {
+  readonly leadershipTermId: number;
+  readonly termBaseLogPosition: number;
+  readonly leaderMemberId: number;
+  readonly timestamp: number;
+  readonly appVersion: number;
+  readonly timeUnit: keyof typeof ClusterTimeUnit;
+}
+
+export class LogPublisher {
+  /** Undefined while the member does not lead. */
+  publication: ExclusivePublication | undefined;
+  /** End of the last entry that was appended. */
+  endPosition = 0;
+  readonly #claim = new BufferClaim();
+  readonly #writer = new MessageWriter();
+  readonly #header = new SessionMessageHeaderFlyweight();
+  readonly #headerBuffer = AtomicBuffer.allocate(SESSION_HEADER_LENGTH);
+
+  /** Appends a message from a client or a service. The payload is copied. */
+  appendMessage(
+    ids: { readonly leadershipTermId: number; readonly clusterSessionId: number | bigint; readonly timestamp: number },
+    payload: AtomicBuffer,
+    offset: number,
+    length: number,
+  ): number | undefined {
+    const { publication } = this;
+    if (publication === undefined) {
+      return undefined;
+    }
+    const header = this.#header.wrapAndApplyHeader(this.#headerBuffer, 0);
+    header.leadershipTermId = ids.leadershipTermId;
+    header.clusterSessionId = ids.clusterSessionId;
+    header.timestamp = ids.timestamp;
+    let result = ADMIN_ACTION;
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+      result = publication.offer(this.#headerBuffer, 0, SESSION_HEADER_LENGTH, payload, offset, length);
+    }
+    return this.#onResult(result);
+  }
+
+  appendSessionOpen(fields: ClusterMessageFields<'SessionOpenEvent'>): number | undefined {
+    return this.#offer(this.#writer.encode('SessionOpenEvent', fields));
+  }
+
+  appendSessionClose(fields: ClusterMessageFields<'SessionCloseEvent'>): number | undefined {
+    return this.#offer(this.#writer.encode('SessionCloseEvent', fields));
+  }
+
+  /** Appends an entry of an extension. */
+  appendBytes(bytes: Uint8Array): number | undefined {
+    return this.#offer(bytes.length, bytes);
+  }
+
+  appendTimer(fields: ClusterMessageFields<'TimerEvent'>): number | undefined {
+    const position = this.#tryClaim(TimerEventFlyweight.computeLength());
+    if (position !== undefined) {
+      new TimerEventFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset).set(fields);
+      this.#claim.commit();
+    }
+    return position;
+  }
+
+  appendAction(fields: {
+    readonly leadershipTermId: number;
+    readonly timestamp: number;
+    readonly action: ClusterActionName;
+    readonly flags: number;
+  }): number | undefined {
+    const logPosition = this.#tryClaim(ClusterActionRequestFlyweight.computeLength());
+    if (logPosition !== undefined) {
+      const message = new ClusterActionRequestFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset);
+      message.set({ ...fields, logPosition, action: ClusterAction[fields.action] });
+      this.#claim.commit();
+    }
+    return logPosition;
+  }
+
+  appendNewTerm(fields: NewTermEntry): number | undefined {
+    const logPosition = this.#tryClaim(NewLeadershipTermEventFlyweight.computeLength());
+    if (logPosition !== undefined && this.publication !== undefined) {
+      const message = new NewLeadershipTermEventFlyweight().wrapAndApplyHeader(this.#claim.buffer, this.#claim.offset);
+      const logSessionId = this.publication.sessionId;
+      message.set({ ...fields, logPosition, logSessionId, timeUnit: ClusterTimeUnit[fields.timeUnit] });
+      this.#claim.commit();
+    }
+    return logPosition;
+  }
+
+  /** Claims space first, because these entries contain their own end position. */
+  #tryClaim(length: number): number | undefined {
+    let result = ADMIN_ACTION;
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+      result = this.publication?.tryClaim(length, this.#claim) ?? 0;
+    }
+    return this.#onResult(result);
+  }
+
+  #offer(length: number, bytes: AtomicBuffer | Uint8Array = this.#writer.buffer): number | undefined {
+    let result = ADMIN_ACTION;
+    for (let attempt = 0; result === ADMIN_ACTION && attempt < ATTEMPTS; attempt++) {
+      result = this.publication?.offer(bytes, 0, length) ?? 0;
+    }
+    return this.#onResult(result);
+  }
+
+  /** A closed publication counts as back pressure. The log watch notices it, and ends the leadership. */
+  #onResult(result: number): number | undefined {
+    if (result === MAX_POSITION_EXCEEDED) {
+      throwUnusable();
+    }
+    if (result <= 0) {
+      return undefined;
+    }
+    this.endPosition = result;
+    return result;
+  }
+}
+
+/** @cold */
+function throwUnusable(): never {
+  throw new AeronError(
+    'MAX_POSITION_EXCEEDED',
+    'the log has reached its last position: take a snapshot, stop all members, and begin a new log from it',
+  );
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The dependencies that the parts of the consensus module share. They are created once, when the module starts. */
+
+import type { Aeron } from '@aeron/client';
+import type { ErrorHandler } from '@aeron/core';
+import type { Platform } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { MemberFiles } from '../../files/member-files.ts';
+import type { RecordingLog } from '../../files/recording-log.ts';
+import type { ClusterClock } from '../../state/cluster-clock.ts';
+import type { ModuleCounters } from '../../status/component-counters.ts';
+import type { Readiness } from '../../status/readiness.ts';
+import type { ExtensionHost } from './extension-host.ts';
+import type { ClusterEvents } from './member-events.ts';
+import type { Roster } from './roster.ts';
+
+export interface ModuleDependencies {
+  readonly config: ConsensusModuleConfig;
+  readonly platform: Platform;
+  /** Invoked by the agent. */
+  readonly aeron: Aeron;
+  readonly clusterClock: ClusterClock;
+  readonly recordingLog: RecordingLog;
+  readonly memberFiles: MemberFiles;
+  readonly roster: Roster;
+  readonly counters: ModuleCounters;
+  readonly readiness: Readiness;
+  readonly events: ClusterEvents;
+  /** Set if and only if there are no services. */
+  readonly extension?: ExtensionHost | undefined;
+  /** Receives errors that have no caller, and errors that operators must see. */
+  readonly onError: ErrorHandler;
+  /** Receives notices for the operator. */
+  readonly notice: (text: string) => void;
+}

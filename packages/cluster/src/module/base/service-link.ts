@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The two streams between the consensus module and the services of its member.
+ *
+ * @source aeron-cluster/ServiceProxy, aeron-cluster/ConsensusModuleAdapter
+ */
+
+import {
+  type Aeron,
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type ExclusivePublication,
+  type Subscription,
+} from '@aeron/client';
+import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
+import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
+import type { AtomicBuffer, Duty } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { Role } from '../../consensus/states.ts';
+import { copyOf } from '../../protocol/copy-of.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
+import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
+import { isReaderId } from '../../state/session-owner.ts';
+
+const FRAGMENT_LIMIT = 25;
+/**
+ * It fits a message at the shortest term length. Readers leave about as much of the stream free, because a standby must
+ * be able to join the log of the next leader.
+ */
+const PIECE_LENGTH = 4096;
+
+export type ServiceRequestHandlers = Pick<
+  SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
+  | 'CloseSession'
+  | 'ScheduleTimer'
+  | 'CancelTimer'
+  | 'ServiceAck'
+  | 'ServiceDigest'
+  | 'ScheduleTimerAt'
+  | 'ServicePosition'
+  | 'SnapshotProgress'
+  | 'ClusterMembersQuery'
+> & {
+  /** A service sends a message to the cluster. */
+  readonly onServiceMessage: (serviceId: number, buffer: AtomicBuffer, offset: number, length: number) => void;
+};
+
+/** Tools use the streams of the services. */
+export type ToolRequestHandlers = Pick<
+  SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
+  'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'
+>;
+
+export class ServiceLink {
+  /** A service has given up a reader of this standby. */
+  onCloseReader: ((clusterSessionId: number) => void) | undefined;
+  readonly #publication: ExclusivePublication;
+  readonly #subscription: Subscription;
+  readonly #writer = new MessageWriter();
+  #assembler: ControlledFragmentAssembler | undefined;
+  /** Messages that the services must get, in order. */
+  readonly #unsent: (() => boolean)[] = [];
+  readonly #queryServiceIds = new Set<number>();
+  readonly #readerServiceIds = new Set<number>();
+
+  private constructor(publication: ExclusivePublication, subscription: Subscription) {
+    this.#publication = publication;
+    this.#subscription = subscription;
+  }
+
+  static async open(
+    aeron: Aeron,
+    config: Pick<ConsensusModuleConfig, 'controlChannel' | 'serviceStreamId' | 'consensusModuleStreamId'>,
+  ): Promise<ServiceLink> {
+    const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
+    const [publication, subscription] = await Promise.all([
+      aeron.addExclusivePublication(controlChannel, serviceStreamId),
+      aeron.addSubscription(controlChannel, consensusModuleStreamId),
+    ]);
+    return new ServiceLink(publication, subscription);
+  }
+
+  /** The handlers of the requests. Set them once, before the first `poll`. */
+  set handlers({ onServiceMessage, ...handlers }: ServiceRequestHandlers & ToolRequestHandlers) {
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, { readonly end: number }, ControlledAction>(
+      CLUSTER_SCHEMA,
+      {
+        ...asControlled({
+          ...handlers,
+          AcceptQueries: ({ serviceId, servesReaders }) => {
+            this.#queryServiceIds.add(serviceId);
+            if (servesReaders) {
+              this.#readerServiceIds.add(serviceId);
+            }
+          },
+          CloseSession: (request) =>
+            isReaderId(request.clusterSessionId)
+              ? this.onCloseReader?.(request.clusterSessionId)
+              : handlers.CloseSession?.(request),
+        }),
+        SessionMessageHeader: (header, { end }) => {
+          // The lower half of the session id: services write their id as an int64.
+          const serviceId = header.clusterSessionId;
+          const start = header.messageStart + SESSION_HEADER_LENGTH;
+          onServiceMessage(serviceId, header.buffer, start, end - start);
+          return ControlledAction.CONTINUE;
+        },
+        ServiceAck: (ack) => {
+          handlers.ServiceAck?.(ack);
+          return ControlledAction.BREAK; // the module acts on it before it reads further
+        },
+      },
+    );
+    this.#assembler = new ControlledFragmentAssembler(
+      (buffer, offset, length) =>
+        router.route(buffer, offset, length, { end: offset + length }) ?? ControlledAction.CONTINUE,
+    );
+  }
+
+  /** The longest message to the services, in bytes. */
+  get maxMessageLength(): number {
+    return this.#publication.maxMessageLength;
+  }
+
+  /** Whether all services have `onQuery`. The module can't tell for which of them a query is meant. */
+  acceptsQueries(serviceCount: number): boolean {
+    return serviceCount > 0 && this.#queryServiceIds.size === serviceCount;
+  }
+
+  /** Posted messages go first. @returns false if the services do not take the query now. */
+  sendQuery(query: SessionQueryFields): boolean {
+    return this.#unsent.length === 0 && this.send('SessionQuery', query);
+  }
+
+  /** As `acceptsQueries`, for `onStandbyQuery`. */
+  acceptsReaders(serviceCount: number): boolean {
+    return serviceCount > 0 && this.#readerServiceIds.size === serviceCount;
+  }
+
+  /** Like `send`, but posted messages go first, and some room stays free. */
+  sendForReader<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
+    return this.#hasRoomForReader && this.send(name, fields);
+  }
+
+  get #hasRoomForReader(): boolean {
+    return this.isFlushed && this.#publication.availableWindow >= 2 * PIECE_LENGTH;
+  }
+
+  /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in pieces. */
+  sendReaderQuery(clusterSessionId: number, timeMs: number, payload: Uint8Array): boolean {
+    if (payload.length <= PIECE_LENGTH) {
+      return this.sendForReader('ReaderQuery', { clusterSessionId, timeMs, isLast: true, payload });
+    }
+    if (!this.#hasRoomForReader) {
+      return false;
+    }
+    for (let start = 0; start < payload.length; start += PIECE_LENGTH) {
+      const piece = copyOf(payload, start, PIECE_LENGTH);
+      const isLast = start + PIECE_LENGTH >= payload.length;
+      this.post('ReaderQuery', { clusterSessionId, timeMs, isLast, payload: piece });
+    }
+    return true;
+  }
+
+  /** Whether all posted messages were sent. */
+  get isFlushed(): boolean {
+    return this.#unsent.length === 0;
+  }
+
+  /** Makes the requests of the services wake the duty that polls. */
+  wakes(duty: Duty): void {
+    this.#subscription.wakeSource.wakes(duty);
+  }
+
+  /** Sends what waits, and reads requests. @returns the number of fragments read. */
+  poll(): number {
+    while (this.#unsent[0]?.() === true) {
+      this.#unsent.shift();
+    }
+    return this.#assembler === undefined
+      ? 0
+      : this.#subscription.controlledPoll(this.#assembler.onFragment, FRAGMENT_LIMIT);
+  }
+
+  /** Sends the message now, or as soon as the services take it. */
+  post<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): void {
+    this.#unsent.push(() => this.send(name, fields));
+  }
+
+  /** @returns false if the services do not take the message now. */
+  send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
+    return this.#writer.send(this.#publication, name, fields);
+  }
+}
+
+/** Wraps the handlers so that the poll continues after each of them. */
+function asControlled(
+  handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, void>,
+): SbeHandlers<typeof CLUSTER_SCHEMA.messages, unknown, ControlledAction> {
+  return Object.fromEntries(
+    Object.entries(handlers).map(([name, handle]) => [
+      name,
+      (message: never) => {
+        (handle as (message: never) => void)(message);
+        return ControlledAction.CONTINUE;
+      },
+    ]),
+  );
+}
+
+/** The log as the consensus module describes it to its services. */
+export interface ServiceLog {
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  /** The position at which the services begin. They have applied everything before it. */
+  readonly position: number;
+  readonly maxPosition: number;
+  readonly isStartup: boolean;
+  readonly role: Role;
+}

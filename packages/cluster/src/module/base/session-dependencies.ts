@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The dependencies of the parts that serve clients. */
+
+import type { Authenticator, AuthorisationService } from '@aeron/client';
+import type { PeerWarner } from '@aeron/client/internal';
+import { type LedgerBounds, shareOf } from '@aeron/codecs/internal';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import type { LogPublisher } from './log-publisher.ts';
+import type { ModuleDependencies } from './module-dependencies.ts';
+
+export interface SessionDependencies extends ModuleDependencies {
+  readonly view: ConsensusView;
+  readonly state: ReplicatedState;
+  readonly publisher: LogPublisher;
+  readonly authenticator: Authenticator;
+  readonly authorisationService: AuthorisationService;
+}
+
+/** The same, for the parts that read what clients send. */
+export interface ClientDependencies extends SessionDependencies {
+  readonly warn: PeerWarner;
+}
+
+/** The same, for the parts that open and close sessions. A standby gives them stand-ins for its readers. */
+export interface HostDependencies extends Omit<ClientDependencies, 'publisher' | 'state' | 'view'> {
+  readonly view: Pick<ConsensusView, 'commitPosition' | 'isAppending' | 'leaderMemberId' | 'leadershipTermId' | 'role'>;
+  readonly state: Pick<ReplicatedState, 'sessions'>;
+  readonly publisher: Pick<LogPublisher, 'appendSessionClose' | 'appendSessionOpen'>;
+  readonly isForReaders?: boolean;
+}
+
+type SessionEventFields = ClusterMessageFields<'SessionEvent'>;
+
+/** Builds a SessionEvent, with the fields that all of them share. */
+export function sessionEvent(
+  { config, view }: Pick<HostDependencies, 'config' | 'view'>,
+  fields: Pick<SessionEventFields, 'clusterSessionId' | 'correlationId' | 'code' | 'detail'>,
+): SessionEventFields {
+  return {
+    ...fields,
+    leadershipTermId: view.leadershipTermId,
+    leaderMemberId: view.leaderMemberId,
+    version: CLUSTER_PROTOCOL_VERSION,
+    leaderHeartbeatTimeoutNs: config.leaderHeartbeatTimeoutNs,
+  };
+}
+
+/** A cluster with few sessions still has to turn away or replace many clients. */
+const MIN_PLANNED_SESSIONS = 100;
+
+/**
+ * How many images one peer may have, and how many connect requests it may send at once. That is two for each session, because
+ * a client that has gone stays for some seconds beside its successor.
+ */
+export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
+  return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);
+}
+
+/** The sessions of one peer. Each costs the leader time, so only a setting for the peer raises them above a hundred. */
+export function sessionShare({ peerMaxSessions, maxConcurrentSessions }: SessionDependencies['config']): LedgerBounds {
+  return shareOf(Math.min(maxConcurrentSessions, MIN_PLANNED_SESSIONS), peerMaxSessions);
+}

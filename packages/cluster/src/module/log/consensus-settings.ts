@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusSettings } from '../../consensus/member-setup.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { LogFormat } from './log-channels.ts';
+
+const MAX_LIVE_LOG_WINDOW = 32 * 1024 * 1024;
+/**
+ * A follower copies a missed term from the leader's archive, and connecting to that takes several round trips.
+ * If a short heartbeat timeout limited this time, a follower on a slow network would never rejoin.
+ */
+const MIN_LOG_COPY_TIMEOUT_MS = 10_000;
+
+/** Selects the settings that the consensus rules need. */
+export function consensusSettings(
+  { config, roster }: Pick<ModuleDependencies, 'config' | 'roster'>,
+  { termBufferLength }: LogFormat,
+  random: () => number,
+): ConsensusSettings {
+  return {
+    memberId: config.clusterMemberId,
+    memberIds: roster.repairIds,
+    appointedLeaderId: config.appointedLeaderId,
+    startupCanvassTimeoutMs: config.startupCanvassTimeoutNs / NS_PER_MS,
+    restartCanvassTimeoutMs: config.restartCanvassTimeoutNs / NS_PER_MS,
+    electionTimeoutMs: config.electionTimeoutNs / NS_PER_MS,
+    electionStatusIntervalMs: config.electionStatusIntervalNs / NS_PER_MS,
+    leaderHeartbeatTimeoutMs: config.leaderHeartbeatTimeoutNs / NS_PER_MS,
+    shortestLeaderTimeoutMs: config.shortestLeaderTimeoutNs / NS_PER_MS,
+    leaderHeartbeatIntervalMs: config.leaderHeartbeatIntervalNs / NS_PER_MS,
+    terminationTimeoutMs: config.terminationTimeoutNs / NS_PER_MS,
+    logCopyTimeoutMs: Math.max(config.leaderHeartbeatTimeoutNs / NS_PER_MS, MIN_LOG_COPY_TIMEOUT_MS),
+    serviceJoinTimeoutMs: config.serviceJoinTimeoutNs / NS_PER_MS,
+    liveLogWindow: Math.min(termBufferLength / 4, MAX_LIVE_LOG_WINDOW),
+    random,
+  };
+}

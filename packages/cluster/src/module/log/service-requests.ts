@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Handles the requests of this member's services. All members get the same requests, because the services apply the
+ * same log.
+ */
+
+import { AtomicBuffer } from '@aeron/core';
+import { AeronError } from '@aeron/core/internal';
+import { type ClusterMember, formatClusterMembers } from '../../config/cluster-members.ts';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { MemberMessage } from '../../consensus/messages.ts';
+import type { DigestExchange } from '../../divergence/digest-exchange.ts';
+import type { PendingServiceMessage } from '../../state/pending-service-messages.ts';
+import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { logEvent } from '../base/member-events.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { ServiceAcks } from '../base/service-acks.ts';
+import type { ServiceLink, ServiceRequestHandlers } from '../base/service-link.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+
+export interface ServiceRequestTargets extends Pick<ModuleDependencies, 'config' | 'events' | 'platform' | 'roster'> {
+  readonly state: ReplicatedState;
+  readonly serviceLink: ServiceLink;
+  readonly serviceAcks: ServiceAcks;
+  readonly digests: DigestExchange;
+  readonly progresses: MemberProgresses;
+  /** Undefined until the member takes part in elections. */
+  readonly view: () => ConsensusView | undefined;
+}
+
+export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceRequestHandlers {
+  const { state, serviceAcks } = targets;
+  return {
+    CloseSession: ({ clusterSessionId }) => void state.sessions.close(clusterSessionId, 'SERVICE_ACTION'),
+    ScheduleTimer: (timer) =>
+      state.timers.schedule({ correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
+    ScheduleTimerAt: ({ correlationIdExact: correlationId, deadlineExact: deadline, logPosition }) =>
+      state.timers.scheduleAt({ correlationId, deadline }, logPosition),
+    ServicePosition: ({ serviceId, logPosition }) => state.timers.expiries.onServicePosition(serviceId, logPosition),
+    SnapshotProgress: (progress) => void serviceAcks.backgroundSnapshots.set(progress.recordingId, progress.toObject()),
+    CancelTimer: ({ correlationIdExact }) => state.timers.cancel(correlationIdExact),
+    ServiceAck: ({ serviceId, ackId, logPosition, relevantId, timestamp }) => {
+      logEvent(targets, 'SERVICE_ACK', { serviceId, ackId, logPosition, relevantId, timestamp });
+      serviceAcks.add({ serviceId, ackId, logPosition, relevantId });
+    },
+    ServiceDigest: (digest) => targets.digests.onOwnDigest(digest.toObject()),
+    ClusterMembersQuery: ({ correlationId, extended }) => answerQuery(targets, correlationId, extended),
+    onServiceMessage: (serviceId, buffer, offset, length) =>
+      state.serviceMessages[serviceId]?.enqueue(buffer.subarray(offset, length)),
+  };
+}
+
+function answerQuery(targets: ServiceRequestTargets, correlationId: number | bigint, isExtended: boolean): void {
+  const { platform, progresses, roster, serviceLink } = targets;
+  const { memberId, votingMembers: members } = roster;
+  const standbys = roster.members.filter((member) => !members.includes(member));
+  const view = targets.view();
+  const leaderMemberId = view?.leaderMemberId ?? -1;
+  if (!isExtended) {
+    const activeMembers = formatClusterMembers(members);
+    serviceLink.post('ClusterMembersResponse', {
+      correlationId,
+      leaderMemberId,
+      activeMembers,
+      passiveFollowers: formatClusterMembers(standbys),
+    });
+    return;
+  }
+  const currentTimeNs = platform.clock.nanoTime();
+  const own = {
+    leadershipTermId: view?.leadershipTermId ?? -1,
+    logPosition: view?.commitPosition ?? -1,
+    timeNs: currentTimeNs,
+  };
+  const statusOf = ({ id, archiveResponseEndpoint: _, egressResponseEndpoint: __, ...endpoints }: ClusterMember) => {
+    const { timeNs: timeOfLastAppendNs, ...progress } = id === memberId ? own : progresses.get(id);
+    return { memberId: id, timeOfLastAppendNs, ...progress, ...endpoints };
+  };
+  serviceLink.post('ClusterMembersExtendedResponse', {
+    correlationId,
+    currentTimeNs,
+    leaderMemberId,
+    memberId,
+    activeMembers: members.map(statusOf),
+    passiveMembers: standbys.map(statusOf),
+  });
+}
+
+export interface MemberProgress {
+  readonly leadershipTermId: number;
+  readonly logPosition: number;
+  /** The time of the monotonic clock. */
+  readonly timeNs: number;
+}
+
+const UNKNOWN: MemberProgress = { leadershipTermId: -1, logPosition: -1, timeNs: 0 };
+
+/** The log positions that the other members have reported. Only tools use them: the rules keep their own. */
+export class MemberProgresses {
+  readonly #byMember = new Map<number, MemberProgress>();
+
+  onMessage(message: MemberMessage, timeNs: number): void {
+    if (message.type === 'AppendPosition') {
+      const { leadershipTermId, logPosition, followerMemberId } = message;
+      this.#byMember.set(followerMemberId, { leadershipTermId, logPosition, timeNs });
+    } else if (message.type === 'CanvassPosition') {
+      const { logLeadershipTermId, logPosition, followerMemberId } = message;
+      this.#byMember.set(followerMemberId, { leadershipTermId: logLeadershipTermId, logPosition, timeNs });
+    }
+  }
+
+  get(memberId: number): MemberProgress {
+    return this.#byMember.get(memberId) ?? UNKNOWN;
+  }
+}
+
+/** The entries that the leader appends by itself: expired timers, and messages from its services. */
+export class LeaderWork {
+  readonly #dependencies: SessionDependencies;
+
+  constructor(dependencies: SessionDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** @returns the number of entries appended. */
+  poll(): number {
+    const { clusterClock, state } = this.#dependencies;
+    let count = state.timers.poll(clusterClock.time(), this.#appendTimer);
+    for (const messages of state.serviceMessages) {
+      count += messages.append(this.#appendMessage);
+    }
+    return count;
+  }
+
+  readonly #appendTimer = (correlationId: bigint, timestamp: number): number | undefined => {
+    const { publisher, view } = this.#dependencies;
+    const { leadershipTermId } = view;
+    return publisher.appendTimer({ leadershipTermId, correlationId, timestamp });
+  };
+
+  readonly #appendMessage = ({ clusterSessionId, payload }: PendingServiceMessage): number | undefined => {
+    const { clusterClock, publisher, view } = this.#dependencies;
+    const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
+    return publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length);
+  };
+}
+
+/**
+ * Reports services that have skipped messages, and corrects their count. Otherwise their next messages would be dropped
+ * as duplicates. Call it only when the services have applied the whole log: at a snapshot, and when the member begins
+ * to lead.
+ */
+export function repairServiceMessages(
+  { counters, onError }: ModuleDependencies,
+  { serviceMessages }: ReplicatedState,
+): void {
+  for (const messages of serviceMessages.filter(({ missingCount }) => missingCount > 0)) {
+    const { serviceId, missingCount, loggedCount } = messages;
+    const facts = `serviceId=${serviceId} missingCount=${missingCount} sentCount=${loggedCount - missingCount} loggedCount=${loggedCount}`;
+    const advice = 'the count is corrected, but the service must call cluster.offer in the same way on all members';
+    messages.skipMissing();
+    counters.skippedServiceMessages.getAndAdd(missingCount);
+    onError(
+      new AeronError('CLUSTER_DIVERGED', `a service has sent fewer messages than on the leader: ${facts}; ${advice}`),
+    );
+  }
+}

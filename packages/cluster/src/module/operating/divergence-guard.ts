@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Acts on the comparison of this member's services with those of the others. See ADR 67.
+ *
+ *     outvoted ─▶ restart from the last good snapshot ─▶ outvoted again ─▶ copy the state of the others
+ */
+import { AeronError, type Task, toError, until } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Comparison, DigestExchange, DigestMessage, MemberDigest } from '../../divergence/digest-exchange.ts';
+import { DIFFERENCES, type Difference, disputeOf, findMajorityAgainst } from '../../divergence/service-digest.ts';
+import { restartRequest } from '../../protocol/restart-request.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { MemberLinks } from '../peers/member-links.ts';
+import { requestInstall } from '../recovery/install-snapshot.ts';
+
+const TOPIC = 'divergence';
+/** The time that a snapshot waits for a vote that the members who run may be unable to decide. */
+const VOTE_TIMEOUT_NS = 30e9;
+/** The timeout if some members don't vote, or if the cluster shuts down. */
+const SHORT_VOTE_TIMEOUT_NS = 1e9;
+/** A member that keeps diverging must not keep the others busy with snapshots. */
+const SNAPSHOT_INTERVAL_NS = 10e9;
+/** Failures in quick succession must leave room for heartbeats on the channel. */
+const SEND_INTERVAL_NS = 5e6;
+const LONGEST_PAUSE_S = 30;
+
+interface GuardedMember {
+  readonly view: ConsensusView;
+  readonly digests: DigestExchange;
+  readonly links: MemberLinks;
+  hasReferencePeer(): boolean;
+  /** @returns false if the member is busy. */
+  trySnapshot(): boolean;
+  transferLeadership(): void;
+  releaseAnswers(serviceId: number, logPosition: number): void;
+}
+
+/** The first step of a start. A member that is outvoted repeatedly waits longer each time. */
+export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
+  const count = memberFiles.record.divergence?.count ?? 0;
+  if (count > 0) {
+    readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
+    const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
+    yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
+  }
+}
+
+export class DivergenceGuard {
+  readonly #dependencies: ModuleDependencies;
+  readonly #member: GuardedMember;
+  /**
+   * The start position of the hashes for which a difference was reported, by service and member. It lasts until a
+   * snapshot.
+   */
+  readonly #reported = new Map<string, number>();
+  /** Indexed by service id. */
+  readonly #releasedPositions = new Map<number, number>();
+  #termination: Error | undefined;
+  #wantsSnapshot = false;
+  #nextSendNs = Number.NEGATIVE_INFINITY;
+  #hasRequestedTransfer = false;
+  #snapshotAtNs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: ModuleDependencies, member: GuardedMember) {
+    this.#dependencies = dependencies;
+    this.#member = member;
+    member.digests.isRebuilding = dependencies.memberFiles.record.divergence !== undefined;
+  }
+
+  /** @throws AgentTerminationError if this member is outvoted. */
+  onMessage(message: DigestMessage): void {
+    const { digests, links } = this.#member;
+    const comparison = digests.onMessage(message, links);
+    if (comparison === undefined) {
+      return;
+    }
+    const { own, others } = comparison;
+    const all = [own, ...others];
+    const vote = findMajorityAgainst(own, all, digests.quorum);
+    if (vote !== undefined) {
+      this.#termination ??= this.#rebuild(own, vote.difference, vote.majority);
+      throw this.#termination;
+    }
+    this.#releaseAnswers(comparison);
+    for (const other of others) {
+      const against = findMajorityAgainst(other, all, digests.quorum);
+      this.#wantsSnapshot ||= against !== undefined && other.isRebuilding;
+      this.#report(own, other, against?.difference ?? disputeOf(own, other));
+    }
+  }
+
+  /** Call it in each duty cycle, because answers may wait for the vote on a new digest. */
+  sendDigests(nowNs: number): void {
+    const { digests } = this.#member;
+    if (digests.hasUnsentDigest && nowNs >= this.#nextSendNs) {
+      digests.hasUnsentDigest = false;
+      this.#nextSendNs = nowNs + SEND_INTERVAL_NS;
+      this.poll(nowNs);
+    }
+  }
+
+  /** Call it every few milliseconds. @throws as `onMessage`. */
+  poll(nowNs: number): void {
+    if (this.#termination !== undefined) {
+      throw this.#termination;
+    }
+    const { digests, links, view } = this.#member;
+    const { current } = digests;
+    digests.ask(current, nowNs, links);
+    for (const comparison of current) {
+      this.#releaseAnswers(comparison);
+    }
+    const divergedPosition = this.#dependencies.memberFiles.record.divergence?.logPosition;
+    if (
+      divergedPosition !== undefined &&
+      digests.logPosition >= divergedPosition &&
+      // The others may have forgotten the digests of a long replay.
+      current.every((each) => (view.electionState === 'CLOSED' ? each.isDecided : each.isConfirmed))
+    ) {
+      this.#dependencies.memberFiles.change({ divergence: undefined });
+      digests.isRebuilding = false;
+      this.#dependencies.readiness.clear(TOPIC);
+    }
+    // There is no majority to decide, but this member was wrong last time.
+    if (
+      digests.isRebuilding &&
+      view.isAppending &&
+      !this.#hasRequestedTransfer &&
+      current.some((each) => each.isDisputed)
+    ) {
+      this.#hasRequestedTransfer = true;
+      this.#member.transferLeadership();
+    }
+    this.#wantsSnapshot &&= view.role === 'LEADER';
+    if (this.#wantsSnapshot && nowNs >= this.#snapshotAtNs && this.#member.trySnapshot()) {
+      this.#wantsSnapshot = false;
+      this.#snapshotAtNs = nowNs + SNAPSHOT_INTERVAL_NS;
+    }
+  }
+
+  /**
+   * Waits for the vote on the snapshots of the services.
+   *
+   * @param onWait called if the result is not there at once.
+   * @returns whether they may be used.
+   */
+  *approves(logPosition: number, isLast: boolean, onWait: () => void): Task<boolean> {
+    const { digests, links } = this.#member;
+    const { clock } = this.#dependencies.platform;
+    const startNs = clock.nanoTime();
+    const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
+      !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
+    // A quorum runs, and will get here however slow it is. Without snapshots, the faster member would fill its disk.
+    const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
+      !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast && digests.at(logPosition).length > 0;
+    let open = digests.at(logPosition);
+    while (this.#termination === undefined) {
+      const nowNs = clock.nanoTime();
+      digests.ask(open, nowNs, links);
+      open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
+      const isLate = nowNs - startNs >= (isLast ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
+      if (open.length === 0 || (isLate && !open.every(awaitsSlowMember))) {
+        return open.length === 0;
+      }
+      onWait();
+      yield 'AWAIT_VOTE';
+    }
+    return false;
+  }
+
+  /** With members of the reference there may never be a majority. */
+  #releaseAnswers({ own: { serviceId, logPosition }, isConfirmed, isComplete }: Comparison): void {
+    const isNew = this.#member.view.role === 'LEADER' && logPosition > (this.#releasedPositions.get(serviceId) ?? 0);
+    if (isNew && (isConfirmed || isComplete || this.#member.hasReferencePeer())) {
+      this.#releasedPositions.set(serviceId, logPosition);
+      this.#member.releaseAnswers(serviceId, logPosition);
+    }
+  }
+
+  #report(own: MemberDigest, other: MemberDigest, difference: Difference | undefined): void {
+    const key = `${own.serviceId} ${other.memberId}`;
+    if (difference !== undefined && this.#reported.get(key) !== own.startPosition) {
+      this.#reported.set(key, own.startPosition);
+      const who = `service ${own.serviceId} has diverged between members ${own.memberId} and ${other.memberId}`;
+      const facts = `fromPosition=${own.startPosition} toPosition=${own.logPosition}`;
+      this.#dependencies.onError(new AeronError('CLUSTER_DIVERGED', `${who}: ${DIFFERENCES[difference]}: ${facts}`));
+    }
+  }
+
+  #rebuild(own: MemberDigest, difference: Difference, majority: readonly MemberDigest[]): Error {
+    const { memberFiles, onError, readiness, recordingLog } = this.#dependencies;
+    const { digests } = this.#member;
+    const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
+    const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
+    const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
+    readiness.report(TOPIC, reason);
+    try {
+      const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
+      memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));
+      // A majority must never discard its logs together.
+      if (digests.isRebuilding && !majority.some(({ isRebuilding }) => isRebuilding)) {
+        return requestInstall(this.#dependencies, { kind: 'DAMAGED', reason });
+      }
+    } catch (error) {
+      onError(toError(error));
+    }
+    return restartRequest(reason);
+  }
+}

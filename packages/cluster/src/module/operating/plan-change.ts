@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Decides what a leader does with a request to change the members. See ADR 205. */
+import { isAeronError } from '@aeron/core/internal';
+import {
+  addressOf,
+  boundEndpoints,
+  type ClusterMember,
+  endpointProblem,
+  formatEndpoints,
+  memberAt,
+  memberWith,
+} from '../../config/cluster-members.ts';
+import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
+import { type ListedMember, type MemberConfiguration, memberLike, withMove } from '../../files/member-configuration.ts';
+import type { MemberRequest } from '../../protocol/member-request.ts';
+
+export const MAX_MEMBER_COUNT = 32;
+/** A configuration must fit one message at the shortest term length. */
+const MAX_ENDPOINTS_LENGTH = 7000;
+
+export interface LeaderFacts {
+  readonly leaderId: number;
+  /** The other members that the leader hears, and that have caught up. */
+  readonly idsInStep: readonly number[];
+}
+
+export type ChangePlan = { readonly text: string } & (
+  | { readonly type: 'done'; readonly memberId?: number }
+  | { readonly type: 'change'; readonly configuration: MemberConfiguration }
+  /** Another leader must make the change. */
+  | { readonly type: 'transfer' }
+  /** It may be possible when a member has caught up. */
+  | { readonly type: 'unsafe' }
+  | { readonly type: 'invalid' }
+);
+
+export function planChange(current: MemberConfiguration, request: MemberRequest, facts: LeaderFacts): ChangePlan {
+  try {
+    const plan = planGoal(current, request, facts);
+    return plan.type === 'change' ? (objection(current, plan.configuration, facts) ?? plan) : plan;
+  } catch (error) {
+    if (isAeronError(error, 'CONFIGURATION')) {
+      return { type: 'invalid', text: error.message };
+    }
+    throw error;
+  }
+}
+
+function planGoal(
+  current: MemberConfiguration,
+  { action, address, target }: MemberRequest,
+  facts: LeaderFacts,
+): ChangePlan {
+  if (action === 'list') {
+    return { type: 'done', text: '' };
+  }
+  if (action === 'add' || action === 'addStandby') {
+    return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
+  }
+  const moved = action === 'move' ? memberAt(0, address) : undefined;
+  // When a move is done, the old address names nobody.
+  const member =
+    findMember(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
+  if (member === undefined) {
+    const text = `the cluster has no such member: ${isId(target) ? 'memberId' : 'address'}=${target}`;
+    return { type: action === 'remove' ? 'done' : 'invalid', text };
+  }
+  const { id } = member;
+  if (action === 'remove') {
+    const members = current.members.filter((each) => each !== member);
+    return { type: 'change', configuration: { ...current, members }, text: `removes member ${id}` };
+  }
+  if (moved !== undefined) {
+    return planMove(current, member, { ...moved, id }, address);
+  }
+  if (member.role === 'voter') {
+    return done(member);
+  }
+  if (!facts.idsInStep.includes(id)) {
+    return { type: 'unsafe', text: `a member votes only when it runs and has caught up: memberId=${id}` };
+  }
+  const members = current.members.map((each) => (each === member ? { ...each, role: 'voter' as const } : each));
+  return { type: 'change', configuration: { ...current, members }, text: `promotes member ${id}` };
+}
+
+function planMove(
+  current: MemberConfiguration,
+  member: ListedMember,
+  moved: ClusterMember,
+  address: string,
+): ChangePlan {
+  if (formatEndpoints(moved) === member.endpoints) {
+    return done(member);
+  }
+  // Such a member would not end. It would announce its own endpoints again, and so undo each change.
+  if (memberLike([member], moved) !== undefined) {
+    const facts = `memberId=${member.id} endpoint=${moved.consensusEndpoint}`;
+    return {
+      type: 'invalid',
+      text: `the member keeps its consensus endpoint: ${facts}. Restart it with its new endpoints instead`,
+    };
+  }
+  return { type: 'change', configuration: withMove(current, moved), text: `moves member ${member.id} to ${address}` };
+}
+
+function planAddition(current: MemberConfiguration, address: string, role: MemberRole): ChangePlan {
+  const id = current.nextMemberId;
+  const added = memberAt(id, address);
+  const known = memberLike(current.members, added);
+  if (known !== undefined && role === 'standby' && known.role !== role) {
+    const facts = `memberId=${known.id} role=${known.role}`;
+    return { type: 'invalid', text: `the member at this address is no standby: ${facts}. Remove it first` };
+  }
+  if (known !== undefined) {
+    return done(known);
+  }
+  const members = [...current.members, { id, role, endpoints: formatEndpoints(added), moveCount: 0 }];
+  const text = `adds member ${id} as a ${role} at ${addressOf(added)}`;
+  return { type: 'change', configuration: { ...current, nextMemberId: id + 1, members }, text };
+}
+
+function objection(
+  current: MemberConfiguration,
+  next: MemberConfiguration,
+  facts: LeaderFacts,
+): ChangePlan | undefined {
+  const { leaderId, idsInStep } = facts;
+  const staysPut = (id: number): boolean =>
+    next.members.some(
+      (each) => each.id === id && current.members.some((old) => old.id === id && old.endpoints === each.endpoints),
+    );
+  const changed = next.members.find(({ id }) => !staysPut(id));
+  const problem =
+    changed && addressProblem(memberWith(changed), next.members.filter((each) => each !== changed).map(memberWith));
+  if (problem !== undefined) {
+    return { type: 'invalid', text: problem };
+  }
+  const length = next.members.reduce((sum, each) => sum + each.endpoints.length, 0);
+  if (next.members.length > Math.max(MAX_MEMBER_COUNT, current.members.length) || length > MAX_ENDPOINTS_LENGTH) {
+    const limits = `at most ${MAX_MEMBER_COUNT} members, whose endpoints have ${MAX_ENDPOINTS_LENGTH} characters`;
+    return { type: 'invalid', text: `a cluster has ${limits}: memberCount=${next.members.length} length=${length}` };
+  }
+  const { ids, quorum } = votersOf(next, leaderId);
+  if (ids.length === 0) {
+    return { type: 'invalid', text: `the last voter can't be removed: memberId=${leaderId}` };
+  }
+  // A member that is moved ends, until it is started at its new address.
+  const readyIds = ids.filter((id) => (id === leaderId || idsInStep.includes(id)) && staysPut(id));
+  if (readyIds.length < quorum) {
+    const counts = `voterIds=${ids} readyIds=${readyIds} quorum=${quorum}`;
+    return {
+      type: 'unsafe',
+      text: `the change would cost the quorum: ${counts}. Start the other voters, or remove them first`,
+    };
+  }
+  return staysPut(leaderId) ? undefined : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
+}
+
+/** The others send to a new address, and clients are told of it, so it must name one socket that all of them can reach. */
+function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
+  const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
+  const isLoopback = (endpoint: string): boolean => /^(127\.[\d.]+|\[::1\]):/.test(socketOf(endpoint));
+  const taken = others.flatMap(boundEndpoints).map(socketOf);
+  const mayBeLoopback = taken.length === 0 || taken.some(isLoopback);
+  // Only for catch-up does a member tell the others which port it has got.
+  const { archiveEndpoint, consensusEndpoint, ingressEndpoint, logEndpoint } = member;
+  const portless = [ingressEndpoint, consensusEndpoint, logEndpoint, archiveEndpoint].filter((each) =>
+    each.endsWith(':0'),
+  );
+  for (const endpoint of [...portless, ...boundEndpoints(member)]) {
+    const problem =
+      endpointProblem(endpoint) ??
+      (isLoopback(endpoint) && !mayBeLoopback ? "the other members can't reach a loopback address" : undefined) ??
+      (taken.includes(socketOf(endpoint)) ? 'the endpoint is in use' : undefined);
+    if (problem !== undefined) {
+      return `${problem}: endpoint=${endpoint}`;
+    }
+    taken.push(socketOf(endpoint));
+  }
+  return undefined;
+}
+
+function done(member: ListedMember): ChangePlan {
+  const text = `member ${member.id} is a ${member.role}: address=${addressOf(memberWith(member))}`;
+  return { type: 'done', text, memberId: member.id };
+}
+
+function isId(target: string): boolean {
+  return /^\d{1,9}$/.test(target);
+}
+
+/** A member is named by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
+export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
+  if (isId(target)) {
+    return members.find(({ id }) => id === Number(target));
+  }
+  return (
+    members.find((each) => memberWith(each).ingressEndpoint === target) ?? memberLike(members, memberAt(0, target))
+  );
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The first step of a member that has no id yet: it asks a running cluster to add it. See ADR 205. */
+import { type Aeron, FragmentAssembler, type Subscription } from '@aeron/client';
+import { pollUntil } from '@aeron/client/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, type ErrorHandler, type MarkFile, toError } from '@aeron/core/internal';
+import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';
+import { memberLike, type StoredMembership, withMove } from '../../files/member-configuration.ts';
+import { withSecurity } from '../../protocol/client-security.ts';
+import { MessageWriter } from '../../protocol/message-writer.ts';
+import type { ConsensusModulePlan } from '../base/consensus-module-options.ts';
+import { configurationOf, senderOf } from './configuration-exchange.ts';
+import { RetriedPublication } from './member-links.ts';
+import { ClusterStamp, hasStamp, OTHER_CONFIGURATION } from './peer-gate.ts';
+
+const FRAGMENT_LIMIT = 10;
+const REPEAT_INTERVAL_NS = 100_000_000;
+const NOTICE_DELAY_NS = 5e9;
+
+interface JoinDependencies {
+  readonly aeron: Aeron;
+  readonly consensusSubscription: Subscription;
+  readonly markFile: MarkFile;
+  readonly onError: ErrorHandler;
+}
+
+/**
+ * Waits without a limit, because the cluster may start later. A member that the cluster knows by its address gets its old id.
+ *
+ * @throws AeronError CLUSTER if the cluster refuses; the reason of the signal.
+ */
+export async function joinCluster(
+  plan: ConsensusModulePlan,
+  dependencies: JoinDependencies,
+): Promise<StoredMembership> {
+  const { config, notice, platform, signal } = plan;
+  const { aeron, markFile, onError } = dependencies;
+  const request = { ...config, timeUnit: ClusterTimeUnit[config.timeUnit], endpoints: formatEndpoints(config.member) };
+  const { clusterId, appVersion, timeUnit, serviceCount, isStandby, endpoints } = request;
+  const writer = new MessageWriter();
+  const publications = config.join.map((endpoint) => {
+    const uri = ChannelUri.parse(config.ingressChannel.startsWith('aeron:udp') ? config.ingressChannel : 'aeron:udp');
+    uri.put('endpoint', endpoint);
+    uri.put('term-length', '64k');
+    return new RetriedPublication(
+      { aeron, onError },
+      withSecurity(aeron, uri.toString(), 'clients'),
+      config.ingressStreamId,
+    );
+  });
+  const joinId = platform.host.randomInt32() >>> 1;
+  const readAnswer = answerReader(plan, dependencies, joinId);
+  let repeatAtNs = platform.clock.nanoTime();
+  let noticeAtNs = repeatAtNs + NOTICE_DELAY_NS;
+  const step = (): StoredMembership | undefined => {
+    const nowNs = platform.clock.nanoTime();
+    if (aeron.isClosed) {
+      throw new AeronError('CLOSED', `this member has lost its media driver: aeron.dir=${aeron.aeronDirectory}`);
+    }
+    if (nowNs >= repeatAtNs) {
+      repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
+      markFile.updateActivity(platform.clock.epochMs());
+      for (const each of publications) {
+        each.poll(nowNs);
+        writer.send(each.publication, 'MemberJoinRequest', {
+          clusterId,
+          appVersion,
+          timeUnit,
+          serviceCount,
+          isStandby,
+          joinId,
+          endpoints,
+        });
+      }
+    }
+    if (nowNs >= noticeAtNs) {
+      noticeAtNs = Number.POSITIVE_INFINITY;
+      const needs =
+        'It needs a leader that is no Java member, and must reach this address, and trust its key if it has keys';
+      notice(`the new member waits for the cluster: join=${config.join} address=${addressOf(config.member)}. ${needs}`);
+    }
+    return readAnswer();
+  };
+  try {
+    return await pollUntil(aeron, { platform, agentInvoker: undefined }, step, signal);
+  } finally {
+    for (const each of aeron.isClosed ? [] : publications) {
+      each.close();
+    }
+  }
+}
+
+/** @returns a function that reads the consensus channel. It throws if the cluster has refused. */
+function answerReader(
+  { config, notice, platform }: ConsensusModulePlan,
+  { consensusSubscription, onError }: JoinDependencies,
+  joinId: number,
+) {
+  let membership: StoredMembership | undefined;
+  let refusal: string | undefined;
+  let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
+  const stamp = new ClusterStamp(config);
+  const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
+    MemberResponse: ({ text }) => {
+      refusal = text;
+    },
+    MemberConfiguration: (message, fits) => {
+      const fields = message.toObject();
+      const configuration = configurationOf(fields);
+      const sender = senderOf(fields);
+      // A member answers under any of its names, but not during an election. Then it sends its configuration unasked.
+      if (fields.joinId !== joinId && !config.join.includes(sender.ingressEndpoint)) {
+        if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
+          strangerNoticeAtNs = Number.POSITIVE_INFINITY;
+          const facts = `address=${addressOf(sender)} join=${config.join}`;
+          notice(`the new member waits for the cluster, and ignores a member that join does not name: ${facts}`);
+        }
+        return;
+      }
+      const own = memberLike(configuration.members, config.member);
+      // Until then, another member may get the id. A voter has had its id for longer.
+      if (fits && own !== undefined && (message.isCommitted || own.role === 'voter')) {
+        // A standby may have been promoted on purpose, but a learner gets its vote unasked.
+        if (config.isStandby && own.role === 'learner') {
+          const advice = 'Remove it, and add it as a standby, or unset aeron.cluster.standby';
+          refusal = `it is set up as a standby, but was added as a member that would vote: memberId=${own.id}. ${advice}`;
+        } else {
+          membership = { memberId: own.id, configuration: withMove(configuration, { ...config.member, id: own.id }) };
+        }
+      }
+    },
+  });
+  const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
+    try {
+      if (hasStamp(buffer, offset, length)) {
+        router.route(
+          buffer,
+          offset,
+          length,
+          [undefined, OTHER_CONFIGURATION].includes(stamp.difference(buffer, offset, length)),
+        );
+      }
+    } catch (error) {
+      onError(toError(error));
+    }
+  });
+  return (): StoredMembership | undefined => {
+    consensusSubscription.poll(onFragment, FRAGMENT_LIMIT);
+    if (membership === undefined && refusal !== undefined) {
+      throw new AeronError('CLUSTER', `the cluster refuses to add this member: ${refusal}`, { category: 'FATAL' });
+    }
+    return membership;
+  };
+}

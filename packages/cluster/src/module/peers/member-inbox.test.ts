@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { Ledger } from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core';
+import type { ClusterMember } from '../../config/cluster-members.ts';
+import { foundersOf } from '../../files/member-configuration.ts';
+import { planMembers } from '../../launcher/port-plan.ts';
+import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
+import { Roster } from '../base/roster.ts';
+import { MemberInbox } from './member-inbox.ts';
+import { ClusterStamp, type StampedSettings } from './peer-gate.ts';
+
+type PeerSettings = StampedSettings & { readonly members: readonly ClusterMember[]; readonly changeTermId: number };
+
+const members = planMembers(['a', 'b', 'c']);
+const OWN: PeerSettings = {
+  members,
+  changeTermId: -1,
+  membersCheck: 'endpoints',
+  clusterId: 0,
+  appVersion: 1,
+  isAppVersionStrict: true,
+  timeUnit: 'MILLIS',
+};
+const COMMIT = { leadershipTermId: 1, logPosition: 640, leaderMemberId: 1 };
+const VOTE_REQUEST = {
+  logLeadershipTermId: 0,
+  logPosition: 0,
+  candidateTermId: 1,
+  candidateMemberId: 1,
+  protocolVersion: 1 << 16,
+};
+const READ = { leadershipTermId: 1, round: 1, memberId: 1 };
+const UNFRAGMENTED = 0xc0;
+
+/** @param sender its settings; left out for a member of the reference, which sends no stamp. */
+function encode<Name extends ClusterMessageName>(
+  name: Name,
+  fields: ClusterMessageFields<Name>,
+  sender?: Partial<PeerSettings>,
+): AtomicBuffer {
+  const settings = { ...OWN, ...sender };
+  const stamp = new ClusterStamp(settings);
+  stamp.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
+  const writer = new MessageWriter(sender && stamp.buffer);
+  return writer.buffer.slice(0, writer.encode(name, fields));
+}
+
+/** Receives the messages of one peer. */
+function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
+  const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1' } };
+  const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
+    for (const buffer of received) {
+      onFragment(buffer, 0, buffer.capacity, header);
+    }
+  };
+  const errors: string[] = [];
+  const types: string[] = [];
+  const inbox = new MemberInbox(
+    { images: [{ controlledPoll }] } as never,
+    {
+      config: OWN,
+      memberFiles: { record: {} },
+      roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: foundersOf(members) }),
+      onError: ({ message }) => errors.push(message),
+    },
+    new Ledger('CONSENSUS_ASSEMBLY', { increment: () => undefined }),
+  );
+  const keep = (prefix: string) => (message: { type: string }) => types.push(prefix + message.type);
+  inbox.owners = { rules: keep(''), reads: keep('reads: '), backups: keep('backups: ') };
+  inbox.onOtherConfiguration = (memberId) => types.push(`another configuration: ${memberId}`);
+  inbox.poll();
+  if (inbox.hasReferencePeer && types.some((type) => type.startsWith('backups'))) {
+    errors.push('a backup counts as a member of the reference');
+  }
+  return { errors, types };
+}
+
+describe('the inbox', () => {
+  it('gives each message to its owner, and drops one without an owner', () => {
+    const fields = { correlationId: 1, responseStreamId: 2, version: 3, logPosition: 4, responseChannel: 'aeron:ipc' };
+    const query = encode('BackupQuery', { ...fields, encodedCredentials: new Uint8Array(0) });
+    expect(
+      receive(
+        encode('ReadHeartbeat', READ, {}),
+        encode('DiskQuery', { correlationId: 1, memberId: 1 }, {}),
+        query.slice(0, query.capacity - 4), // as programs for the reference send it
+        encode('CommitPosition', COMMIT, {}),
+      ),
+    ).toEqual({ errors: [], types: ['reads: ReadHeartbeat', 'backups: BackupQuery', 'CommitPosition'] });
+  });
+
+  it('holds back the messages of a peer with another configuration, but only until it has the same', () => {
+    expect(
+      receive(encode('RequestVote', VOTE_REQUEST, { changeTermId: 0 }), encode('CommitPosition', COMMIT, {})),
+    ).toEqual({
+      errors: [],
+      types: ['another configuration: 1', 'CommitPosition'],
+    });
+  });
+
+  it('skips an invalid message, and goes on', () => {
+    const damaged = encode('CommitPosition', COMMIT);
+    damaged.putUint16(4, CLUSTER_SCHEMA.id + 1);
+    expect(receive(damaged, encode('CommitPosition', COMMIT))).toEqual({
+      errors: [expect.stringContaining('schemaId')],
+      types: ['CommitPosition'],
+    });
+  });
+
+  it.each<[string, Partial<PeerSettings> | undefined]>([
+    ['the same settings', {}],
+    ['no stamp', undefined],
+    ['another patch version', { appVersion: 5 }],
+    ['other endpoints on purpose', { members: planMembers(['a', 'b', 'd']), membersCheck: 'ids' }],
+  ])('admits a peer with %s', (_, sender) => {
+    expect(receive(encode('CommitPosition', COMMIT, sender))).toEqual({ errors: [], types: ['CommitPosition'] });
+  });
+
+  it.each([
+    ['another cluster id', encode('CommitPosition', COMMIT, { clusterId: 1 })],
+    ['other ids', encode('CommitPosition', COMMIT, { members: members.slice(0, 2), membersCheck: 'ids' })],
+    ['other consensus endpoints', encode('CommitPosition', COMMIT, { members: planMembers(['a', 'b', 'd']) })],
+    ['another time unit', encode('CommitPosition', COMMIT, { timeUnit: 'NANOS' })],
+    ['an incompatible version', encode('CommitPosition', COMMIT, { appVersion: 1 << 16 })],
+    ['another minor version', encode('CommitPosition', COMMIT, { appVersion: 1 << 8 })],
+    ['another protocol version', encode('RequestVote', { ...VOTE_REQUEST, protocolVersion: 2 << 16 })],
+    ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 7 })],
+    ['an id that no other member has', encode('CommitPosition', { ...COMMIT, leaderMemberId: 0 })],
+    ['an id that no other member has', encode('ReadHeartbeatAck', { ...READ, memberId: 7 }, {})],
+    ['an id that no other member has', encode('NoServiceDigest', { memberId: 0, serviceId: 0, logPosition: 0 }, {})],
+    ['sent a term or position out of range', encode('ReadHeartbeat', { ...READ, leadershipTermId: 2 ** 60 }, {})],
+    ['sent a term or position out of range', encode('RequestVote', { ...VOTE_REQUEST, candidateTermId: 2 ** 60 })],
+  ])('refuses a peer that has %s, and says so once', (reason, message) => {
+    expect(receive(message, message, encode('CommitPosition', COMMIT))).toEqual({
+      errors: [expect.stringContaining(`the peer at b:1 is refused: it has ${reason}`)],
+      types: [],
+    });
+  });
+});

@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Publications to the other members. A member that can't be reached, or whose name is unknown, is retried without a
+ * limit.
+ */
+
+import type { ExclusivePublication } from '@aeron/client';
+import { addPublication, type PendingResource } from '@aeron/client/internal';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { type Clock, toError } from '@aeron/core/internal';
+import type { CommitPosition } from '../../consensus/messages.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { MessageWriter } from '../../protocol/message-writer.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { PeerMessage } from './member-inbox.ts';
+import { ClusterStamp } from './peer-gate.ts';
+
+const RETRY_DELAY_NS = 1_000_000_000;
+/** The longest time for which a position is held, and its largest share of the heartbeat interval. */
+const HOLD_NS = 50_000_000;
+const HOLD_SHARE = 1 / 4;
+/** A longer advance, in bytes, is sent at once: entries that a follower has not applied fill its receiver window. */
+const MAX_HELD_LENGTH = 4096;
+/** Each link to an endpoint that is no member's costs a publication, so there are few, and they end soon. */
+const MAX_STRANGER_COUNT = 8;
+const STRANGER_LIFE_NS = 5e9;
+
+export class MemberLinks {
+  /** The time at which `sendDue` has something to send. */
+  dueNs = Number.POSITIVE_INFINITY;
+  readonly #links = new Map<number, MemberLink>();
+  readonly #strangers = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
+  readonly #open: (endpoint: string) => MemberLink;
+  readonly #clock: Clock;
+  readonly #stamp: ClusterStamp;
+  readonly #memberFiles: ModuleDependencies['memberFiles'];
+
+  constructor(dependencies: ModuleDependencies) {
+    this.#clock = dependencies.platform.clock;
+    this.#stamp = new ClusterStamp(dependencies.config);
+    this.#memberFiles = dependencies.memberFiles;
+    const writer = new MessageWriter(this.#stamp.buffer);
+    const { roster } = dependencies;
+    this.#open = (endpoint) => new MemberLink(dependencies, endpoint, writer);
+    const update = (): void => {
+      this.#stamp.setConfiguration(roster.configuration);
+      for (const [memberId, link] of this.#links) {
+        if (
+          !roster.others.some(({ consensusEndpoint, id }) => id === memberId && consensusEndpoint === link.endpoint)
+        ) {
+          link.close();
+          this.#links.delete(memberId);
+        }
+      }
+      for (const { consensusEndpoint, id } of roster.others.filter((member) => !this.#links.has(member.id))) {
+        this.#links.set(id, this.#open(consensusEndpoint));
+      }
+    };
+    update();
+    roster.onChange(update);
+  }
+
+  /** Opens the missing publications. Call it every few milliseconds. */
+  poll(nowNs: number): void {
+    for (const link of this.#links.values()) {
+      link.poll(nowNs);
+    }
+    for (const { endNs, link } of this.#strangers.values()) {
+      link.poll(nowNs);
+      if (nowNs >= endNs) {
+        link.close();
+        this.#strangers.delete(link.endpoint);
+      }
+    }
+  }
+
+  /** Like `send`, to a consensus endpoint. The first message only opens the link, so the other side must ask again. */
+  sendToStranger(endpoint: string, message: PeerMessage): void {
+    if (this.#strangers.has(endpoint) || this.#strangers.size < MAX_STRANGER_COUNT) {
+      const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
+      this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+      this.#stamp.setWallMs(this.#clock.epochMs());
+      this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+      link.send(message);
+    }
+  }
+
+  /** Sends in order, without waiting. What can't be sent is dropped. A commit position may be held for `sendDue`. */
+  send(memberId: number, message: PeerMessage): void {
+    const link = this.#links.get(memberId);
+    if (link === undefined) {
+      return;
+    }
+    const nowNs = this.#clock.nanoTime();
+    this.#stamp.setWallMs(this.#clock.epochMs());
+    this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+    if (message.type === 'CommitPosition') {
+      link.commits.offer(message, nowNs);
+    } else {
+      link.commits.flush();
+      link.send(message);
+    }
+    this.#updateDue();
+  }
+
+  /** Sends the commit positions that were held long enough. @returns the work count. */
+  sendDue(nowNs: number): number {
+    if (nowNs < this.dueNs) {
+      return 0;
+    }
+    for (const { commits } of this.#links.values()) {
+      commits.flush();
+    }
+    this.#updateDue();
+    return 1;
+  }
+
+  close(): void {
+    for (const link of this.#links.values()) {
+      link.commits.flush();
+      link.close();
+    }
+    for (const { link } of this.#strangers.values()) {
+      link.close();
+    }
+  }
+
+  #updateDue(): void {
+    this.dueNs = Number.POSITIVE_INFINITY;
+    for (const { commits } of this.#links.values()) {
+      this.dueNs = Math.min(this.dueNs, commits.dueNs);
+    }
+  }
+}
+
+/** A publication that is added again until the media driver accepts it. */
+export class RetriedPublication {
+  publication: ExclusivePublication | undefined;
+  readonly #dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>;
+  readonly #channel: string;
+  readonly #streamId: number;
+  #pending: PendingResource<ExclusivePublication> | undefined;
+  #retryAtNs = Number.NEGATIVE_INFINITY;
+  #hasFailed = false;
+
+  constructor(dependencies: Pick<ModuleDependencies, 'aeron' | 'onError'>, channel: string, streamId: number) {
+    this.#dependencies = dependencies;
+    this.#channel = channel;
+    this.#streamId = streamId;
+  }
+
+  poll(nowNs: number): void {
+    if ((this.publication !== undefined && !this.publication.isClosed) || nowNs < this.#retryAtNs) {
+      return;
+    }
+    const { aeron, onError } = this.#dependencies;
+    try {
+      this.#pending ??= addPublication(aeron, this.#channel, this.#streamId);
+      this.publication = this.#pending.poll(nowNs);
+      if (this.publication !== undefined) {
+        this.#pending = undefined;
+        this.#hasFailed = false;
+      }
+    } catch (error) {
+      this.#pending = undefined;
+      this.#retryAtNs = nowNs + RETRY_DELAY_NS;
+      if (!this.#hasFailed) {
+        this.#hasFailed = true; // reported once, not every second
+        onError(toError(error));
+      }
+    }
+  }
+
+  close(): void {
+    this.#pending?.cancel();
+    this.publication?.close();
+  }
+}
+
+class MemberLink extends RetriedPublication {
+  readonly endpoint: string;
+  readonly commits: CommitPacer;
+  readonly #writer: MessageWriter;
+
+  constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter) {
+    super(dependencies, channelTo(dependencies, endpoint), dependencies.config.consensusStreamId);
+    this.endpoint = endpoint;
+    this.#writer = writer;
+    const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
+    this.commits = new CommitPacer((message) => this.send(message), holdNs);
+  }
+
+  send(message: PeerMessage): void {
+    this.#writer.send(this.publication, message.type, message as never);
+  }
+}
+
+function channelTo({ config }: ModuleDependencies, consensusEndpoint: string): string {
+  const uri = ChannelUri.parse(config.consensusChannel);
+  uri.put('endpoint', consensusEndpoint);
+  const control = ChannelUri.replacePortWithWildcard(config.member.consensusEndpoint);
+  if (config.enableControlOnConsensusChannel && control !== undefined) {
+    uri.put('control', control);
+  }
+  return uri.toString();
+}
+
+/**
+ * Coalesces the commit positions for one follower (ADR 133). No answer waits for them, and each wakes the follower and
+ * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or drops a message.
+ */
+export class CommitPacer {
+  /** The time at which `flush` must be called; Infinity while nothing is held. */
+  dueNs = Number.POSITIVE_INFINITY;
+  readonly #send: (message: CommitPosition) => void;
+  readonly #holdNs: number;
+  #held: CommitPosition | undefined;
+  #sent: CommitPosition | undefined;
+
+  constructor(send: (message: CommitPosition) => void, holdNs: number) {
+    this.#send = send;
+    this.#holdNs = holdNs;
+  }
+
+  /** Sends the message, or holds it in place of an earlier one. */
+  offer(message: CommitPosition, nowNs: number): void {
+    const sent = this.#sent;
+    const length = sent?.leadershipTermId === message.leadershipTermId ? message.logPosition - sent.logPosition : 0;
+    this.#held = message;
+    this.dueNs = Math.min(this.dueNs, nowNs + this.#holdNs);
+    if (nowNs >= this.dueNs || length <= 0 || length > MAX_HELD_LENGTH) {
+      this.flush();
+    }
+  }
+
+  /** Sends what is held. */
+  flush(): void {
+    const message = this.#held;
+    if (message !== undefined) {
+      this.#held = undefined;
+      this.dueNs = Number.POSITIVE_INFINITY;
+      this.#sent = message;
+      this.#send(message);
+    }
+  }
+}

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the messages of peers that do not fit this cluster away from the consensus rules, and tells the operator why.
+ */
+
+import type { Header, Image } from '@aeron/client';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
+import { memberWith } from '../../config/cluster-members.ts';
+import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { hasOtherRules, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { NULL_VALUE } from '../../consensus/messages.ts';
+import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { isFixed, type MemberConfiguration } from '../../files/member-configuration.ts';
+import { formatDifference } from '../base/compatibility.ts';
+import type { Roster } from '../base/roster.ts';
+
+export interface GateDependencies {
+  readonly config: StampedSettings;
+  readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
+  readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
+  readonly onError: ErrorHandler;
+}
+
+/** A restored member needs the disk ids of all others, even of those with its old history. They answer, and no more. */
+const SURVEY_TEMPLATE_IDS: readonly number[] = [
+  CLUSTER_SCHEMA.messages.DiskQuery.templateId,
+  CLUSTER_SCHEMA.messages.DiskReport.templateId,
+];
+
+/** The fields that are checked in each message that has them. */
+interface CheckedFields {
+  readonly type: string;
+  readonly leadershipTermId?: number;
+  readonly logLeadershipTermId?: number;
+  readonly candidateTermId?: number;
+  readonly logPosition?: number;
+  readonly appVersion?: number;
+  readonly protocolVersion?: number;
+}
+
+export class PeerGate {
+  /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
+  hasOtherConfiguration = false;
+  /** The address of the last sender that has a history, but other members or settings than this one. */
+  stranger: string | undefined;
+  readonly #memberFiles: GateDependencies['memberFiles'];
+  readonly #config: StampedSettings;
+  readonly #stamp: ClusterStamp;
+  #otherIds: ReadonlySet<number> = new Set();
+  #hasChangedMembers = false;
+  readonly #onError: ErrorHandler;
+  /**
+   * Only some messages of the reference carry its versions, so a refusal holds for the whole image. A restarted peer
+   * has a new image.
+   */
+  readonly #refused = new WeakSet<Image>();
+
+  /** The peers of another history that were reported. */
+  readonly #foreign = new WeakSet<Image>();
+
+  constructor({ config, memberFiles, onError, roster }: GateDependencies) {
+    this.#memberFiles = memberFiles;
+    this.#config = config;
+    this.#stamp = new ClusterStamp(config);
+    this.#onError = onError;
+    const update = (): void => {
+      this.#stamp.setConfiguration(roster.configuration);
+      this.stranger = undefined;
+      this.#otherIds = new Set(roster.others.map(({ id }) => id));
+      this.#hasChangedMembers = roster.configuration.changeTermId !== NULL_VALUE;
+    };
+    update();
+    roster.onChange(update);
+  }
+
+  /** Call it before a message is decoded. */
+  admitsSender(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
+    if (this.#refused.has(header.context as Image)) {
+      return false;
+    }
+    const difference = this.#stamp.difference(buffer, offset, length);
+    this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
+    if (difference !== undefined && stampedHistoryId(buffer, offset, length) !== NO_HISTORY) {
+      this.stranger = (header.context as Image).sourceIdentity;
+    }
+    return (
+      (this.hasOtherConfiguration || this.#judge(difference, header)) &&
+      this.#admitsHistory(buffer, offset, length, header)
+    );
+  }
+
+  /** @param senderId undefined if the message does not name its sender. */
+  admitsMessage(message: CheckedFields, senderId: number | undefined, isStamped: boolean, header: Header): boolean {
+    const difference =
+      !isStamped && this.#hasChangedMembers
+        ? 'no stamp, like a Java member, but this cluster has changed its members'
+        : this.#difference(message, senderId);
+    return this.#judge(difference, header);
+  }
+
+  #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
+    const found = stampedHistoryId(buffer, offset, length);
+    const own = this.#memberFiles.record.historyId ?? NO_HISTORY;
+    if (found === own || found === NO_HISTORY || own === NO_HISTORY) {
+      return true;
+    }
+    const image = header.context as Image;
+    if (!this.#foreign.has(image)) {
+      this.#foreign.add(image);
+      const problem = `it belongs to another cluster: foundHistoryId=${historyText(found)} ownHistoryId=${historyText(own)}`;
+      const advice = 'Give the member with the wrong id its own directories, or empty ones';
+      this.#onError(
+        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
+      );
+    }
+    return SURVEY_TEMPLATE_IDS.includes(CLUSTER_SCHEMA.header.templateId(buffer, offset));
+  }
+
+  #difference(message: CheckedFields, senderId: number | undefined): string | undefined {
+    if (senderId !== undefined && !this.#otherIds.has(senderId)) {
+      return `an id that no other member has (aeron.cluster.member.id): found=${senderId}`;
+    }
+    if (!hasValidNumbers(message)) {
+      return `sent a term or position out of range: message=${message.type}`;
+    }
+    if (message.appVersion !== undefined) {
+      const timeUnit = ClusterTimeUnit[this.#config.timeUnit]; // the message does not carry it
+      return formatDifference(this.#config, { appVersion: message.appVersion, timeUnit });
+    }
+    // Old releases send no version, which reads as 0.
+    const { protocolVersion = 0 } = message;
+    if (majorVersion(protocolVersion) > majorVersion(MEMBER_PROTOCOL_VERSION)) {
+      return `another protocol version: found=${formatVersion(protocolVersion)} own=${formatVersion(MEMBER_PROTOCOL_VERSION)}`;
+    }
+    return undefined;
+  }
+
+  #judge(difference: string | undefined, header: Header): boolean {
+    if (difference !== undefined) {
+      const image = header.context as Image;
+      this.#refused.add(image);
+      this.#onError(
+        new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: it has ${difference}`),
+      );
+    }
+    return difference === undefined;
+  }
+}
+
+/** A term beyond 2^53 could not be raised any more, and it would be stored. */
+function hasValidNumbers(message: CheckedFields): boolean {
+  const { candidateTermId = 0, leadershipTermId = 0, logLeadershipTermId = 0, logPosition = 0 } = message;
+  return (
+    Number.isSafeInteger(candidateTermId + 1) &&
+    Number.isSafeInteger(leadershipTermId + 1) &&
+    Number.isSafeInteger(logLeadershipTermId + 1) &&
+    Number.isSafeInteger(logPosition) &&
+    logPosition >= NULL_VALUE
+  );
+}
+
+export type StampedSettings = Pick<
+  ConsensusModuleConfig,
+  'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'membersCheck' | 'timeUnit'
+>;
+
+/** Clock and history id are int64, the other fields int32. The marker fills two, so that no message looks like it. */
+const OFFSETS = {
+  clusterId: 0,
+  appVersion: 4,
+  timeUnit: 8,
+  ids: 12,
+  endpoints: 16,
+  wallMs: 20,
+  historyId: 28,
+  marker: 36,
+  markerEnd: 40,
+} as const;
+const STAMP_LENGTH = 44;
+const MARKER = -0x2c51a3e7;
+/** Replaces the hash of the endpoints if the sender accepts any. */
+const ANY = 0;
+/** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
+export const OTHER_CONFIGURATION = 'another configuration';
+const SIGN_BIT = 1 << 31;
+const FNV_OFFSET = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
+/**
+ * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the stamp
+ * follows each message between members. The reference neither reads nor sends it. See ADR 55.
+ */
+export class ClusterStamp {
+  readonly buffer = AtomicBuffer.allocate(STAMP_LENGTH);
+  readonly #config: StampedSettings;
+
+  constructor(config: StampedSettings) {
+    const { appVersion, clusterId, timeUnit } = config;
+    this.#config = config;
+    this.buffer.putInt32(OFFSETS.clusterId, clusterId);
+    this.buffer.putInt32(OFFSETS.appVersion, appVersion);
+    this.buffer.putInt32(OFFSETS.timeUnit, ClusterTimeUnit[timeUnit]);
+    this.buffer.putInt32(OFFSETS.marker, MARKER);
+    this.buffer.putInt32(OFFSETS.markerEnd, MARKER);
+  }
+
+  setConfiguration(configuration: MemberConfiguration): void {
+    const [ids, endpoints] = versionOf(configuration);
+    this.buffer.putInt32(OFFSETS.ids, ids);
+    this.buffer.putInt32(OFFSETS.endpoints, ids < 0 && this.#config.membersCheck === 'ids' ? ANY : endpoints);
+  }
+
+  /** Each message tells the time of its sender, so a new leader knows that of a quorum before it appends an entry. */
+  setWallMs(wallMs: number): void {
+    this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
+  }
+
+  setHistoryId(historyId: number): void {
+    this.buffer.putInt64Unaligned(OFFSETS.historyId, historyId);
+  }
+
+  /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no stamp. */
+  difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
+    const start = offset + length - STAMP_LENGTH;
+    if (!hasStamp(buffer, offset, length)) {
+      return undefined;
+    }
+    for (let at = 0; at < OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
+      if (buffer.view.getInt32(start + at, true) !== this.buffer.view.getInt32(at, true)) {
+        return this.#compare(buffer, start);
+      }
+    }
+    return undefined;
+  }
+
+  #compare(buffer: AtomicBuffer, start: number): string | undefined {
+    const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
+    const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
+    const settings = { clusterId: found('clusterId'), appVersion: found('appVersion'), timeUnit: found('timeUnit') };
+    const difference = settingsDifference(this.#config, settings);
+    if (difference !== undefined || (found('ids') === own('ids') && found('endpoints') === own('endpoints'))) {
+      return difference;
+    }
+    if (found('ids') >= 0 || own('ids') >= 0) {
+      return OTHER_CONFIGURATION;
+    }
+    if (found('ids') !== own('ids')) {
+      return 'other ids in its member list (aeron.cluster.members); a running cluster grows by aeron.cluster.join';
+    }
+    return found('endpoints') === ANY || own('endpoints') === ANY
+      ? undefined
+      : 'other consensus endpoints in its member list (aeron.cluster.members); if that is intended, set aeron.cluster.members.check=ids';
+  }
+}
+
+/** @returns how the settings of another member differ, or undefined. */
+export function settingsDifference(
+  own: StampedSettings,
+  found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
+): string | undefined {
+  if (found.clusterId !== own.clusterId) {
+    return `another cluster id (aeron.cluster.id): found=${found.clusterId} own=${own.clusterId}`;
+  }
+  const difference = formatDifference(own, found);
+  if (difference === undefined && hasOtherRules(own, found.appVersion)) {
+    const versions = `found=${formatVersion(found.appVersion)} own=${formatVersion(own.appVersion)}`;
+    return `another minor version of the services (aeron.cluster.app.version): ${versions}; such an upgrade needs "cluster-tool shutdown"`;
+  }
+  return difference;
+}
+
+/**
+ * The two fields of the stamp that tell configurations apart. Those of a fixed cluster come from settings, which may be
+ * wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the exact
+ * term of the last change, plus 1.
+ */
+export function versionOf(configuration: MemberConfiguration): [ids: number, endpoints: number] {
+  const { changeTermId, members } = configuration;
+  if (isFixed(configuration)) {
+    const endpoints = members.map((member) => memberWith(member).consensusEndpoint);
+    return [hashOf(members.map(({ id }) => id)) | SIGN_BIT, hashOf(endpoints)];
+  }
+  const moves = members.flatMap(({ endpoints, id, moveCount }) => (moveCount > 0 ? [id, moveCount, endpoints] : [id]));
+  return [(changeTermId + 1) & ~SIGN_BIT, hashOf(moves)];
+}
+
+export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const start = offset + length - STAMP_LENGTH;
+  return (
+    start >= offset &&
+    buffer.view.getInt32(start + OFFSETS.marker, true) === MARKER &&
+    buffer.view.getInt32(start + OFFSETS.markerEnd, true) === MARKER
+  );
+}
+
+/** The wall clock of the sender of a stamped message. */
+export function stampedWallMs(buffer: AtomicBuffer, offset: number, length: number): number {
+  return buffer.getInt64Unaligned(offset + length - STAMP_LENGTH + OFFSETS.wallMs);
+}
+
+/** @returns `NO_HISTORY` if the message has no stamp. */
+export function stampedHistoryId(buffer: AtomicBuffer, offset: number, length: number): number {
+  const at = offset + length - STAMP_LENGTH + OFFSETS.historyId;
+  return hasStamp(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
+}
+
+/** FNV-1a. It finds mistakes, and is no defence against an attacker. */
+function hashOf(values: readonly (string | number)[]): number {
+  let hash = FNV_OFFSET;
+  for (const byte of Buffer.from(values.join())) {
+    hash = Math.imul(hash ^ byte, FNV_PRIME);
+  }
+  return hash === ANY ? 1 : hash;
+}

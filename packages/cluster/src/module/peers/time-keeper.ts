@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The two clocks of a member: cluster time, which the log records, and the time of the consensus rules. */
+
+import { AeronError, elapsedNs, NS_PER_MS } from '@aeron/core/internal';
+import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import type { Effect } from '../../consensus/effects.ts';
+import type { MemberMessage } from '../../consensus/messages.ts';
+import { type ClockFinding, WallClocks } from '../../state/cluster-clock.ts';
+import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { Origin } from './member-inbox.ts';
+
+/** Lets the leader's cluster time follow the wall clocks of a quorum, and reports the clocks that are wrong. */
+export class TimeKeeper {
+  readonly #dependencies: ModuleDependencies;
+  readonly #view: ConsensusView;
+  readonly #hasReferencePeer: () => boolean;
+  readonly #clocks: WallClocks;
+  #isStarting = true;
+
+  constructor(dependencies: ModuleDependencies, view: ConsensusView, hasReferencePeer: () => boolean) {
+    this.#dependencies = dependencies;
+    this.#view = view;
+    this.#hasReferencePeer = hasReferencePeer;
+    const { roster } = dependencies;
+    this.#clocks = new WallClocks(roster.memberId, roster.voters);
+    roster.onChange(() => this.#clocks.setVoters(roster.voters));
+  }
+
+  onMessage(message: MemberMessage, { memberId, wallMs }: Origin): void {
+    const { clusterClock, platform } = this.#dependencies;
+    if (memberId !== undefined && wallMs !== undefined) {
+      this.#clocks.onReading(memberId, wallMs, elapsedNs(platform.clock) / NS_PER_MS);
+    }
+    if (message.type === 'NewLeadershipTerm') {
+      clusterClock.advanceTo(message.timestamp); // a follower stores the term before it reads an entry of it
+    }
+  }
+
+  /** A new leader needs the time at once, for the term that it stores. */
+  onEffect(effect: Effect): void {
+    if (effect.type === 'storeTerm') {
+      this.poll();
+    }
+  }
+
+  /** Call it every few milliseconds. */
+  poll(): void {
+    const { clusterClock, config, counters, platform } = this.#dependencies;
+    const wallMs = platform.clock.epochMs();
+    const nowMs = elapsedNs(platform.clock) / NS_PER_MS;
+    this.#clocks.onReading(config.clusterMemberId, wallMs, nowMs);
+    const isLeader = this.#view.role === 'LEADER';
+    // The downtime must be made up for before the first entry. A later step would expire new timers and keys early.
+    const loggedMs = this.#isStarting ? clusterClock.timeMs() : undefined;
+    this.#isStarting &&= this.#view.electionState !== 'CLOSED';
+    clusterClock.follow(isLeader ? this.#clocks.agreedMs(nowMs, this.#hasReferencePeer(), loggedMs) : undefined);
+    const finding = isLeader ? this.#clocks.check(clusterClock.timeMs(), nowMs) : undefined;
+    if (finding !== undefined) {
+      this.#report(finding);
+    }
+    counters.wrongClocks.set(isLeader ? this.#clocks.wrongCount : 0);
+  }
+
+  #report({ memberId, offsetMs, isWrong }: ClockFinding): void {
+    const { notice, onError } = this.#dependencies;
+    if (isWrong) {
+      const text = `the wall clock of member ${memberId} differs from cluster time: offsetMs=${offsetMs}; check its time service`;
+      onError(new AeronError('CLUSTER_CLOCK', text, { category: 'WARN' }));
+    } else {
+      notice(`the wall clock of member ${memberId} agrees with cluster time again`);
+    }
+  }
+}
+
+/**
+ * The clock of the consensus rules, which leaves out the member's own stalls. A member that waits for its disk or a
+ * processor can't receive, so it must not conclude that the others were silent. No rule depends on time for its safety.
+ */
+export class AwakeClock {
+  readonly #longestStepNs: number;
+  #lastNs: number;
+  #stalledNs = 0;
+
+  /** @param longestStepNs the most that the clock advances between two readings. */
+  constructor(nowNs: number, longestStepNs: number) {
+    this.#lastNs = nowNs;
+    this.#longestStepNs = longestStepNs;
+  }
+
+  /** @param nowNs the time of the monotonic clock. */
+  read(nowNs: number): number {
+    this.#stalledNs += Math.max(0, nowNs - this.#lastNs - this.#longestStepNs);
+    this.#lastNs = nowNs;
+    return nowNs - this.#stalledNs;
+  }
+}

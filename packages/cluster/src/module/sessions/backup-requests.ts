@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Answers backups and standby nodes. They send to the consensus endpoint of any member, and each request is
+ * authenticated by itself.
+ *
+ * @source aeron-cluster/SessionManager
+ */
+import { CLUSTER_SCHEMA, EventCode } from '@aeron/codecs/cluster';
+import { formatVersion, majorVersion } from '@aeron/codecs/internal';
+import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { formatClusterMembers } from '../../config/cluster-members.ts';
+import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
+import { type SessionDependencies, sessionEvent } from '../base/session-dependencies.ts';
+import type { BackupMessage, Origin } from '../peers/member-inbox.ts';
+import { StandbyNotifications } from '../recovery/standby-snapshots.ts';
+import { ConnectingClient } from './connecting-clients.ts';
+import { ResponseStream } from './response-stream.ts';
+
+/**
+ * Each request holds a publication before it is authenticated. Further ones are dropped, and their senders try again.
+ */
+const MAX_PENDING = 16;
+
+interface RequestFields {
+  readonly type: PendingRequest['name'];
+  readonly correlationId: number | bigint;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  readonly encodedCredentials: Uint8Array;
+  readonly version?: number;
+}
+
+interface PendingRequest {
+  readonly name: 'BackupQuery' | 'HeartbeatRequest' | 'StandbySnapshot';
+  readonly client: ConnectingClient;
+  /** @returns whether the request is done. */
+  readonly serve: (client: ConnectingClient) => boolean;
+}
+
+export class BackupRequests {
+  readonly #dependencies: SessionDependencies;
+  readonly #standby: StandbyNotifications;
+  #pending: PendingRequest[] = [];
+  /**
+   * These ids are negative, unlike those of clients. Each is unique, so that an authenticator can't confuse two
+   * senders.
+   */
+  #nextSessionId = -2;
+
+  constructor(dependencies: SessionDependencies) {
+    this.#dependencies = dependencies;
+    this.#standby = new StandbyNotifications(dependencies);
+  }
+
+  onMessage(message: BackupMessage, origin: Origin): void {
+    switch (message.type) {
+      case 'BackupQuery': {
+        const logPosition = message.logPosition >= 0 ? message.logPosition : Number.POSITIVE_INFINITY;
+        this.#add(message, origin, (client) => this.#answerQuery(client, logPosition));
+        break;
+      }
+      case 'HeartbeatRequest':
+        this.#add(message, origin, ({ stream, correlationId }) => stream.send('HeartbeatResponse', { correlationId }));
+        break;
+      case 'StandbySnapshot':
+        this.#add(message, origin, (client) => {
+          const detail = this.#standby.add(
+            message.snapshots.map((each) => ({ ...each, timestamp: Number(each.timestamp) })),
+          );
+          client.refusal = detail === undefined ? undefined : { code: EventCode.ERROR, detail };
+          return detail === undefined;
+        });
+        break;
+      case 'ChallengeResponse': {
+        const client = this.#pending.find((each) => each.client.sessionId === message.clusterSessionId)?.client;
+        client?.onChallengeResponse(message.correlationId, message.encodedCredentials, origin.imageId);
+        break;
+      }
+    }
+  }
+
+  /** Call it every few milliseconds. */
+  poll(nowNs: number): void {
+    this.#standby.poll(this.#dependencies.view.commitPosition, nowNs);
+    if (this.#pending.length === 0) {
+      return;
+    }
+    this.#pending = this.#pending.filter((request) => {
+      const { client } = request;
+      const { stream } = client;
+      stream.poll(nowNs);
+      const isDone =
+        stream.hasFailed ||
+        this.#nowMs >= client.deadlineMs ||
+        (stream.reachesNewClient(nowNs) && this.#guard(client, () => this.#advance(request)));
+      if (isDone) {
+        stream.close();
+      }
+      return !isDone;
+    });
+  }
+
+  get #nowMs(): number {
+    return this.#dependencies.platform.clock.nanoTime() / NS_PER_MS;
+  }
+
+  #add({ type: name, ...fields }: RequestFields, { imageId, identity }: Origin, serve: PendingRequest['serve']): void {
+    if (this.#pending.length >= MAX_PENDING) {
+      return;
+    }
+    const { config } = this.#dependencies;
+    const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
+    const client = new ConnectingClient(
+      this.#dependencies,
+      { ...fields, clusterSessionId: this.#nextSessionId--, imageId, identity, clientInfo: name },
+      new ResponseStream(this.#dependencies, fields.responseChannel, fields.responseStreamId, 'member'),
+      this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
+    );
+    this.#pending.push({ name, client, serve });
+    if (majorVersion(version) === majorVersion(CLUSTER_PROTOCOL_VERSION)) {
+      client.authentication.onConnectRequest(encodedCredentials);
+    } else {
+      const detail = `invalid client version ${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;
+      client.refusal = { code: EventCode.ERROR, detail };
+    }
+  }
+
+  /** @returns whether the request is done. */
+  #advance({ name, client, serve }: PendingRequest): boolean {
+    const { authorisationService, view } = this.#dependencies;
+    const { correlationId, principal, refusal, sessionId: clusterSessionId } = client;
+    if (refusal !== undefined) {
+      return client.stream.send(
+        'SessionEvent',
+        sessionEvent(this.#dependencies, { clusterSessionId, correlationId, ...refusal }),
+      );
+    }
+    if (principal === undefined) {
+      client.authentication.poll();
+      return false;
+    }
+    if (
+      !authorisationService.isAuthorised(
+        CLUSTER_SCHEMA.id,
+        CLUSTER_SCHEMA.messages[name].templateId,
+        undefined,
+        principal,
+      )
+    ) {
+      client.refusal = { code: EventCode.AUTHENTICATION_REJECTED, detail: `Not authorised for ${name}` };
+      return false;
+    }
+    // During an election the last term of this member may still be replaced.
+    return view.electionState === 'CLOSED' && serve(client);
+  }
+
+  #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
+    const { config, counters, recordingLog, roster, view } = this.#dependencies;
+    const term = recordingLog.terms.at(-1);
+    return (
+      term !== undefined &&
+      stream.send('BackupResponse', {
+        correlationId,
+        logRecordingId: term.recordingId,
+        logLeadershipTermId: term.leadershipTermId,
+        logTermBaseLogPosition: term.termBaseLogPosition,
+        lastLeadershipTermId: term.leadershipTermId,
+        lastTermBaseLogPosition: term.termBaseLogPosition,
+        commitPositionCounterId: counters.commitPosition.id,
+        leaderMemberId: view.leaderMemberId,
+        memberId: config.clusterMemberId,
+        snapshots: snapshotsForQuery(recordingLog.entries, config.serviceCount, logPosition),
+        clusterMembers: formatClusterMembers(roster.members),
+      })
+    );
+  }
+
+  /** An error concerns only this request, which is refused. */
+  #guard<Result>(client: ConnectingClient, action: () => Result): Result | undefined {
+    try {
+      return action();
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+      client.reject();
+      return undefined;
+    }
+  }
+}

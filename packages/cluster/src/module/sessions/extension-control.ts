@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
+import { defaultPrincipal } from '@aeron/client/internal';
+import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { AeronError } from '@aeron/core';
+import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { sessionOwner } from '../../state/session-owner.ts';
+import type { ConsensusModuleControl } from '../base/consensus-module-extension.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { ClientSide } from './client-side.ts';
+
+/** Creates the calls that an extension may make to its module. */
+export function extensionControl(
+  dependencies: SessionDependencies,
+  clients: ClientSide,
+): Omit<ConsensusModuleControl, 'archive'> {
+  const { aeron, authorisationService, clusterClock, config, counters, publisher, state, view } = dependencies;
+  const { sessions } = state;
+  return {
+    aeron,
+    authorisationService,
+    config,
+    commitPositionCounterId: counters.commitPosition.id,
+    time: () => clusterClock.time(),
+    append: (message) => {
+      checkSchema(message);
+      return view.isAppending && publisher.appendBytes(message) !== undefined;
+    },
+    send: (clusterSessionId, message) => {
+      checkSchema(message);
+      return clients.sendBytes(clusterSessionId, message);
+    },
+    principalOf: (id) => {
+      const session = sessions.isOpen(id) ? sessions.get(id) : undefined;
+      if (session === undefined || session.encodedPrincipal !== undefined) {
+        return session?.encodedPrincipal;
+      }
+      // A snapshot has the owner, but not what an authenticator has made of it.
+      const owner = dependencies.authenticator === ALLOW_ALL_AUTHENTICATOR ? sessionOwner(session) : undefined;
+      return owner === undefined ? new Uint8Array(0) : defaultPrincipal(owner);
+    },
+    closeSession: (id) => void sessions.close(id, 'SERVICE_ACTION'),
+  };
+}
+
+/** Members and clients would take any other message for one of the cluster. */
+function checkSchema(message: Uint8Array): void {
+  const schemaId = (message[SCHEMA_ID_OFFSET] ?? 0) | ((message[SCHEMA_ID_OFFSET + 1] ?? 0) << 8);
+  if (message.length < CLUSTER_SCHEMA.header.length || schemaId === CLUSTER_SCHEMA.id) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `a message of an extension must begin with an SBE header of its own schema: schemaId=${schemaId} length=${message.length}`,
+    );
+  }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The requests that list or change the members. Clients, tools and members all send the same ones. See ADR 205. */
+import type { MemberRequestFields } from '@aeron/codecs/cluster';
+import { AeronError } from '@aeron/core';
+import type { MemberRole } from '../consensus/configuration.ts';
+
+/** An answer repeats parts of its request, and must fit one message. */
+const MAX_REQUEST_LENGTH = 3000;
+
+/** In the order of their codes on the wire. */
+const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove'] as const;
+
+/** It names a goal, so it may be repeated. */
+export interface MemberRequest {
+  readonly action: (typeof MEMBER_ACTIONS)[number];
+  /** The id or the address of a member. */
+  readonly target: string;
+  /** The new address, for a move. */
+  readonly address: string;
+}
+
+/** In the order of their codes on the wire. */
+export const ANSWER_CODES = ['DONE', 'ASK_AGAIN', 'REFUSED'] as const;
+
+export interface MemberAnswer {
+  readonly code: (typeof ANSWER_CODES)[number];
+  readonly text: string;
+  /** The member that the request is about, if it is done. */
+  readonly memberId?: number;
+}
+
+/** A member of a cluster, as its leader sees it. */
+export interface ClusterMemberInfo {
+  /** No other member of the cluster ever has it. */
+  readonly id: number;
+  /** `host:port` as given to `serve`. If the member has other ports than the five above that one, all its endpoints. */
+  readonly address: string;
+  readonly role: MemberRole;
+  readonly isLeader: boolean;
+  /** Whether the leader has heard the member lately, and it has caught up. */
+  readonly isInStep: boolean;
+}
+
+/** What a client gets when its request is done. */
+export interface MemberReport {
+  readonly members: readonly ClusterMemberInfo[];
+  readonly memberId?: number | undefined;
+}
+
+/** The fields of the message `MemberRequest`, for a sender without a session. */
+export function memberRequestFields({ action, target, address }: MemberRequest, correlationId: number, memberId = -1) {
+  const ids = { correlationId, memberId, leadershipTermId: -1, clusterSessionId: -1 };
+  return { ...ids, action: MEMBER_ACTIONS.indexOf(action), target, address };
+}
+
+/** @throws AeronError INVALID_MESSAGE. */
+export function requestOf({ action: code, address, target }: MemberRequestFields): MemberRequest {
+  const action = MEMBER_ACTIONS[code];
+  if (action === undefined) {
+    throw new AeronError('INVALID_MESSAGE', `unknown request to change the members: action=${code}`);
+  }
+  checkLength(target + address);
+  return { action, target, address };
+}
+
+/** @throws AeronError INVALID_MESSAGE. */
+export function checkLength({ length }: string): void {
+  if (length > MAX_REQUEST_LENGTH) {
+    throw new AeronError(
+      'INVALID_MESSAGE',
+      `the address of a member is too long: length=${length} max=${MAX_REQUEST_LENGTH}`,
+    );
+  }
+}

@@ -1,0 +1,336 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One client as a service sees it, and the egress stream to that client. */
+
+import {
+  type Aeron,
+  errorString,
+  isRetryable,
+  type MessageBytes,
+  type MessageParts,
+  type Publication,
+} from '@aeron/client';
+import type { PendingResource } from '@aeron/client/internal';
+import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
+import type { AnswerHold } from '../divergence/answer-hold.ts';
+import { withSecurity } from '../protocol/client-security.ts';
+import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concurrent-publication.ts';
+import { copyOf, viewOf } from '../protocol/copy-of.ts';
+import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import { ownerOf } from '../state/session-owner.ts';
+import type { Claims, ClaimWriter } from './claims.ts';
+import type { ServiceTap } from './service-tap.ts';
+
+/** The properties of a session, as logged when it opened. */
+export interface ClientSessionFacts {
+  readonly clusterSessionId: number;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  /** The client's principal, from the authenticator. */
+  readonly encodedPrincipal: Uint8Array;
+}
+
+/** A client of the cluster, as a service sees it. @source aeron-cluster/ClientSession */
+export class ClientSession {
+  readonly id: number;
+  readonly responseStreamId: number;
+  readonly responseChannel: string;
+  /** The client's principal, from the cluster's authenticator. */
+  readonly encodedPrincipal: Uint8Array;
+  /** Whether the service has asked for the end of the session. */
+  isClosing = false;
+  readonly #egress: SessionEgress;
+
+  /** @internal For the container. */
+  constructor(facts: ClientSessionFacts, egress: SessionEgress) {
+    this.id = facts.clusterSessionId;
+    this.responseStreamId = facts.responseStreamId;
+    this.responseChannel = facts.responseChannel;
+    this.encodedPrincipal = facts.encodedPrincipal;
+    this.#egress = egress;
+  }
+
+  /** Whether the client's driver has the key of a member or that of a client. Undefined in a cluster without keys. */
+  get keyRole(): 'member' | 'client' | undefined {
+    const owner = ownerOf(this.responseChannel);
+    return (['member', 'client'] as const).find((role) => owner?.startsWith(`${role}:`));
+  }
+
+  /**
+   * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it
+   * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
+   * client has fallen behind for good, and its session is closed.
+   *
+   * Call it in any callback. What is sent outside the log, as in `doBackgroundWork`, is not sent again by the next
+   * leader.
+   *
+   * @param message strings are sent as UTF-8. `offset` and `length` choose a range of bytes.
+   */
+  send(message: MessageBytes | MessageParts, offset?: number, length?: number): void {
+    this.#egress.send(message, offset, length);
+  }
+
+  /**
+   * Like `send`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
+   * it never needs a retry. `write` is called once on every member. The message is copied only if it has to wait, or is
+   * longer than a frame.
+   */
+  claim(length: number, write: ClaimWriter): void {
+    this.#egress.claim(length, write);
+  }
+
+  /** A short description for logs. */
+  toString(): string {
+    const { id, responseChannel, responseStreamId, isClosing } = this;
+    return `ClientSession{id=${id} responseChannel=${responseChannel} responseStreamId=${responseStreamId} isClosing=${isClosing}}`;
+  }
+
+  /** The text for `console.log`. */
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+}
+
+/** A session that the service closes waits this long for a client that reads nothing. */
+const CLOSE_TIMEOUT_NS = 10e9;
+
+/** The dependencies that all sessions of a service share. */
+export interface EgressDependencies {
+  readonly aeron: Aeron;
+  readonly state: LogState;
+  readonly claims: Claims;
+  readonly hold: AnswerHold;
+  readonly tap: ServiceTap;
+  /** Bytes that may wait for one client. */
+  readonly maxWaitingLength: number;
+  readonly onError: ErrorHandler;
+  /** The sessions to poll. */
+  readonly busy: Set<SessionEgress>;
+  /** The inherited sessions whose publication the media driver is adding. */
+  readonly adding: Set<SessionEgress>;
+  /** Asks the consensus module for the end of a session. */
+  readonly postClose: (clusterSessionId: number) => void;
+}
+
+interface WaitingMessage {
+  readonly bytes: Uint8Array;
+  readonly leadershipTermId: number;
+  readonly timestamp: number;
+  /** See `AnswerHold`. */
+  readonly failedPosition: number;
+}
+
+/** Sends the messages of a service to one client. It is connected only on the leader. */
+export class SessionEgress {
+  readonly #dependencies: EgressDependencies;
+  readonly #facts: ClientSessionFacts;
+  readonly #header = newSessionHeader();
+  #isLeader = false;
+  #pending: PendingResource<Publication> | undefined;
+  #publication: Publication | undefined;
+  #waiting: WaitingMessage[] = [];
+  #waitingLength = 0;
+  /** Set while the end of the session waits for `count` messages. */
+  #closing: { count: number; deadlineNs: number | undefined } | undefined;
+
+  constructor(dependencies: EgressDependencies, facts: ClientSessionFacts) {
+    this.#dependencies = dependencies;
+    this.#facts = facts;
+    this.#header.clusterSessionId = facts.clusterSessionId;
+  }
+
+  /**
+   * Opens the egress publication, because this member leads now.
+   *
+   * @param isInherited such sessions come all at once, so they take turns. A new one never waits behind them.
+   */
+  connect(isInherited: boolean): void {
+    this.#isLeader = true;
+    if (isInherited) {
+      this.#tryAdd();
+    } else {
+      this.#pending ??= this.#add();
+    }
+    this.#dependencies.busy.add(this);
+  }
+
+  /** Closes the egress publication, because this member no longer leads or the client has gone. */
+  disconnect(): void {
+    this.#isLeader = false;
+    this.#dependencies.adding.delete(this);
+    this.#pending?.cancel();
+    this.#pending = undefined;
+    this.#publication = undefined;
+    this.#waiting = [];
+    this.#waitingLength = 0;
+    this.#dependencies.busy.delete(this);
+    if (this.#closing !== undefined) {
+      this.#postClose();
+    }
+  }
+
+  /** Closes the session after the queued messages. The module notifies the client on the same stream. */
+  close(): void {
+    if (this.#waiting.length === 0) {
+      this.#postClose();
+    } else {
+      this.#closing = { count: this.#waiting.length, deadlineNs: undefined };
+    }
+  }
+
+  send(message: MessageBytes | MessageParts, offset = 0, length?: number): void {
+    const { claims, tap } = this.#dependencies;
+    claims.checkNotWriting();
+    const bytes = viewOf(message);
+    tap.onOutput('send', this.#facts.clusterSessionId, bytes, offset, length);
+    this.#deliver(bytes, offset, length ?? bytes.length - offset);
+  }
+
+  #deliver(message: Uint8Array, offset: number, length: number): void {
+    if (!this.#isLeader) {
+      return;
+    }
+    const { leadershipTermId, time: timestamp } = this.#dependencies.state;
+    if (this.#waiting.length === 0 && this.#publication !== undefined && !this.#dependencies.hold.isHolding) {
+      this.#stamp(leadershipTermId, timestamp);
+      if (this.#offer(this.#publication, message, offset, length)) {
+        return;
+      }
+    }
+    const bytes = copyOf(message, offset, length);
+    this.#waitingLength += bytes.length;
+    if (this.#waitingLength > this.#dependencies.maxWaitingLength) {
+      this.#giveUp('a client does not read what the service sends', `waiting=${this.#waitingLength} bytes`);
+    } else {
+      this.#waiting.push({
+        bytes,
+        leadershipTermId,
+        timestamp,
+        failedPosition: this.#dependencies.hold.failedPosition,
+      });
+      this.#dependencies.busy.add(this);
+    }
+  }
+
+  claim(length: number, write: ClaimWriter): void {
+    const { claims, tap, state } = this.#dependencies;
+    const maySend = this.#waiting.length === 0 && !this.#dependencies.hold.isHolding;
+    this.#stamp(state.leadershipTermId, state.time);
+    const tapped = tap.claimWriter('send', this.#facts.clusterSessionId, length, write);
+    const unsent = claims.write(maySend ? this.#publication : undefined, this.#header, length, tapped);
+    if (unsent !== undefined) {
+      this.#deliver(unsent.bytes, 0, length);
+    }
+  }
+
+  /** Sends queued messages until the client applies back pressure. @returns the work count. */
+  poll(nowNs: number): number {
+    const sent = this.#sendWaiting(nowNs);
+    const closing = this.#closing;
+    if (closing !== undefined) {
+      closing.count -= sent;
+      if (closing.count <= 0) {
+        this.#postClose();
+      } else if (sent > 0 || closing.deadlineNs === undefined) {
+        closing.deadlineNs = nowNs + CLOSE_TIMEOUT_NS;
+      } else if (nowNs >= closing.deadlineNs) {
+        this.#giveUp('a client does not read its last messages', `waiting=${this.#waitingLength} bytes`);
+      }
+    }
+    return sent;
+  }
+
+  #postClose(): void {
+    this.#closing = undefined;
+    this.#dependencies.postClose(this.#facts.clusterSessionId);
+  }
+
+  #sendWaiting(nowNs: number): number {
+    this.#publication ??= this.#open(nowNs);
+    const publication = this.#publication;
+    if (publication === undefined) {
+      return 0;
+    }
+    let sent = 0;
+    for (const { bytes, leadershipTermId, timestamp, failedPosition } of this.#waiting) {
+      this.#stamp(leadershipTermId, timestamp);
+      if (failedPosition > this.#dependencies.hold.releasedPosition || !this.#offer(publication, bytes)) {
+        break;
+      }
+      if (this.#publication === undefined) {
+        return sent; // the session was closed
+      }
+      this.#waitingLength -= bytes.length;
+      sent++;
+    }
+    this.#waiting.splice(0, sent);
+    if (this.#waiting.length === 0) {
+      this.#dependencies.busy.delete(this);
+    }
+    return sent;
+  }
+
+  #add(): PendingResource<Publication> {
+    const { responseChannel, responseStreamId } = this.#facts;
+    const { aeron } = this.#dependencies;
+    return addConcurrentPublication(aeron, withSecurity(aeron, responseChannel, 'clients'), responseStreamId);
+  }
+
+  #tryAdd(): void {
+    const { adding } = this.#dependencies;
+    if (this.#isLeader && this.#pending === undefined && adding.size < EGRESS_ADDS_AT_ONCE) {
+      this.#pending = this.#add();
+      adding.add(this);
+    }
+  }
+
+  #open(nowNs: number): Publication | undefined {
+    try {
+      this.#tryAdd();
+      const publication = this.#pending?.poll(nowNs);
+      if (publication !== undefined) {
+        this.#dependencies.adding.delete(this);
+      }
+      return publication;
+    } catch (error) {
+      this.#giveUp(
+        "a client can't be reached",
+        `responseChannel=${this.#facts.responseChannel} ${toError(error).message}`,
+      );
+      return undefined;
+    }
+  }
+
+  #stamp(leadershipTermId: number, timestamp: number): void {
+    this.#header.leadershipTermId = leadershipTermId;
+    this.#header.timestamp = timestamp;
+  }
+
+  /** @returns false if the message has to wait. */
+  #offer(publication: Publication, message: MessageBytes | MessageParts, offset?: number, length?: number): boolean {
+    try {
+      return this.#isDone(offerWithHeader(this.#header, publication, message, offset, length));
+    } catch (error) {
+      // The client chooses the channel, and with it the longest message. An error would interrupt the service on the
+      // leader alone.
+      this.#giveUp("a message can't be sent to a client", toError(error).message);
+      return true;
+    }
+  }
+
+  #isDone(result: number): boolean {
+    if (result < 0 && !isRetryable(result)) {
+      this.#giveUp('the stream to a client has ended', `result=${errorString(result)}`);
+      return true;
+    }
+    return result > 0;
+  }
+
+  #giveUp(problem: string, details: string): void {
+    const { clusterSessionId } = this.#facts;
+    const facts = `clusterSessionId=${clusterSessionId} ${details}`;
+    this.#postClose();
+    this.disconnect();
+    this.#dependencies.onError(new AeronError('CLUSTER', `${problem}, its session is closed: ${facts}`));
+  }
+}

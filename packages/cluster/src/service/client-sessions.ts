@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The open sessions, according to the log. */
+
+import { CloseSessionFlyweight } from '@aeron/codecs/cluster';
+import { AeronError } from '@aeron/core/internal';
+import { ClientSession, type ClientSessionFacts, type EgressDependencies, SessionEgress } from './client-session.ts';
+import type { ModuleLink } from './module-link.ts';
+
+interface Entry {
+  readonly session: ClientSession;
+  readonly egress: SessionEgress;
+}
+
+export class ClientSessions {
+  readonly #egressDependencies: EgressDependencies;
+  /** Sorted by id. */
+  #entries = new Map<number, Entry>();
+  #highestId = -1;
+  /** The sessions that have work. */
+  readonly #busy = new Set<SessionEgress>();
+
+  constructor(
+    link: ModuleLink,
+    dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'adding' | 'claims' | 'hold'>,
+  ) {
+    this.#egressDependencies = {
+      ...dependencies,
+      busy: this.#busy,
+      adding: new Set(),
+      claims: link.claims,
+      hold: link.hold,
+      postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),
+    };
+  }
+
+  /** Whether messages or connections wait. */
+  get isBusy(): boolean {
+    return this.#busy.size > 0;
+  }
+
+  get count(): number {
+    return this.#entries.size;
+  }
+
+  get(clusterSessionId: number): ClientSession | undefined {
+    return this.#entries.get(clusterSessionId)?.session;
+  }
+
+  *values(): Generator<ClientSession, void> {
+    for (const { session } of this.#entries.values()) {
+      yield session;
+    }
+  }
+
+  /** @throws AeronError if there is a session with this id. */
+  add(facts: ClientSessionFacts): ClientSession {
+    const { clusterSessionId } = facts;
+    if (this.#entries.has(clusterSessionId)) {
+      throw new AeronError('CLUSTER', `the log opens a session twice: clusterSessionId=${clusterSessionId}`);
+    }
+    const egress = new SessionEgress(this.#egressDependencies, facts);
+    const session = new ClientSession(facts, egress);
+    this.#entries.set(clusterSessionId, { session, egress });
+    if (clusterSessionId < this.#highestId) {
+      this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
+    }
+    this.#highestId = Math.max(this.#highestId, clusterSessionId);
+    return session;
+  }
+
+  remove(clusterSessionId: number): ClientSession | undefined {
+    const entry = this.#entries.get(clusterSessionId);
+    entry?.egress.disconnect();
+    this.#entries.delete(clusterSessionId);
+    return entry?.session;
+  }
+
+  /** Asks the consensus module for the end of a session. */
+  requestClose(session: ClientSession): void {
+    if (!session.isClosing) {
+      session.isClosing = true;
+      this.#entries.get(session.id)?.egress.close();
+    }
+  }
+
+  /** Repeats the close requests on a new leader, because those of an earlier leader may be lost. */
+  repeatClosing(): void {
+    for (const { session, egress } of this.#entries.values()) {
+      if (session.isClosing) {
+        egress.close();
+      }
+    }
+  }
+
+  connect(clusterSessionId: number): void {
+    this.#entries.get(clusterSessionId)?.egress.connect(false);
+  }
+
+  connectAll(): void {
+    for (const { egress } of this.#entries.values()) {
+      egress.connect(true);
+    }
+  }
+
+  disconnectAll(): void {
+    for (const { egress } of this.#entries.values()) {
+      egress.disconnect();
+    }
+  }
+
+  /** Sends queued messages. @returns the work count. */
+  poll(nowNs: number): number {
+    let workCount = 0;
+    for (const egress of this.#busy) {
+      workCount += egress.poll(nowNs);
+    }
+    return workCount;
+  }
+}

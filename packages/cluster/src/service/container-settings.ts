@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Settings rows of a service container.
+ *
+ * @source aeron-cluster/ClusteredServiceContainer.Context
+ */
+
+import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import {
+  boolean,
+  ConfigurationError,
+  duration,
+  type Files,
+  type Host,
+  INT32_MAX,
+  idleStrategyArgsSetting,
+  idleStrategySetting,
+  integer,
+  joinSettings,
+  list,
+  resolveSettings,
+  type SettingsConfig,
+  type SettingsOptions,
+  type SettingsSources,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
+import { channelSettings } from '../config/channel-settings.ts';
+import { directorySettings } from '../config/directory-settings.ts';
+import type { AppVersionValidator } from '../config/versions.ts';
+
+const MAX_SERVICE_ID = 9;
+
+const identity = settingsTable(
+  {
+    clusterId: directorySettings.rows.clusterId,
+    serviceId: integer({
+      property: 'aeron.cluster.service.id',
+      default: 0,
+      min: 0,
+      max: MAX_SERVICE_ID,
+      doc: 'Tells the services of a member apart. Ids begin with 0 and have no gaps.',
+    }),
+    serviceName: text({
+      property: 'aeron.cluster.service.name',
+      doc: 'Name of the service in logs and tools. Unset: `clustered-service-<clusterId>-<serviceId>`.',
+    }),
+    serviceModule: text({
+      property: 'aeron.cluster.service.class.name',
+      doc:
+        'A module, as URL, path or package name, whose export `createService` returns the service. It takes the place of the option ' +
+        '`service`.',
+    }),
+    errorHandlerModule: text({
+      property: 'aeron.cluster.service.delegating.error.handler',
+      doc:
+        'A module whose export `createErrorHandler` returns a function `(error, next)`. It gets each error, and may pass it to `next`, ' +
+        'the usual handler. The error log has all errors in any case.',
+    }),
+    appVersion: directorySettings.rows.appVersion,
+    isAppVersionStrict: directorySettings.rows.isAppVersionStrict,
+    appVersionValidatorModule: directorySettings.rows.appVersionValidatorModule,
+    aeronDirectoryName: directorySettings.rows.aeronDirectoryName,
+    fileAccess: directorySettings.rows.fileAccess,
+    clusterDirectoryName: text({
+      property: 'aeron.cluster.dir',
+      default: 'aeron-cluster',
+      doc: 'Directory of the member. The service adds its mark file, for tools.',
+    }),
+    markFileDirectoryName: text({
+      property: 'aeron.cluster.mark.file.dir',
+      doc: 'Directory of the mark file, which shows that the service is running and holds its error log. Unset: the cluster directory.',
+    }),
+    errorBufferLength: size({
+      property: 'aeron.cluster.service.error.buffer.length',
+      default: '1m',
+      min: '1m',
+      max: String(INT32_MAX - 8192),
+      doc: 'Length of the error log in the mark file.',
+    }),
+    printConfiguration: directorySettings.rows.printConfiguration,
+  },
+  'Service',
+);
+
+const channels = settingsTable(
+  {
+    controlChannel: channelSettings.rows.controlChannel,
+    serviceStreamId: channelSettings.rows.serviceStreamId,
+    consensusModuleStreamId: channelSettings.rows.consensusModuleStreamId,
+    replayChannel: channelSettings.rows.replayChannel,
+    replayStreamId: channelSettings.rows.replayStreamId,
+    snapshotChannel: text({
+      property: 'aeron.cluster.snapshot.channel',
+      default: 'aeron:ipc?alias=snapshot',
+      doc: 'Channel on which the service writes its snapshots to the archive.',
+    }),
+    snapshotStreamId: integer({
+      property: 'aeron.cluster.snapshot.stream.id',
+      default: 106,
+      doc: 'Stream id of these snapshots.',
+    }),
+    archiveControlChannel: channelSettings.rows.archiveControlChannel,
+    archiveControlStreamId: channelSettings.rows.archiveControlStreamId,
+  },
+  'Channels of the service',
+);
+
+const work = settingsTable(
+  {
+    isRespondingService: boolean({
+      property: 'aeron.cluster.service.responder',
+      default: true,
+      doc: 'Whether the service sends to clients. False saves the publications to them.',
+    }),
+    egressQueueLength: size({
+      property: 'aeron.cluster.service.egress.queue.length',
+      default: '16m',
+      min: '1k',
+      doc: 'Bytes that may wait for a client that reads slowly. With more, its session is closed.',
+    }),
+    checksDivergence: boolean({
+      property: 'aeron.cluster.service.divergence.check',
+      default: true,
+      doc: 'Whether members compare hashes of what their services do. A member that differs from the majority rebuilds its state.',
+    }),
+    skipPositions: list({
+      property: 'aeron.cluster.service.skip.positions',
+      default: '',
+      doc: 'Log positions of entries on which the service hangs, separated by commas. The service skips them. Set it alike on all members.',
+    }),
+    logFragmentLimit: integer({
+      property: 'aeron.cluster.log.fragment.limit',
+      default: 50,
+      min: 1,
+      doc: 'Most fragments of the log in a duty cycle.',
+    }),
+    idleStrategy: idleStrategySetting('aeron.cluster.idle.strategy', 'wake', 'the service'),
+    idleStrategyInitArgs: idleStrategyArgsSetting('aeron.cluster.idle.strategy'),
+    cycleThresholdNs: duration({
+      property: 'aeron.cluster.service.cycle.threshold',
+      default: '100ms',
+      doc: 'Longer duty cycles are counted.',
+    }),
+    snapshotDurationThresholdNs: duration({
+      property: 'aeron.cluster.service.snapshot.threshold',
+      default: '1s',
+      doc: 'Snapshots that take longer are counted.',
+    }),
+  },
+  'Work of the service',
+);
+
+/** The settings of a service container, one row each. */
+export const containerSettings = joinSettings(identity, channels, work);
+
+/** The settings as given, with defaults. */
+export type ContainerSettings = SettingsConfig<typeof containerSettings>;
+
+// The settings of a service container, resolved.
+
+/**
+ * The settings that a user may give. Each setting has the property and the environment variable of the reference as
+ * well.
+ */
+export type ContainerSettingsOptions = SettingsOptions<typeof containerSettings>;
+
+/** Settings that are unset in the table and follow from others. */
+export interface DerivedContainerSettings {
+  /** Undefined if major versions must be equal. */
+  readonly appVersionValidator?: AppVersionValidator | undefined;
+  readonly serviceName: string;
+  /** An absolute path, as are the next two. */
+  readonly aeronDirectoryName: string;
+  readonly clusterDirectoryName: string;
+  readonly markFileDirectoryName: string;
+}
+
+/** Every setting, resolved and checked. */
+export type ContainerConfig = Omit<ContainerSettings, keyof DerivedContainerSettings> & DerivedContainerSettings;
+
+/** @throws ConfigurationError with everything that is wrong. */
+export function resolveContainerConfig(
+  sources: SettingsSources<typeof containerSettings>,
+  { host, files }: { readonly host: Host; readonly files: Pick<Files, 'canonical'> },
+): ContainerConfig {
+  const settings = resolveSettings(containerSettings, sources);
+  const { clusterId, serviceId } = settings;
+  const invalid = settings.skipPositions.find((position) => !/^[1-9]\d{0,14}$/.test(position));
+  if (invalid !== undefined) {
+    throw new ConfigurationError(
+      `expected the log position of an entry: aeron.cluster.service.skip.positions=${invalid}`,
+    );
+  }
+  const clusterDirectoryName = files.canonical(settings.clusterDirectoryName);
+  return Object.freeze({
+    ...settings,
+    serviceName: settings.serviceName ?? `clustered-service-${clusterId}-${serviceId}`,
+    clusterDirectoryName,
+    aeronDirectoryName: files.canonical(settings.aeronDirectoryName ?? defaultAeronDirectory(host)),
+    markFileDirectoryName: files.canonical(settings.markFileDirectoryName ?? clusterDirectoryName),
+  });
+}

@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Passes the entries of the log to the service, and tracks the cluster state that they carry.
+ *
+ * @source aeron-cluster/BoundedLogAdapter
+ */
+import { ControlledAction, type Header, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
+import {
+  CLUSTER_SCHEMA,
+  CloseReason,
+  ClusterAction,
+  type ClusterActionRequestFlyweight,
+  ClusterTimeUnit,
+  type NewLeadershipTermEventFlyweight,
+  type SessionCloseEventFlyweight,
+  SessionMessageHeaderFlyweight,
+  type SessionOpenEventFlyweight,
+} from '@aeron/codecs/cluster';
+import { formatVersion } from '@aeron/codecs/internal';
+import { exactValue, SbeRouter } from '@aeron/codecs/sbe';
+import {
+  AeronError,
+  AgentTerminationError,
+  type AtomicBuffer,
+  type Clock,
+  type ErrorHandler,
+  toError,
+} from '@aeron/core/internal';
+import { type AppVersionRule, acceptsAppVersion, hasOtherRules } from '../config/versions.ts';
+import { enumNames } from '../protocol/enum-names.ts';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import type { Readiness } from '../status/readiness.ts';
+import type { ClientSessions } from './client-sessions.ts';
+import type { ClusteredService } from './clustered-service.ts';
+import type { ModuleLink } from './module-link.ts';
+import type { ServiceCallbacks } from './service-callbacks.ts';
+import type { ServiceTap } from './service-tap.ts';
+
+const MESSAGE_TEMPLATE_ID = CLUSTER_SCHEMA.messages.SessionMessageHeader.templateId;
+const closeReasonName = enumNames(CloseReason);
+const timeUnitName = enumNames(ClusterTimeUnit);
+
+/** The log asks all members for a snapshot. */
+export interface SnapshotRequest {
+  readonly flags: number;
+}
+
+export interface LogEntriesDependencies {
+  readonly service: ClusteredService;
+  readonly callbacks: ServiceCallbacks;
+  readonly tap: ServiceTap;
+  readonly state: LogState;
+  readonly link: ModuleLink;
+  readonly sessions: ClientSessions;
+  readonly config: AppVersionRule & { readonly isRespondingService: boolean };
+  readonly onError: ErrorHandler;
+}
+
+export class LogEntries {
+  /** Set by an entry. The caller must take the snapshot before it reads the next entry. */
+  snapshotRequest: SnapshotRequest | undefined;
+  readonly versions: VersionWatch;
+  readonly #dependencies: LogEntriesDependencies;
+  readonly #message = new SessionMessageHeaderFlyweight();
+  readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>;
+
+  constructor(dependencies: LogEntriesDependencies) {
+    this.#dependencies = dependencies;
+    this.versions = new VersionWatch(dependencies.config, dependencies.onError);
+    const { service, callbacks } = dependencies;
+    this.#router = new SbeRouter(CLUSTER_SCHEMA, {
+      TimerEvent: ({ correlationIdExact, timestamp }, header) => {
+        this.#advance(header, timestamp);
+        dependencies.link.onTimerEvent(header.position);
+        this.versions.check(header.position);
+        const id = exactValue(correlationIdExact);
+        callbacks.applyEntry('onTimerEvent', id, () => service.onTimerEvent?.(id, timestamp));
+      },
+      SessionOpenEvent: (event, header) => this.#onSessionOpen(event, header),
+      SessionCloseEvent: (event, header) => this.#onSessionClose(event, header),
+      ClusterActionRequest: (request, header) => this.#onAction(request, header),
+      NewLeadershipTermEvent: (event, header) => this.#onNewLeadershipTerm(event, header),
+    });
+  }
+
+  /** Whether the last entry has left work that must be done before the next one is read. */
+  get isUnfinished(): boolean {
+    return this.snapshotRequest !== undefined || this.#dependencies.callbacks.isWithinEntry;
+  }
+
+  /**
+   * Handles one entry.
+   *
+   * @throws AeronError INVALID_MESSAGE for an entry that is not of the cluster's protocol; AgentTerminationError if the
+   * service throws it.
+   */
+  handle(buffer: AtomicBuffer, offset: number, length: number, header: Header): void {
+    const { header: sbe, id } = CLUSTER_SCHEMA;
+    const isMessage =
+      length >= SESSION_HEADER_LENGTH &&
+      sbe.templateId(buffer, offset) === MESSAGE_TEMPLATE_ID &&
+      sbe.schemaId(buffer, offset) === id;
+    if (!isMessage) {
+      this.#router.route(buffer, offset, length, header);
+      return;
+    }
+    const { service, callbacks, sessions, state, tap } = this.#dependencies;
+    const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
+    this.#advance(header, timestamp);
+    this.versions.check(state.logPosition);
+    const session = sessions.get(clusterSessionId);
+    const payloadOffset = offset + SESSION_HEADER_LENGTH;
+    const payloadLength = length - SESSION_HEADER_LENGTH;
+    tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
+    callbacks.applyTapped(
+      'onSessionMessage',
+      () => service.onSessionMessage(session, timestamp, buffer, payloadOffset, payloadLength, header),
+      () => service.onSkippedMessage?.(session, buffer, payloadOffset, payloadLength),
+    );
+  }
+
+  #advance({ position }: Header, timestamp: number): void {
+    const { state } = this.#dependencies;
+    state.logPosition = position;
+    state.time = timestamp;
+  }
+
+  #onSessionOpen(event: SessionOpenEventFlyweight, header: Header): void {
+    const { service, callbacks, sessions, state, config } = this.#dependencies;
+    const { clusterSessionId, timestamp, responseStreamId, responseChannel, encodedPrincipal } = event;
+    this.#advance(header, timestamp);
+    const facts = { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal: encodedPrincipal.slice() };
+    const session = sessions.add(facts);
+    if (state.role === 'LEADER' && config.isRespondingService) {
+      sessions.connect(clusterSessionId);
+    }
+    if (service.onSessionOpen !== undefined) {
+      this.versions.check(header.position);
+    }
+    callbacks.applyEntry('onSessionOpen', session.id, () => service.onSessionOpen?.(session, timestamp));
+  }
+
+  #onSessionClose(event: SessionCloseEventFlyweight, header: Header): void {
+    const { service, callbacks, sessions, onError } = this.#dependencies;
+    const { clusterSessionId, timestamp } = event;
+    const reason = closeReasonName(event.closeReason) ?? 'SERVICE_ACTION';
+    this.#advance(header, timestamp);
+    const session = sessions.remove(clusterSessionId);
+    if (session === undefined) {
+      const facts = `clusterSessionId=${clusterSessionId} reason=${reason} logPosition=${header.position}`;
+      onError(new AeronError('CLUSTER', `the log closes a session that is not open: ${facts}`, { category: 'WARN' }));
+      return;
+    }
+    if (service.onSessionClose !== undefined) {
+      this.versions.check(header.position);
+    }
+    callbacks.applyEntry('onSessionClose', session.id, () => service.onSessionClose?.(session, timestamp, reason));
+  }
+
+  #onAction({ action, flags, timestamp }: ClusterActionRequestFlyweight, header: Header): void {
+    this.#advance(header, timestamp);
+    if (action === ClusterAction.SNAPSHOT) {
+      this.snapshotRequest = { flags };
+    }
+  }
+
+  #onNewLeadershipTerm(event: NewLeadershipTermEventFlyweight, header: Header): void {
+    const { service, callbacks, state, config } = this.#dependencies;
+    const { leadershipTermId, timestamp, appVersion } = event;
+    if (!acceptsAppVersion(config, appVersion)) {
+      const versions = `appVersion=${formatVersion(config.appVersion)} leader=${formatVersion(appVersion)}`;
+      throw new AeronError(
+        'CLUSTER_APP_VERSION',
+        `the leader runs an incompatible version of the service: ${versions}`,
+      );
+    }
+    this.#advance(header, timestamp);
+    const timeUnit = timeUnitName(event.timeUnit) ?? 'MILLIS';
+    state.leadershipTermId = leadershipTermId;
+    state.timeUnit = timeUnit;
+    const { termBaseLogPosition, leaderMemberId, logSessionId } = event;
+    this.versions.logVersion = appVersion;
+    callbacks.applyEntry('onNewLeadershipTerm', leadershipTermId, () =>
+      service.onNewLeadershipTerm?.({
+        leadershipTermId,
+        logPosition: header.position,
+        timestamp,
+        termBaseLogPosition,
+        leaderMemberId,
+        logSessionId,
+        timeUnit,
+        appVersion,
+      }),
+    );
+  }
+}
+
+/** A slow service must return to its duty cycle between entries, or the media driver times its client out. */
+export const LONGEST_POLL_NS = 10_000_000;
+
+/** Reads an image of the log entry by entry, never beyond what the cluster has committed. */
+export class LogReader {
+  /**
+   * All images share one assembler. The next image begins at the commit position, which may lie between two fragments.
+   */
+  readonly #assembler: ImageControlledFragmentAssembler;
+  readonly #fragmentLimit: number;
+  readonly #clock: Clock;
+  #endNs = 0;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(entries: LogEntries, link: ModuleLink, fragmentLimit: number, clock: Clock) {
+    this.#clock = clock;
+    this.#fragmentLimit = fragmentLimit;
+    this.#assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
+      try {
+        entries.handle(buffer, offset, length, header);
+      } catch (error) {
+        this.#failure = { error }; // the image would give it to the error handler of the Aeron client
+        return ControlledAction.BREAK;
+      }
+      // Requests of the service must reach the consensus module before the next entry is handled.
+      const continues = link.isFlushed && !entries.isUnfinished && clock.nanoTime() < this.#endNs;
+      return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
+    });
+  }
+
+  /**
+   * @returns the number of fragments read.
+   * @throws AgentTerminationError if an entry fails: no later one may be applied.
+   */
+  poll(image: Image, limitPosition: number): number {
+    this.#endNs = this.#clock.nanoTime() + LONGEST_POLL_NS;
+    const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
+    if (this.#failure !== undefined) {
+      const { error: cause } = this.#failure;
+      throw cause instanceof AgentTerminationError
+        ? cause
+        : new AgentTerminationError(toError(cause).message, { cause });
+    }
+    return fragments;
+  }
+}
+
+// A service that applies entries logged under another version can change past results. So it refuses them, or warns.
+
+const TOPIC = 'version';
+const UPGRADE_ADVICE =
+  'go back to the version of the log, end the cluster with "cluster-tool shutdown", which takes a snapshot, and upgrade all members';
+/** A rolling restart must not go on before the other members could vote on the results. */
+const VOTE_DURATION_NS = 2e9;
+
+class VersionWatch {
+  /** Version of the leader of the current term, or of the snapshot that was loaded. */
+  logVersion: number;
+  readonly #rule: AppVersionRule;
+  readonly #onError: ErrorHandler;
+  #isNewlyReported = false;
+  #readyAtNs = Number.POSITIVE_INFINITY;
+  #reportedVersion: number | undefined;
+
+  constructor(rule: AppVersionRule, onError: ErrorHandler) {
+    this.logVersion = rule.appVersion;
+    this.#rule = rule;
+    this.#onError = onError;
+  }
+
+  poll(nowNs: number, readiness: Readiness): void {
+    if (this.#isNewlyReported) {
+      this.#isNewlyReported = false;
+      this.#readyAtNs = nowNs + VOTE_DURATION_NS;
+      readiness.report(TOPIC, 'it has just begun to apply entries of another version');
+    } else if (nowNs >= this.#readyAtNs) {
+      this.#readyAtNs = Number.POSITIVE_INFINITY;
+      readiness.clear(TOPIC);
+    }
+  }
+
+  /** Call it before an entry reaches the service. @throws AgentTerminationError if the entry is for other rules. */
+  check(logPosition: number): void {
+    const { appVersion } = this.#rule;
+    if (this.logVersion === appVersion || this.logVersion === this.#reportedVersion) {
+      return;
+    }
+    const facts = `appVersion=${formatVersion(appVersion)} logVersion=${formatVersion(this.logVersion)} logPosition=${logPosition}`;
+    if (hasOtherRules(this.#rule, this.logVersion)) {
+      throw new AgentTerminationError(
+        `the service refuses entries of another minor version, because confirmed results could change: ${facts}. ` +
+          `To upgrade, ${UPGRADE_ADVICE}. If the other members are upgraded and run, empty the directories of this one`,
+      );
+    }
+    this.#reportedVersion = this.logVersion;
+    this.#isNewlyReported = true;
+    const text = `the service applies entries of another version: ${facts}. If its rules have changed, confirmed results change. Then ${UPGRADE_ADVICE}`;
+    this.#onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+  }
+}

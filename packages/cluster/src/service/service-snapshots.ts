@@ -1,0 +1,366 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86.
+ *
+ * @source aeron-cluster/ServiceSnapshotTaker
+ */
+
+import type { Replay } from '@aeron/archive';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import type { ExclusivePublication, Message, MessageBytes, MessageParts } from '@aeron/client';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
+import { formatVersion } from '@aeron/codecs/internal';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
+import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
+import { enumNames } from '../protocol/enum-names.ts';
+import { withArchive } from '../recordings/archive-calls.ts';
+import type { ReplayPlace } from '../recordings/read-recording.ts';
+import {
+  openSnapshot,
+  type SnapshotEntry,
+  type SnapshotLabel,
+  type SnapshotWriter,
+  writeSnapshot,
+} from '../recordings/snapshot-format.ts';
+import type { ClusterTimeUnitName } from '../state/service-log-state.ts';
+import type { ClientSessionFacts } from './client-session.ts';
+import type { BackgroundSnapshot, SnapshotContents, SnapshotMessages } from './clustered-service.ts';
+import type { ServiceDependencies } from './service-dependencies.ts';
+
+const FAILED = -1;
+/** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
+const REST_FACTOR = 2;
+/** A step also takes long if the thread has lost the processor. That must not slow the snapshot twice. */
+const LONGEST_REST_NS = 1_000_000;
+
+export class ServiceSnapshots {
+  readonly #dependencies: ServiceDependencies;
+  #task: Task<void> | undefined;
+  #step = '';
+  #writtenCount = 0;
+  #restUntilNs = Number.NEGATIVE_INFINITY;
+  /** Whether the log goes on meanwhile. */
+  #isInBackground = false;
+  /** The recording with which the current snapshot was acknowledged; undefined until then. */
+  #acknowledgedId: number | undefined;
+
+  constructor(dependencies: ServiceDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get isWriting(): boolean {
+    return this.#task !== undefined;
+  }
+
+  /** Whether it waits for a promise of the service. */
+  get needsEventLoop(): boolean {
+    return this.#step === 'AWAIT_SERVICE';
+  }
+
+  /** Ends when the service may handle the next entry. */
+  *take(): Task<void> {
+    this.#isInBackground = false;
+    yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
+    this.#acknowledgedId = undefined;
+    this.#task = this.#write();
+    yield* until('AWAIT_SNAPSHOT', () => this.#acknowledgedId !== undefined || undefined);
+  }
+
+  /** Call it in each duty cycle. @returns the number of messages written. */
+  poll(): number {
+    if (this.#task === undefined) {
+      return 0;
+    }
+    const { clock } = this.#dependencies;
+    const startNs = clock.nanoTime();
+    if (this.#isInBackground && startNs < this.#restUntilNs) {
+      return 0;
+    }
+    this.#writtenCount = 0;
+    const { done, value } = this.#task.next();
+    const endNs = clock.nanoTime();
+    this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
+    this.#step = done ? '' : value;
+    if (done) {
+      this.#task = undefined;
+    }
+    return this.#writtenCount;
+  }
+
+  close(): void {
+    this.#task?.return();
+  }
+
+  *#write(): Task<void> {
+    const { aeron, archiveConfig, clock, config, link, onError, snapshotTracker, state } = this.#dependencies;
+    const startNs = clock.nanoTime();
+    const { service, tap } = this.#dependencies;
+    const { logPosition } = state;
+    tap.onSnapshotBegin();
+    let recordingId = FAILED;
+    try {
+      if (service.onTakeSnapshot === undefined) {
+        throw new AeronError(
+          'SNAPSHOT_FAILED',
+          'the service has no onTakeSnapshot; if it has no state, let that return []',
+        );
+      }
+      recordingId = yield* withArchive(aeron, archiveConfig, (archive) => this.#record(archive));
+    } catch (cause) {
+      const text = `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
+      onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
+    }
+    tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
+    snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
+    if (this.#acknowledgedId === undefined) {
+      this.#acknowledge(recordingId);
+    } else {
+      const hasFailed = recordingId === FAILED;
+      link.post(new SnapshotProgressFlyweight(), { recordingId: this.#acknowledgedId, hasEnded: true, hasFailed });
+    }
+  }
+
+  /** Writes an entry for each client session, and then the messages of the service. @returns the recording id. */
+  #record(archive: ArchiveSession): Task<number> {
+    const { config, sessions, state } = this.#dependencies;
+    const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
+      const { id: clusterSessionId, responseStreamId, responseChannel, encodedPrincipal } = session;
+      return ['ClientSession', { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal }];
+    });
+    return writeSnapshot(archive, {
+      owner: 'service',
+      channel: config.snapshotChannel,
+      streamId: config.snapshotStreamId,
+      leadershipTermId: state.leadershipTermId,
+      logPosition: state.logPosition,
+      appVersion: config.appVersion,
+      timeUnit: state.timeUnit ?? 'MILLIS',
+      entries,
+      writeBody: (writer) => this.#writeBody(writer),
+    });
+  }
+
+  #writeBody(writer: SnapshotWriter): Task<void> {
+    const { archiveConfig, service, tap } = this.#dependencies;
+    return new BodyWriter(writer, archiveConfig.platform.clock, {
+      onWritten: () => this.#writtenCount++,
+      onMessage: (message) => {
+        if (service.onStart === undefined) {
+          const text = 'the service has no onStart that could read what onTakeSnapshot writes';
+          throw new AeronError('SNAPSHOT_FAILED', text);
+        }
+        tap.onSnapshotMessage(message);
+      },
+    }).contents(this.#contents(writer.recording.recordingId));
+  }
+
+  #contents(recordingId: number): SnapshotSequence {
+    const { callbacks, link, service } = this.#dependencies;
+    const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
+    if (!isBackgroundSnapshot(snapshot)) {
+      return sequenceOf(snapshot);
+    }
+    // The reference treats an acknowledged snapshot as complete.
+    if (link.hasExtendedProtocol) {
+      link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
+      this.#acknowledge(recordingId);
+      this.#isInBackground = true;
+    }
+    return sequenceOf(snapshot.inBackground);
+  }
+
+  #acknowledge(recordingId: number): void {
+    const { link, state } = this.#dependencies;
+    this.#acknowledgedId = recordingId;
+    link.acknowledge(state.logPosition, state.time, recordingId);
+  }
+}
+
+// Checks and writes what `onTakeSnapshot` returns. A snapshot that lacks the state would lose it at the next start.
+
+/** Messages that are written in a duty cycle. */
+const MESSAGES_PER_STEP = 64;
+/** The bytes that are written in a duty cycle. During a background snapshot, log entries wait for that long. */
+const LENGTH_PER_STEP = 256 * 1024;
+/** Ends the step earlier if the service is slow to produce them, as it is until V8 has compiled that code. */
+const STEP_NS = 500_000;
+
+type WrittenMessage = MessageBytes | MessageParts;
+
+export type SnapshotSequence = Iterable<WrittenMessage> | AsyncIterable<WrittenMessage>;
+
+function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
+  return typeof snapshot === 'object' && snapshot !== null && 'inBackground' in snapshot;
+}
+
+/** @throws AeronError INVALID_ARGUMENT, which does not show the state. */
+function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
+  if (typeof contents === 'string' || ArrayBuffer.isView(contents) || contents instanceof AtomicBuffer) {
+    return [contents as MessageBytes];
+  }
+  // The entries of a Map would pass for messages in two parts, which nobody could split again.
+  if (!(contents instanceof Map) && (Symbol.iterator in Object(contents) || Symbol.asyncIterator in Object(contents))) {
+    return contents as SnapshotSequence;
+  }
+  throw new AeronError(
+    'INVALID_ARGUMENT',
+    'onTakeSnapshot must return a string or bytes, or an array, generator or async generator of those: ' +
+      `returned=${Object.prototype.toString.call(contents)}`,
+  );
+}
+
+interface BodyListener {
+  /** Sees each message of the service before it is written. */
+  readonly onMessage: (message: WrittenMessage) => void;
+  /** Called for each message, so that the thread does not idle between them. */
+  readonly onWritten: () => void;
+}
+
+/** Writes the messages of the service in short steps. */
+class BodyWriter {
+  readonly #writer: SnapshotWriter;
+  readonly #publication: ExclusivePublication;
+  readonly #clock: Clock;
+  readonly #listener: BodyListener;
+  #stepEndNs = 0;
+  #count = 0;
+  #stepPosition = 0;
+
+  constructor(writer: SnapshotWriter, clock: Clock, listener: BodyListener) {
+    this.#writer = writer;
+    this.#publication = writer.publication;
+    this.#clock = clock;
+    this.#listener = listener;
+  }
+
+  *contents(contents: SnapshotSequence): Task<void> {
+    if (Symbol.iterator in contents) {
+      for (const message of contents) {
+        this.#listener.onMessage(message);
+        yield* this.#write(message);
+      }
+      return;
+    }
+    const iterator = contents[Symbol.asyncIterator]();
+    for (;;) {
+      const { done, value } = yield* settledPromise('AWAIT_SERVICE', this.#writeSome(iterator));
+      if (done) {
+        return;
+      }
+      yield* this.#write(value);
+    }
+  }
+
+  /**
+   * Each wait of the task costs a turn of the event loop, which is too much for a single message.
+   *
+   * @returns the first result that is not written.
+   */
+  async #writeSome(iterator: AsyncIterator<WrittenMessage>): Promise<IteratorResult<WrittenMessage>> {
+    const endPosition = this.#publication.position + LENGTH_PER_STEP;
+    for (;;) {
+      const next = await iterator.next();
+      if (next.done) {
+        return next;
+      }
+      this.#listener.onMessage(next.value);
+      if (this.#publication.position >= endPosition || this.#publication.offer(next.value) < 0) {
+        return next;
+      }
+    }
+  }
+
+  *#write(message: WrittenMessage): Task<void> {
+    const isFull =
+      ++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP;
+    if (isFull || this.#clock.nanoTime() >= this.#stepEndNs) {
+      this.#stepPosition = this.#publication.position;
+      yield 'WRITE'; // lets the member send its heartbeats
+      this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
+    }
+    yield* this.#writer.write(message);
+    this.#listener.onWritten();
+  }
+}
+
+// Reads a snapshot from the archive: the client sessions first, then what the service has written.
+//
+// @source aeron-cluster/ServiceSnapshotLoader
+
+const timeUnitName = enumNames(ClusterTimeUnit);
+
+export interface LoadedSnapshot {
+  readonly sessions: readonly ClientSessionFacts[];
+  readonly timeUnit: ClusterTimeUnitName;
+  readonly appVersion: number;
+  /** Read them before the snapshot is closed. */
+  readonly messages: SnapshotMessages;
+  /** @throws AeronError CLUSTER if the service has left messages unread. */
+  checkRead(): void;
+  close(): void;
+}
+
+/**
+ * Reads up to the messages of the service.
+ *
+ * @throws AeronError SNAPSHOT_UNUSABLE or CLUSTER_APP_VERSION if the snapshot is not one that this service can use.
+ */
+export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
+  const sessions: ClientSessionFacts[] = [];
+  const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
+  const { label, range, replay } = yield* openSnapshot(
+    archive,
+    { ...place, owner: 'service' },
+    {
+      onBegin: (found) => checkVersion(place, found),
+      onEntry: (buffer, offset, length) => router.route(buffer, offset, length, undefined),
+    },
+  );
+  const { recordingId, stopPosition } = range;
+  const read = { position: replay.image.position };
+  return {
+    sessions,
+    timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
+    appVersion: label.appVersion,
+    messages: messagesOf(replay, recordingId, stopPosition, read),
+    checkRead: () => {
+      if (read.position < stopPosition) {
+        const facts = `recordingId=${recordingId} unreadLength=${stopPosition - read.position}`;
+        const advice = 'use "for await (const message of snapshot ?? [])" in an async onStart(cluster, snapshot)';
+        throw new AeronError(
+          'CLUSTER',
+          `onStart has not read the whole snapshot, so state would be lost: ${facts}; ${advice}`,
+        );
+      }
+    },
+    close: () => replay.close(),
+  };
+}
+
+function checkVersion(rule: AppVersionRule, { appVersion }: SnapshotLabel): void {
+  if (!acceptsAppVersion(rule, appVersion)) {
+    const versions = `appVersion=${formatVersion(rule.appVersion)} snapshot=${formatVersion(appVersion)}`;
+    throw new AeronError(
+      'CLUSTER_APP_VERSION',
+      `the snapshot is of an incompatible version of the service: ${versions}`,
+    );
+  }
+}
+
+async function* messagesOf(
+  replay: Replay,
+  recordingId: number,
+  stopPosition: number,
+  read: { position: number },
+): AsyncGenerator<Message, void> {
+  for await (const message of replay.subscription.messages({ endOnDisconnect: true })) {
+    read.position = message.position;
+    yield message;
+  }
+  if (replay.image.position < stopPosition) {
+    const facts = `recordingId=${recordingId} position=${replay.image.position} stopPosition=${stopPosition}`;
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot ends early: ${facts}`);
+  }
+  read.position = stopPosition;
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Shows what goes into a service and what comes out of it to the divergence check, and to a simulation. */
+import type { MessageBytes, MessageParts } from '@aeron/client';
+import { AeronError } from '@aeron/core/internal';
+import { viewOf } from '../protocol/copy-of.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import type { ClaimWriter } from './claims.ts';
+import type { DigestBuilder } from './digest-builder.ts';
+import type { CallbackName, OutputKind, ServiceObserver } from './service-observer.ts';
+
+const EMPTY: Uint8Array = new Uint8Array(0);
+
+export class ServiceTap {
+  readonly digests: DigestBuilder | undefined;
+  readonly #state: LogState;
+  readonly #observer: ServiceObserver | undefined;
+  #isInEntry = false;
+
+  constructor(state: LogState, digests: DigestBuilder | undefined, observer: ServiceObserver | undefined) {
+    this.#state = state;
+    this.digests = digests;
+    this.#observer = observer;
+  }
+
+  onStart(): void {
+    const logPosition = Math.max(0, this.#state.logPosition);
+    this.digests?.onStart(logPosition);
+    this.#observer?.onStart(logPosition);
+  }
+
+  /** Notes that the service has read a local value, by which its answers may differ between the members. */
+  onLocalFact(fact: 'knowsRole' | 'knowsMemberId' | 'knowsLeaderId'): void {
+    if (this.digests !== undefined) {
+      this.digests[fact] = true;
+    }
+  }
+
+  onEntry(callback: CallbackName, id: number | bigint, bytes = EMPTY, offset = 0, length = 0): void {
+    const { logPosition, time: timestamp } = this.#state;
+    this.#isInEntry = true;
+    this.digests?.onEntry(id, bytes, offset, length);
+    this.#observer?.onEntry({ callback, logPosition, timestamp, id, payload: bytes.subarray(offset, offset + length) });
+  }
+
+  /**
+   * The service acts. What it sends outside an entry is not replicated, so that may differ between members.
+   *
+   * @throws AeronError INVALID_ARGUMENT for a bad range. It is checked here, because only the leader goes on to send.
+   */
+  onOutput(kind: OutputKind, id: number | bigint, bytes = EMPTY, offset = 0, length = bytes.length - offset): void {
+    if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > bytes.length) {
+      const facts = `offset=${offset} length=${length} capacity=${bytes.length}`;
+      throw new AeronError('INVALID_ARGUMENT', `the range is not within the message: ${facts}`);
+    }
+    if (this.#isInEntry) {
+      this.digests?.onOutput(kind, id, bytes, offset, length);
+      this.#observer?.onOutput(kind, id, bytes.subarray(offset, offset + length));
+    }
+  }
+
+  /** Reads a claimed message where it was written. */
+  claimWriter(kind: OutputKind, id: number, length: number, write: ClaimWriter): ClaimWriter {
+    return (buffer, offset) => {
+      write(buffer, offset);
+      this.onOutput(kind, id, buffer.bytes, offset, length);
+    };
+  }
+
+  /** @returns whether the members vote on the failure. */
+  onFailure(): boolean {
+    this.onOutput('throw', -1);
+    return this.#isInEntry && this.digests?.onFailure() === true;
+  }
+
+  /** What `act` does is not replicated, even within an entry. */
+  outsideEntry(act: () => void): void {
+    const wasInEntry = this.#isInEntry;
+    this.#isInEntry = false;
+    try {
+      act();
+    } finally {
+      this.#isInEntry = wasInEntry;
+    }
+  }
+
+  onEntryEnd(): void {
+    this.#isInEntry = false;
+    this.#observer?.onEntryEnd();
+  }
+
+  onSnapshotBegin(): void {
+    this.digests?.onSnapshotBegin();
+    this.#observer?.onSnapshotBegin();
+  }
+
+  onSnapshotMessage(message: MessageBytes | MessageParts): void {
+    this.digests?.onSnapshotMessage(viewOf(message));
+    this.#observer?.onSnapshotMessage(viewOf(message));
+  }
+
+  onSnapshotEnd(logPosition: number, isComplete: boolean): void {
+    this.digests?.onSnapshotEnd(isComplete);
+    if (isComplete) {
+      this.#observer?.onSnapshotEnd(logPosition);
+    }
+  }
+}

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Timers and the log. The leader appends an entry for each timer that expires; with that entry the timer is gone on all
+ * members. If the entry is never committed, the timer comes back.
+ */
+import { compareTimers, type Timer, TimerHeap } from './timer-heap.ts';
+
+interface UncommittedExpiry extends Expiry {
+  /** The timer to restore if the entry is lost. */
+  timer: Timer | undefined;
+}
+
+export class ClusterTimers {
+  readonly expiries: Expiries;
+  readonly #heap = new TimerHeap();
+  /** Keyed by timer id, oldest first. */
+  readonly #uncommitted = new Map<bigint, UncommittedExpiry[]>();
+  /** Counts the timers that expired in the log before the service scheduled them. Only reference services need it. */
+  readonly #expiredEarly = new Map<bigint, number>();
+
+  constructor(serviceCount = 1) {
+    this.expiries = new Expiries(serviceCount);
+  }
+
+  get size(): number {
+    return this.#heap.size;
+  }
+
+  /** No timer is due before this cluster time. */
+  get earliestDeadline(): number {
+    return this.#heap.earliestDeadline;
+  }
+
+  /** A service schedules a timer while it handles the entry that ends at `logPosition`. */
+  scheduleAt(timer: Timer, logPosition: number): void {
+    this.cancel(timer.correlationId);
+    if (this.expiries.hasEnded(timer, logPosition)) {
+      return;
+    }
+    const expiry = this.#uncommitted.get(timer.correlationId)?.find((each) => ends(each, timer, logPosition));
+    if (expiry === undefined) {
+      this.#heap.schedule(timer);
+    } else {
+      expiry.timer = timer;
+    }
+  }
+
+  /** A timer of a snapshot, or of a service that does not tell its position. */
+  schedule(timer: Timer): void {
+    const { correlationId } = timer;
+    this.cancel(correlationId);
+    const count = this.#expiredEarly.get(correlationId) ?? 0;
+    if (count > 1) {
+      this.#expiredEarly.set(correlationId, count - 1);
+    } else if (count === 1) {
+      this.#expiredEarly.delete(correlationId);
+    } else {
+      this.#heap.schedule(timer);
+    }
+  }
+
+  /** A service cancels a timer. */
+  cancel(correlationId: bigint): void {
+    this.#heap.cancel(correlationId);
+    for (const expiry of this.#uncommitted.get(correlationId) ?? []) {
+      expiry.timer = undefined;
+    }
+  }
+
+  /**
+   * On the leader: appends the timers that are due.
+   *
+   * @param append writes `now` into the entry. It returns the end of the entry, or undefined if there is no room now.
+   * @returns their number.
+   */
+  poll(now: number, append: (correlationId: bigint, now: number) => number | undefined): number {
+    return this.#heap.poll(now, (timer) => {
+      const { correlationId } = timer;
+      const logPosition = append(correlationId, now);
+      if (logPosition === undefined) {
+        return false;
+      }
+      const earlier = this.#uncommitted.get(correlationId) ?? [];
+      this.#uncommitted.set(correlationId, [...earlier, { correlationId, logPosition, timestamp: now, timer }]);
+      return true;
+    });
+  }
+
+  /** A member that does not lead has read a TimerEvent. */
+  onTimerEvent(expiry: Expiry): void {
+    const { correlationId } = expiry;
+    if (this.expiries.knowsPositions) {
+      const timer = this.#heap.get(correlationId);
+      if (timer !== undefined && ends(expiry, timer)) {
+        this.#heap.cancel(correlationId);
+      }
+      this.expiries.add(expiry);
+    } else if (!this.#heap.cancel(correlationId)) {
+      this.#expiredEarly.set(correlationId, (this.#expiredEarly.get(correlationId) ?? 0) + 1);
+    }
+  }
+
+  onCommit(commitPosition: number): void {
+    for (const [correlationId, expiries] of this.#uncommitted) {
+      while (expiries[0] !== undefined && expiries[0].logPosition <= commitPosition) {
+        this.expiries.add(expiries[0]);
+        expiries.shift();
+      }
+      if (expiries.length === 0) {
+        this.#uncommitted.delete(correlationId);
+      }
+    }
+  }
+
+  /** The leadership has ended: what was appended after `commitPosition` may never have happened. */
+  rollBack(commitPosition: number): void {
+    this.onCommit(commitPosition);
+    for (const { timer } of [...this.#uncommitted.values()].flat()) {
+      if (timer !== undefined) {
+        this.#heap.schedule(timer);
+      }
+    }
+    this.#uncommitted.clear();
+  }
+
+  /** Returns the timers for a snapshot, in an order that is the same on all members. */
+  snapshot(): readonly Timer[] {
+    return [...this.#heap.timers()].sort(compareTimers);
+  }
+}
+
+// The module reads the log ahead of its services. So a timer can expire in the log before the service of this member
+// schedules it. See ADR 85.
+
+/** A TimerEvent in the log. */
+export interface Expiry {
+  readonly correlationId: bigint;
+  readonly logPosition: number;
+  readonly timestamp: number;
+}
+
+/**
+ * Whether the event ends a timer with its id that was scheduled at this position. Timestamps are rounded, so the
+ * deadline is, too.
+ */
+function ends(expiry: Expiry, { deadline }: Timer, scheduledPosition = -1): boolean {
+  return scheduledPosition < expiry.logPosition && Number(deadline) <= expiry.timestamp;
+}
+
+/** The committed events that a service may not have reached yet. */
+class Expiries {
+  /** The last one of each timer, in the order of the log. It ends all timers that an earlier one ends. */
+  readonly #latest = new Map<bigint, Expiry>();
+  readonly #servicePositions: number[];
+
+  constructor(serviceCount: number) {
+    this.#servicePositions = Array.from({ length: serviceCount }, () => -1);
+  }
+
+  /** Whether all services tell their positions. Those of the reference don't. */
+  get knowsPositions(): boolean {
+    return !this.#servicePositions.includes(-1);
+  }
+
+  get size(): number {
+    return this.#latest.size;
+  }
+
+  add(expiry: Expiry): void {
+    if (this.knowsPositions) {
+      this.#latest.delete(expiry.correlationId);
+      this.#latest.set(expiry.correlationId, expiry);
+    }
+  }
+
+  hasEnded(timer: Timer, scheduledPosition: number): boolean {
+    const expiry = this.#latest.get(timer.correlationId);
+    return expiry !== undefined && ends(expiry, timer, scheduledPosition);
+  }
+
+  /** Forgets the events that all services have reached. */
+  onServicePosition(serviceId: number, logPosition: number): void {
+    if (serviceId in this.#servicePositions) {
+      this.#servicePositions[serviceId] = logPosition;
+    }
+    const slowest = Math.min(...this.#servicePositions);
+    for (const expiry of this.#latest.values()) {
+      if (expiry.logPosition > slowest) {
+        break;
+      }
+      this.#latest.delete(expiry.correlationId);
+    }
+  }
+}

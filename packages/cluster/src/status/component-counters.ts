@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The counters of the consensus module and of a service container. */
+import type { Aeron, Counter } from '@aeron/client';
+import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
+import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { AtomicCounter, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
+import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
+import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
+import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts';
+
+// The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron
+// client.
+
+export interface ModuleCounters {
+  readonly limits: LimitCounters<'module'>;
+  readonly moduleState: Counter;
+  readonly role: Counter;
+  readonly controlToggle: Counter;
+  readonly nodeControlToggle: Counter;
+  readonly commitPosition: Counter;
+  readonly snapshotCount: Counter;
+  /** Only if the member accepts standby snapshots. */
+  readonly standbySnapshots?: Counter;
+  readonly electionState: Counter;
+  readonly electionCount: Counter;
+  readonly leadershipTermId: Counter;
+  readonly errors: Counter;
+  readonly problems: Counter;
+  readonly openSessions: Counter;
+  readonly catchupDistance: Counter;
+  readonly catchupLength: Counter;
+  readonly skippedServiceMessages: Counter;
+  readonly wrongClocks: Counter;
+  readonly clientTimeouts: Counter;
+  readonly maxCycleTime: Counter;
+  readonly cycleTimeThresholdExceeded: Counter;
+  readonly maxSnapshotDuration: Counter;
+  readonly snapshotDurationThresholdExceeded: Counter;
+}
+
+/** Longer than the default client liveness timeout of a media driver. */
+const STALE_COUNTER_LIMIT_NS = 15e9;
+
+const NAMES = {
+  moduleState: 'CONSENSUS_MODULE_STATE',
+  role: 'CLUSTER_NODE_ROLE',
+  controlToggle: 'CONTROL_TOGGLE',
+  nodeControlToggle: 'NODE_CONTROL_TOGGLE',
+  snapshotCount: 'SNAPSHOT_COUNT',
+  standbySnapshots: 'STANDBY_SNAPSHOTS',
+  electionState: 'ELECTION_STATE',
+  electionCount: 'ELECTION_COUNT',
+  leadershipTermId: 'LEADERSHIP_TERM_ID',
+  errors: 'CONSENSUS_MODULE_ERRORS',
+  clientTimeouts: 'CLIENT_TIMEOUTS',
+  maxCycleTime: 'MAX_CYCLE_TIME',
+  cycleTimeThresholdExceeded: 'CYCLE_TIME_THRESHOLD_EXCEEDED',
+  maxSnapshotDuration: 'TOTAL_MAX_SNAPSHOT_DURATION',
+  snapshotDurationThresholdExceeded: 'TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED',
+  problems: 'PROBLEMS',
+  openSessions: 'OPEN_SESSIONS',
+  catchupDistance: 'CATCHUP_DISTANCE',
+  catchupLength: 'CATCHUP_LENGTH',
+  skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
+  wrongClocks: 'WRONG_CLOCKS',
+  // Added last, because services take it as the sign that a member starts.
+  commitPosition: 'COMMIT_POSITION',
+} as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;
+
+/** Adds all of them at once. */
+export async function addModuleCounters(aeron: Aeron, config: ConsensusModuleConfig): Promise<ModuleCounters> {
+  const thresholds: Partial<Record<keyof ModuleCounters, number>> = {
+    cycleTimeThresholdExceeded: config.cycleThresholdNs,
+    snapshotDurationThresholdExceeded: config.totalSnapshotDurationThresholdNs,
+  };
+  const names = Object.entries(NAMES).filter(([key]) => key !== 'standbySnapshots' || config.acceptStandbySnapshots);
+  const limits = addLimitCounters(aeron, 'module', `clusterId=${config.clusterId}`).then((all) => ['limits', all]);
+  const added = names.map(async ([key, name]) => {
+    const thresholdNs = thresholds[key as keyof ModuleCounters];
+    const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
+    const details = clusterCounter(name, config.clusterId, `${CLUSTER_COUNTERS[name].label}${suffix}`);
+    return [key, await aeron.addCounter(details.typeId, details)] as const;
+  });
+  return Object.fromEntries(await Promise.all([limits, ...added])) as unknown as ModuleCounters;
+}
+
+/**
+ * Services and tools find a module by the cluster id in its counters. Those of a killed module stay until the media
+ * driver notices.
+ *
+ * @throws AeronError CLUSTER if they stay longer.
+ */
+export async function awaitFreeClusterId(
+  aeron: Aeron,
+  clusterId: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { countersReader, platform } = aeron;
+  const deadlineNs = platform.clock.nanoTime() + STALE_COUNTER_LIMIT_NS;
+  const isFree = (): boolean =>
+    findClusterCounter(countersReader, 'CONSENSUS_MODULE_STATE', clusterId) === NULL_COUNTER_ID;
+  const isOver = () => isFree() || platform.clock.nanoTime() >= deadlineNs || undefined;
+  await pollUntil(aeron, { platform, agentInvoker: undefined }, isOver, signal);
+  if (!isFree()) {
+    throw new AeronError(
+      'CLUSTER',
+      `the media driver already has a consensus module with this cluster id: clusterId=${clusterId}; ` +
+        'give each member its own media driver, or each cluster its own aeron.cluster.id',
+    );
+  }
+}
+
+// The counters by which a service shows how it is doing. They belong to its Aeron client.
+
+export interface ContainerCounters {
+  readonly errors: Counter;
+  readonly problems: Counter;
+  readonly entry: Counter;
+  readonly steps: Counter;
+  readonly cycles: DutyCycleTracker;
+  readonly snapshots: DutyCycleTracker;
+}
+
+interface CountedService {
+  readonly clusterId: number;
+  readonly serviceId: number;
+  readonly cycleThresholdNs: number;
+  readonly snapshotDurationThresholdNs: number;
+}
+
+/** Adds all of them at once. */
+export async function addContainerCounters(aeron: Aeron, config: CountedService): Promise<ContainerCounters> {
+  const { cycleThresholdNs, snapshotDurationThresholdNs } = config;
+  const add = (name: ClusterCounterName, thresholdNs?: number): Promise<Counter> => {
+    const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
+    const label = `${CLUSTER_COUNTERS[name].label}${suffix}`;
+    const details = serviceCounter(name, config.clusterId, config.serviceId, label);
+    return aeron.addCounter(details.typeId, details);
+  };
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps] = await Promise.all([
+    add('CONTAINER_ERRORS'),
+    add('PROBLEMS'),
+    add('CONTAINER_MAX_CYCLE_TIME'),
+    add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
+    add('CONTAINER_MAX_SNAPSHOT_DURATION'),
+    add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
+    add('CONTAINER_ENTRY'),
+    add('CONTAINER_ENTRY_STEPS'),
+  ]);
+  return {
+    errors,
+    problems,
+    entry,
+    steps,
+    cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs),
+    snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
+  };
+}
+
+function tracker(aeron: Aeron, longest: Counter, exceeded: Counter, thresholdNs: number): DutyCycleTracker {
+  const { valuesBuffer } = aeron.countersReader;
+  return new DutyCycleTracker({
+    maxCycleTime: new AtomicCounter(valuesBuffer, longest.id),
+    cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, exceeded.id),
+    cycleTimeThresholdNs: thresholdNs,
+  });
+}

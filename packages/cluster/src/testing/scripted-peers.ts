@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A consensus module and a member that do only what a test tells them. */
+import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
+import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import {
+  type Aeron,
+  ControlledAction,
+  ControlledFragmentAssembler,
+  type Counter,
+  type ExclusivePublication,
+  FragmentAssembler,
+  type Subscription,
+} from '@aeron/client';
+import {
+  CLUSTER_SCHEMA,
+  ClusterAction,
+  EventCode,
+  type JoinLogFields,
+  type ServiceAckFields,
+  type SessionConnectRequestFields,
+} from '@aeron/codecs/cluster';
+import { type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
+import { AtomicBuffer } from '@aeron/core';
+import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { clusterCounter, type RecoveryFacts, recoveryCounter } from '../status/cluster-counter-details.ts';
+
+// For tests: plays the consensus module towards one service. The test writes the log, decides what is committed, and
+// sees what the service asks for.
+
+type Messages = typeof CLUSTER_SCHEMA.messages;
+type Fields<Name extends keyof Messages> = Parameters<SbeMessageOf<Messages, Name>['set']>[0];
+
+const CLUSTER_ID = 0;
+const CONTROL_CHANNEL = 'aeron:ipc?term-length=128k';
+const SERVICE_STREAM_ID = 104;
+const MODULE_STREAM_ID = 105;
+const LOG_CHANNEL = 'aeron:ipc?term-length=64k';
+const LOG_STREAM_ID = 100;
+const NO_SNAPSHOT: RecoveryFacts = {
+  leadershipTermId: -1,
+  logPosition: 0,
+  timestamp: 0,
+  snapshotRecordingIds: [],
+  serviceCount: 1,
+};
+
+export class ScriptedModule {
+  readonly acks: ServiceAckFields[] = [];
+  /** Everything else that the service has sent, as text. */
+  readonly requests: string[] = [];
+  /** Whether it reads what the service sends. */
+  isReading = true;
+  time = 1000;
+  readonly #stage: ArchiveStage;
+  readonly #aeron: Aeron;
+  readonly #archive: ArchiveClient;
+  readonly #commitPosition: Counter;
+  readonly #recovery: Counter;
+  readonly #publication: ExclusivePublication;
+  readonly #subscription: Subscription;
+  readonly #assembler: ControlledFragmentAssembler;
+  #log: RecordedPublication | undefined;
+
+  private constructor(
+    stage: ArchiveStage,
+    archive: ArchiveClient,
+    counters: readonly [Counter, Counter],
+    streams: readonly [ExclusivePublication, Subscription],
+  ) {
+    this.#stage = stage;
+    this.#aeron = archive.aeron;
+    this.#archive = archive;
+    [this.#commitPosition, this.#recovery] = counters;
+    [this.#publication, this.#subscription] = streams;
+    const router = new SbeRouter<Messages, number>(CLUSTER_SCHEMA, {
+      ServiceAck: (ack) => void this.acks.push(ack.toObject()),
+      ScheduleTimer: ({ correlationId, deadline }) => void this.requests.push(`schedule ${correlationId} ${deadline}`),
+      CancelTimer: ({ correlationId }) => void this.requests.push(`cancel ${correlationId}`),
+      CloseSession: ({ clusterSessionId }) => void this.requests.push(`close ${clusterSessionId}`),
+      SessionMessageHeader: ({ buffer, messageStart }, length) => {
+        const start = messageStart + SESSION_HEADER_LENGTH;
+        const bytes = buffer.bytes.subarray(start, messageStart + length);
+        this.requests.push(Buffer.from(bytes).toString());
+      },
+    });
+    this.#assembler = new ControlledFragmentAssembler((buffer, offset, length) => {
+      router.route(buffer, offset, length, length);
+      return ControlledAction.CONTINUE;
+    });
+  }
+
+  static async open(stage: ArchiveStage, recovery: Partial<RecoveryFacts> = {}): Promise<ScriptedModule> {
+    const aeron = stage.connect();
+    const archive = await stage.settle(ArchiveClient.connect({ aeron }));
+    const commitPosition = clusterCounter('COMMIT_POSITION', CLUSTER_ID);
+    const recoveryState = recoveryCounter(CLUSTER_ID, { ...NO_SNAPSHOT, ...recovery });
+    return new ScriptedModule(
+      stage,
+      archive,
+      [
+        await stage.settle(aeron.addCounter(commitPosition.typeId, commitPosition)),
+        await stage.settle(aeron.addCounter(recoveryState.typeId, recoveryState)),
+      ],
+      [
+        await stage.settle(aeron.addExclusivePublication(CONTROL_CHANNEL, SERVICE_STREAM_ID)),
+        await stage.settle(aeron.addSubscription(CONTROL_CHANNEL, MODULE_STREAM_ID)),
+      ],
+    );
+  }
+
+  /** The log position at the end of the last entry. */
+  get logPosition(): number {
+    return this.#log?.publication.position ?? 0;
+  }
+
+  /** Waits for the next acknowledgement. */
+  async awaitAck(ackId: number): Promise<ServiceAckFields> {
+    await this.until(() => this.acks.length > ackId);
+    return this.acks[ackId] as ServiceAckFields;
+  }
+
+  /** Lets time pass until the condition holds, and reads what the service sends. */
+  async until(condition: () => boolean): Promise<void> {
+    await this.#stage.until(() => {
+      if (this.isReading) {
+        this.#subscription.controlledPoll(this.#assembler.onFragment, 10);
+      }
+      return condition();
+    });
+  }
+
+  /** Opens a log that continues the last one, and asks the service to join it. */
+  async openLog(join: Partial<JoinLogFields> = {}): Promise<void> {
+    const last = this.#log;
+    if (last === undefined) {
+      this.#log = await this.#stage.settle(this.#archive.addRecordedPublication(LOG_CHANNEL, LOG_STREAM_ID));
+    } else {
+      last.publication.close();
+      this.#log = await this.#stage.settle(this.#archive.resumeRecording(last.recording.recordingId));
+    }
+    this.join(join);
+  }
+
+  /** Asks the service to read the log. */
+  join(join: Partial<JoinLogFields> = {}): void {
+    const { publication } = this.#openLog;
+    this.#recovery.close();
+    this.send('JoinLog', {
+      logPosition: this.logPosition,
+      maxLogPosition: Number.MAX_SAFE_INTEGER,
+      memberId: 0,
+      logSessionId: publication.sessionId,
+      logStreamId: LOG_STREAM_ID,
+      isStartup: false,
+      role: 2,
+      isStandby: false,
+      logChannel: publication.channel,
+      ...join,
+    });
+  }
+
+  /** The leader is lost: the service gets no more of the log. */
+  loseLog(): void {
+    this.#openLog.publication.revoke();
+  }
+
+  /** Appends an entry. @returns its end position. */
+  append<Name extends keyof Messages>(name: Name, fields: Fields<Name>, payload = ''): number {
+    const encoded = encode(name, fields);
+    const position = this.#openLog.publication.offer([encoded, payload]);
+    if (position < 0) {
+      throw new Error(`the log does not take an entry: ${position}`);
+    }
+    return position;
+  }
+
+  /** Appends a message of a client. */
+  message(clusterSessionId: number, text: string): number {
+    return this.append('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: ++this.time }, text);
+  }
+
+  openSession(clusterSessionId: number, responseChannel = 'aeron:ipc'): number {
+    return this.append('SessionOpenEvent', {
+      leadershipTermId: 0,
+      correlationId: 1,
+      clusterSessionId,
+      timestamp: ++this.time,
+      responseStreamId: 102,
+      responseChannel,
+      encodedPrincipal: new Uint8Array(0),
+    });
+  }
+
+  requestSnapshot(): number {
+    return this.append('ClusterActionRequest', {
+      leadershipTermId: 0,
+      logPosition: this.logPosition,
+      timestamp: ++this.time,
+      action: ClusterAction.SNAPSHOT,
+      flags: 0,
+    });
+  }
+
+  /** Lets the service read up to here. */
+  commit(position = this.logPosition): void {
+    this.#commitPosition.set(position);
+  }
+
+  /** Sends to the service. */
+  send<Name extends keyof Messages>(name: Name, fields: Fields<Name>): void {
+    if (this.#publication.offer(encode(name, fields)) < 0) {
+      throw new Error(`the service does not take a message: ${name}`);
+    }
+  }
+
+  /** Ends cleanly, as a consensus module does. */
+  async close(): Promise<void> {
+    await this.#stage.settle(this.#archive.close());
+    await this.#stage.settle(this.#aeron.close());
+  }
+
+  get #openLog(): RecordedPublication {
+    if (this.#log === undefined) {
+      throw new Error('there is no log yet');
+    }
+    return this.#log;
+  }
+}
+
+function encode<Name extends keyof Messages>(name: Name, fields: Fields<Name>): Uint8Array {
+  const buffer = AtomicBuffer.allocate(1024);
+  const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
+  message.set(fields as never);
+  return buffer.bytes.slice(0, message.encodedLength);
+}
+
+// For tests: plays a member of a cluster towards one client. The test decides what it answers.
+
+const INGRESS_STREAM_ID = 101;
+const FRAGMENT_LIMIT = 10;
+const BUFFER_LENGTH = 2048;
+
+export class ScriptedMember {
+  readonly memberId: number;
+  /** Host and port at which it accepts clients. */
+  readonly endpoint: string;
+  readonly connectRequests: SessionConnectRequestFields[] = [];
+  readonly credentials: string[] = [];
+  /** The messages of the client, as text. */
+  readonly texts: string[] = [];
+  keepAliveCount = 0;
+  readonly #stage: ArchiveStage;
+  readonly #aeron: Aeron;
+  readonly #subscription: Subscription;
+  readonly #assembler: FragmentAssembler;
+  #egress: ExclusivePublication | undefined;
+
+  private constructor(stage: ArchiveStage, memberId: number, aeron: Aeron, subscription: Subscription) {
+    this.#stage = stage;
+    this.memberId = memberId;
+    this.endpoint = endpointOf(memberId);
+    this.#aeron = aeron;
+    this.#subscription = subscription;
+    const router = new SbeRouter<Messages, number>(CLUSTER_SCHEMA, {
+      SessionConnectRequest: (request) => void this.connectRequests.push(request.toObject()),
+      ChallengeResponse: ({ encodedCredentials }) =>
+        void this.credentials.push(Buffer.from(encodedCredentials).toString()),
+      SessionKeepAlive: () => {
+        this.keepAliveCount++;
+      },
+      SessionMessageHeader: ({ buffer, messageStart }, length) => {
+        const bytes = buffer.bytes.subarray(messageStart + SESSION_HEADER_LENGTH, messageStart + length);
+        this.texts.push(Buffer.from(bytes).toString());
+      },
+    });
+    this.#assembler = new FragmentAssembler((buffer, offset, length) => router.route(buffer, offset, length, length));
+  }
+
+  static async open(stage: ArchiveStage, memberId: number): Promise<ScriptedMember> {
+    const aeron = stage.connect();
+    const channel = `aeron:udp?endpoint=${endpointOf(memberId)}`;
+    const subscription = await stage.settle(aeron.addSubscription(channel, INGRESS_STREAM_ID));
+    const member = new ScriptedMember(stage, memberId, aeron, subscription);
+    stage.invoke({ invoke: () => subscription.poll(member.#assembler.onFragment, FRAGMENT_LIMIT) });
+    return member;
+  }
+
+  /** Waits for the next connect request. */
+  async awaitConnectRequest(): Promise<SessionConnectRequestFields> {
+    await this.#stage.until(() => this.connectRequests.length > 0);
+    const request = this.connectRequests.shift() as SessionConnectRequestFields;
+    this.#egress?.close();
+    const { responseChannel, responseStreamId } = request;
+    this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
+    return request;
+  }
+
+  /** Opens an egress publication to the client of another member. */
+  async takeOver({ responseChannel, responseStreamId }: SessionConnectRequestFields): Promise<void> {
+    this.#egress = await this.#stage.settle(this.#aeron.addExclusivePublication(responseChannel, responseStreamId));
+  }
+
+  /** Answers a connect request. */
+  answer(
+    correlationId: number | bigint,
+    code: keyof typeof EventCode,
+    event: Partial<Fields<'SessionEvent'>> = {},
+  ): Promise<void> {
+    return this.send('SessionEvent', {
+      clusterSessionId: 1,
+      correlationId,
+      leadershipTermId: 0,
+      leaderMemberId: this.memberId,
+      code: EventCode[code],
+      version: 0,
+      leaderHeartbeatTimeoutNs: 1e9,
+      detail: '',
+      ...event,
+    });
+  }
+
+  /** Sends a message of a service. */
+  message(text: string | Uint8Array, clusterSessionId = 1): Promise<void> {
+    return this.send('SessionMessageHeader', { leadershipTermId: 0, clusterSessionId, timestamp: 1 }, text);
+  }
+
+  async send<Name extends keyof Messages>(
+    name: Name,
+    fields: Fields<Name>,
+    payload: string | Uint8Array = '',
+  ): Promise<void> {
+    const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
+    const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(buffer, 0);
+    message.set(fields as never);
+    const encoded = buffer.bytes.slice(0, message.encodedLength);
+    await this.#stage.until(() => (this.#egress?.offer([encoded, payload]) ?? -1) > 0);
+  }
+
+  /** Ends as if the process had died, but without the wait for a timeout. */
+  async close(): Promise<void> {
+    this.#subscription.close();
+    this.#egress?.revoke();
+    await this.#stage.settle(this.#aeron.close());
+  }
+}
+
+function endpointOf(memberId: number): string {
+  return `localhost:${9002 + 100 * memberId}`;
+}

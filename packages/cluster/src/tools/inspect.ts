@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `inspect`: the tables of a typed service at any retained position, or its past calls. */
+import { AeronError, isAeronError } from '@aeron/core/internal';
+import { readSections } from '../typed/state/sections.ts';
+import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
+import { type HistoryStart, StoredHistory } from './stored-history.ts';
+import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+
+export async function inspect(call: ClusterToolCall, args: readonly string[]): Promise<number> {
+  const [path = '', subject = 'tables', ...names] = args;
+  if (subject !== 'calls' && subject !== 'tables') {
+    return fail(call, `expected calls or tables: argument=${subject}`);
+  }
+  return reportingErrors(call, async () => {
+    const { fromPosition, toPosition = Number.POSITIVE_INFINITY, isJson } = call.settings;
+    const rules = await importRules(call, path);
+    const history = new StoredHistory(call);
+    const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
+    const start = history.startFor(Math.min(from, toPosition));
+    const evidence = new Evidence(history, start);
+    return withServices(call, async (startService) => {
+      const service = await startService(rules, start);
+      let shownPosition: number | undefined;
+      const finish = (): number => {
+        if (subject === 'tables') {
+          printTables(call, service, names);
+        }
+        return service.cluster.logPosition;
+      };
+      // It goes on behind the last position, up to the next hash that shows whether this is the right code.
+      for (const entry of history.entries(start.logPosition)) {
+        shownPosition ??= entry.position > toPosition ? finish() : undefined;
+        if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
+          break;
+        }
+        for (const past of await service.apply(entry)) {
+          if (
+            past.logPosition > from &&
+            shownPosition === undefined &&
+            (names.length === 0 || names.includes(past.name))
+          ) {
+            call.print(isJson ? jsonOf(callRecord(past)) : callText(past));
+          }
+        }
+        const contradiction = await evidence.check(service);
+        if (contradiction !== undefined) {
+          throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
+        }
+      }
+      if (shownPosition === undefined) {
+        finish();
+      }
+      return SUCCESS;
+    });
+  });
+}
+
+/** An error of ours says all that the user needs, so it gets no stack. */
+export async function reportingErrors(call: ClusterToolCall, run: () => Promise<number>): Promise<number> {
+  try {
+    return await run();
+  } catch (error) {
+    if (isAeronError(error)) {
+      return fail(call, call.settings.isJson ? jsonOf({ error: error.message }) : error.message);
+    }
+    throw error;
+  }
+}
+
+/** Without names, it prints the number of rows of each table. */
+function printTables({ print, settings }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
+  const { rules, state, cluster } = service;
+  const tables = state.tables.view(rules.tables.keys());
+  const unknown = names.find((name) => !Object.hasOwn(tables, name));
+  if (unknown !== undefined) {
+    const facts = `table=${unknown} version=${rules.version} tables=${Object.keys(tables).join()}`;
+    throw new AeronError('INVALID_ARGUMENT', `the service has no such table: ${facts}`);
+  }
+  if (names.length === 0) {
+    const rowCounts = Object.fromEntries(Object.entries(tables).map(([name, { size }]) => [name, size]));
+    const facts = { logPosition: cluster.logPosition, version: rules.version };
+    const lines = Object.entries(rowCounts).map(([name, count]) => `\n${name}: rows=${count}`);
+    const text = `logPosition=${facts.logPosition} version=${facts.version}${lines.join('')}`;
+    print(settings.isJson ? jsonOf({ ...facts, rowCounts }) : text);
+  }
+  for (const table of names) {
+    for (const [key, row] of tables[table] ?? []) {
+      print(settings.isJson ? jsonOf({ table, key, row }) : `${table} ${jsonOf(key)} ${jsonOf(row)}`);
+    }
+  }
+}
+
+function callRecord(past: PastCall) {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated, traceparent } = past;
+  const { outcome } = past;
+  return {
+    logPosition,
+    time: new Date(timeMs).toISOString(),
+    ...(kind === 'timers' ? { timer: name } : { command: name, caller }),
+    input,
+    ...(outcome.code === null
+      ? { result: outcome.result }
+      : { error: { code: outcome.code, message: outcome.message, data: outcome.data } }),
+    idempotencyKey: idempotencyKey ?? undefined,
+    isRepeated,
+    traceparent,
+  };
+}
+
+export function callText(past: PastCall): string {
+  const { logPosition, timeMs, kind, name, caller, input, idempotencyKey, isRepeated } = past;
+  const { outcome } = past;
+  const facts = [
+    caller !== '' && `caller=${jsonOf(caller)}`,
+    idempotencyKey !== null && `idempotencyKey=${jsonOf(idempotencyKey)}`,
+    input !== undefined && `input=${jsonOf(input)}`,
+    outcome.code === null
+      ? `result=${jsonOf(outcome.result)}`
+      : `error=${outcome.code} ${jsonOf(outcome.data ?? outcome.message)}`,
+    isRepeated === true && '(the result of the first call with this key)',
+  ];
+  const title = `${kind === 'timers' ? 'timer ' : ''}${jsonOf(name).slice(1, -1)}`;
+  return [logPosition, new Date(timeMs).toISOString(), title, ...facts.filter(Boolean)].join(' ');
+}
+
+/** JSON has neither big integers nor bytes. They become decimal and base64 strings. */
+export function jsonOf(value: unknown): string {
+  return JSON.stringify(value ?? null, function (this: Record<string, unknown>, key, converted) {
+    const each = this[key];
+    if (each instanceof Uint8Array) {
+      return Buffer.from(each).toString('base64');
+    }
+    return typeof each === 'bigint' || (typeof each === 'number' && !Number.isFinite(each)) ? `${each}` : converted;
+  });
+}
+
+// The log has no results. But each snapshot has their hash, and a member notes the latest one.
+
+export interface Contradiction {
+  readonly text: string;
+  /** The snapshot that has other results, if it was one. */
+  readonly snapshot: HistoryStart | undefined;
+}
+
+export class Evidence {
+  /** Up to here, the replay is known to have given the results that the cluster had. */
+  confirmedPosition: number;
+  readonly #note: StoredHistory['note'];
+  readonly #snapshots: ReadonlyMap<number, HistoryStart>;
+
+  constructor({ note, starts }: StoredHistory, start: HistoryStart) {
+    this.confirmedPosition = start.logPosition;
+    this.#note = note;
+    this.#snapshots = new Map(starts.map((each) => [each.logPosition, each]));
+  }
+
+  /** Call it after each entry. */
+  async check({ cluster: { logPosition, time }, state }: ReplayedService): Promise<Contradiction | undefined> {
+    const snapshot = this.#snapshots.get(logPosition);
+    const note = this.#note?.logPosition === logPosition && this.#note.time === time ? this.#note : undefined;
+    const hash = snapshot === undefined ? note?.hash : await resultHashOf(snapshot);
+    if (hash !== undefined && hash !== state.scalars.resultHash) {
+      const range = `fromPosition=${this.confirmedPosition} toPosition=${logPosition}`;
+      return { snapshot, text: `a call between these positions gives another result than it did: ${range}` };
+    }
+    this.confirmedPosition = hash === undefined ? this.confirmedPosition : logPosition;
+    return undefined;
+  }
+}
+
+/** The scalars come first, so the rest of the snapshot is not read. */
+async function resultHashOf({ readSnapshot }: HistoryStart): Promise<number | undefined> {
+  let hash: number | undefined;
+  const found = new Error('the hash is found');
+  await readSections(readSnapshot?.().body ?? [], () => (name: string, value: number) => {
+    if (name === 'resultHash') {
+      hash = value;
+      throw found;
+    }
+  }).catch((error) => (error === found ? undefined : Promise.reject(error)));
+  return hash;
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The committed log and the snapshots in the files of a member or a backup. It only reads, so the member may run. */
+import { type StoredMessage, type StoredRecording, storedRecordings } from '@aeron/archive/internal';
+import { AeronError } from '@aeron/core/internal';
+import { readCopies } from '../files/member-record.ts';
+import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
+import { snapshotSets } from '../files/recording-log-entry.ts';
+import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
+import { newestNote, RESULTS_FILE_NAME } from '../typed/service/result-record.ts';
+import type { ClusterToolCall } from './tool-call.ts';
+
+/** Where a replay can begin. */
+export interface HistoryStart {
+  readonly logPosition: number;
+  readonly time: number;
+  /** Undefined at the start of the first log. */
+  readonly readSnapshot: (() => StoredSnapshot) | undefined;
+}
+
+export class StoredHistory {
+  /** Oldest first. There is at least one. */
+  readonly starts: readonly HistoryStart[];
+  /** The hash of the results that the member has noted last. A backup has none. */
+  readonly note: ReturnType<typeof newestNote>;
+  readonly #log: StoredRecording;
+  /** Infinity for a backup that still grows. It copies only what is committed. */
+  readonly #endPosition: number;
+
+  /** @throws AeronError INVALID_ARGUMENT if the directory has no history; FILE_ACCESS. */
+  constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
+    // `serve` and `aeron-cluster node` each keep the cluster directory within that of the member.
+    const directory = [`${given}/cluster`, `${given}/aeron-cluster`, given].find(
+      (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
+    );
+    if (directory === undefined) {
+      const problem = `expected the directory of a member or a backup, which has the file ${RECORDING_LOG_NAME}`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
+    }
+    const notes = `${directory}/${RESULTS_FILE_NAME}`;
+    this.note =
+      files.kind(notes) === 'file' ? newestNote(new DataView(new Uint8Array(files.read(notes)).buffer)) : undefined;
+    // The record of a backup names no member.
+    const records = readCopies(files, directory).filter(
+      (record) => record === undefined || record.memberId !== undefined,
+    );
+    const committed = records.map((record) => record?.commitPosition ?? 0);
+    const entries = readRecordingLog(files, directory);
+    const places =
+      settings.archiveDirectoryName ??
+      ['archive', '../archive', '../aeron-archive'].map((name) => `${directory}/${name}`);
+    const recordings = [places].flat().flatMap((place) => storedRecordings(files, files.canonical(place)) ?? [])[0];
+    const log = recordings?.get(entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1);
+    if (recordings === undefined || log === undefined) {
+      const advice = 'If its archive is elsewhere, name it with --archive-dir';
+      throw new AeronError('INVALID_ARGUMENT', `no log was found: directory=${directory}. ${advice}`);
+    }
+    const stopPosition = log.stopPosition < 0 ? Number.POSITIVE_INFINITY : log.stopPosition;
+    const snapshots = snapshotSets(entries, 1).flatMap(([{ logPosition, timestamp }, service]) => {
+      const recording = recordings.get(service?.recordingId ?? -1);
+      const isUsable = recording !== undefined && logPosition >= log.startPosition && logPosition <= stopPosition;
+      return isUsable ? [{ logPosition, time: timestamp, readSnapshot: () => readStoredSnapshot(recording) }] : [];
+    });
+    const hasFirstEntry = log.startPosition === 0 && snapshots[0]?.logPosition !== 0;
+    this.starts = hasFirstEntry ? [{ logPosition: 0, time: 0, readSnapshot: undefined }, ...snapshots] : snapshots;
+    if (this.starts.length === 0) {
+      throw new AeronError(
+        'LOG_GAP',
+        `neither the start of the log nor a snapshot in it was found: directory=${directory}`,
+      );
+    }
+    const applied = this.starts.map(({ logPosition }) => logPosition);
+    this.#endPosition =
+      committed.length === 0 ? stopPosition : Math.min(stopPosition, Math.max(...committed, ...applied));
+    this.#log = log;
+  }
+
+  /** The newest start that is not after the position. @throws AeronError INVALID_ARGUMENT if that is not retained. */
+  startFor(logPosition: number): HistoryStart {
+    const start = this.starts.findLast((each) => each.logPosition <= logPosition);
+    if (start === undefined) {
+      const facts = `position=${logPosition} oldestPosition=${this.starts[0]?.logPosition}`;
+      throw new AeronError('INVALID_ARGUMENT', `the position is no longer retained: ${facts}`);
+    }
+    return start;
+  }
+
+  entries(from: number, to = Number.POSITIVE_INFINITY): Iterable<StoredMessage> {
+    return this.#log.messages(from, Math.min(to, this.#endPosition));
+  }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The three scans of a term: for a datagram, for a block, and for a gap.
+ *
+ * @hot
+ */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
+import { alignFrame, FRAME_ALIGNMENT, isPaddingFrame } from './frame-descriptor.ts';
+
+// Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term, even for
+// invalid frame lengths.
+//
+// @source aeron-client/TermScanner
+
+export class TermScanner {
+  /**
+   * Bytes of padding after the available bytes, from the last `scan`. They are not sent, but the stream position includes them. Only the
+   * header of a padding frame counts as available. Padding ends the scan.
+   */
+  padding = 0;
+
+  /**
+   * @param offset of the first frame to send, in bytes.
+   * @param maxLength maximum number of bytes to send, at least one header.
+   * @returns the number of available bytes; 0 when no frame is committed. If the first frame exceeds `maxLength`: its negative length.
+   */
+  scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
+    const capacity = termBuffer.capacity;
+    const limit = Math.min(maxLength, capacity - offset);
+    if (limit <= 0 || termBuffer.view.getInt32(offset, true) <= 0) {
+      this.padding = 0;
+      return 0; // the usual result; an ordered load is only needed to read the frame
+    }
+    let available = 0;
+    let padding = 0;
+    while (padding === 0 && available < limit) {
+      const frameOffset = offset + available;
+      const frameLength = termBuffer.getInt32Volatile(frameOffset);
+      if (frameLength <= 0 || frameLength > capacity - frameOffset) {
+        break; // no frame, or an invalid length
+      }
+      let length = alignFrame(frameLength);
+      if (isPaddingFrame(termBuffer, frameOffset)) {
+        padding = Math.max(length, DATA_HEADER_LENGTH) - DATA_HEADER_LENGTH;
+        length = DATA_HEADER_LENGTH;
+      }
+      if (available + length > limit) {
+        padding = 0;
+        available = available === 0 ? -length : available;
+        break;
+      }
+      available += length;
+    }
+    this.padding = padding;
+    return available;
+  }
+}
+
+// Finds the end of a block of committed frames, for block polls. The result never exceeds the limit, even for invalid frame lengths.
+//
+// @source aeron-client/TermBlockScanner
+
+/**
+ * A block ends before padding. If the first frame is padding, it is a block of its own, and may exceed the limit.
+ *
+ * @param limitOffset at most the term length.
+ * @returns the end of the block; `termOffset` when there is no committed frame or it exceeds the limit.
+ */
+export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
+  const capacity = termBuffer.capacity;
+  const limit = Math.min(limitOffset, capacity);
+  let offset = termOffset;
+  let step = 0;
+  while (offset < limit) {
+    const frameLength = termBuffer.getInt32Volatile(offset);
+    if (frameLength <= 0 || frameLength > capacity - offset) {
+      break;
+    }
+    // A branch, so that the processor need not wait for the length of each frame while they are all alike.
+    if (frameLength > step || frameLength <= step - FRAME_ALIGNMENT) {
+      step = alignFrame(frameLength);
+    }
+    const end = offset + step;
+    if (isPaddingFrame(termBuffer, offset)) {
+      return offset === termOffset ? end : offset;
+    }
+    if (end > limit) {
+      break;
+    }
+    offset = end;
+  }
+  return offset;
+}
+
+// Finds the first gap in a received term, between the contiguous part and the highest received byte. For loss detection. The result
+// never exceeds the term, even for invalid frame lengths.
+//
+// @source aeron-client/TermGapScanner
+
+export class TermGapScanner {
+  /** Length of the gap that the last `scan` has found, in bytes, a multiple of 32. 0 if there is none. */
+  gapLength = 0;
+
+  /**
+   * @param termOffset known end of the contiguous part.
+   * @param limitOffset offset of the highest received byte, at most the term length.
+   * @returns the end of the contiguous part: the offset of the gap, or `limitOffset` or more if there is none.
+   */
+  scan(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
+    const limit = Math.min(limitOffset, termBuffer.capacity);
+    const gapOffset = completeOffset(termBuffer, termOffset, limit);
+    let offset = gapOffset;
+    if (offset < limit) {
+      do {
+        offset += FRAME_ALIGNMENT;
+      } while (offset < limit && termBuffer.getInt32Volatile(offset) === 0);
+      this.gapLength = offset - gapOffset;
+    } else {
+      this.gapLength = 0;
+    }
+    return gapOffset;
+  }
+}
+
+/**
+ * Walks over contiguous frames.
+ *
+ * @param termOffset start of a frame, or of a gap.
+ * @param limitOffset at most the term length.
+ * @returns the offset of the first missing frame, or `limitOffset` or more if there is none.
+ */
+export function completeOffset(termBuffer: AtomicBuffer, termOffset: number, limitOffset: number): number {
+  const { capacity } = termBuffer;
+  let offset = termOffset;
+  while (offset < limitOffset) {
+    const frameLength = termBuffer.getInt32Volatile(offset);
+    if (frameLength <= 0) {
+      return offset;
+    }
+    offset = frameLength > capacity - offset ? capacity : offset + alignFrame(frameLength);
+  }
+  return offset;
+}

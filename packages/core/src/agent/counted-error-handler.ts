@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Handles errors that can't be thrown to a caller: counts them, records them in the error log, and passes them to a delegate. Never throws. An error
+ * that can't be recorded is printed.
+ *
+ * @source agrona/CountedErrorHandler, agrona/LoggingErrorHandler
+ */
+
+import { errorText } from '../base/error-data.ts';
+import { DistinctErrorLog } from '../counters/distinct-error-log.ts';
+import type { MarkFile } from '../mark-file/mark-file.ts';
+import type { Clock } from '../platform/ports.ts';
+import type { ErrorHandler } from './agent.ts';
+
+export interface CountedErrorHandlerOptions {
+  readonly errorLog: DistinctErrorLog;
+  readonly errorCounter?: { readonly isClosed: boolean; increment(): unknown } | undefined;
+  /** Gets each error after it was recorded. */
+  readonly delegate?: ErrorHandler | undefined;
+  /** Prints errors that do not fit into the log, and all errors after `close`. */
+  readonly print: (text: string) => void;
+}
+
+export class CountedErrorHandler {
+  /** Can be set later, if the counter does not exist from the start. */
+  counter: CountedErrorHandlerOptions['errorCounter'];
+  /** Can be passed as a function. */
+  readonly onError: ErrorHandler;
+  #isClosed = false;
+
+  constructor(options: CountedErrorHandlerOptions) {
+    this.counter = options.errorCounter;
+    this.onError = (error) => this.#onError(error, options);
+  }
+
+  /** Call it before the memory of the log and the counter is unmapped. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #onError(error: Error, options: CountedErrorHandlerOptions): void {
+    if (this.#isClosed) {
+      options.print(`error log is closed\n${errorText(error)}`);
+      return;
+    }
+    if (this.counter?.isClosed === false) {
+      this.counter.increment();
+    }
+    record(error, options);
+    try {
+      options.delegate?.(error);
+    } catch (cause) {
+      record(new Error('error handler failed', { cause }), options);
+    }
+  }
+}
+
+function record(error: Error, { errorLog, print }: CountedErrorHandlerOptions): void {
+  if (!errorLog.record(error)) {
+    print(`error log is full, consider increasing the length of the error buffer\n${errorText(error)}`);
+  }
+}
+
+// Where the errors of a server go: the error log in its mark file, its error counter, and whoever launched it.
+
+/** Set `counter` when the server is connected to its media driver. Close this before the mark file. */
+export class ServerErrors extends CountedErrorHandler {
+  /** @param hooks `onError` is told of every error after it was logged; `notice` takes texts for people. */
+  constructor(
+    { errorLog }: Pick<MarkFile, 'errorLog'>,
+    clock: Clock,
+    hooks: { readonly onError: ErrorHandler; readonly notice: (text: string) => void },
+  ) {
+    super({ errorLog: new DistinctErrorLog(errorLog, clock), delegate: hooks.onError, print: hooks.notice });
+  }
+}

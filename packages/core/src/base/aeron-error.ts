@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Operational failures. Test their `code`, never their class: codes also work if a package is installed twice. */
+
+/** Severity, as in the reference. */
+export type ErrorCategory = 'FATAL' | 'ERROR' | 'WARN';
+
+/** One row per code: its default category and its meaning. */
+export const ERROR_CODES = {
+  AERON: { category: 'ERROR', doc: 'An operation failed or was rejected. The message says why.' },
+  CONFIGURATION: {
+    category: 'ERROR',
+    doc: 'A setting is missing, malformed, out of range, or conflicts with another one.',
+  },
+  REGISTRATION: { category: 'ERROR', doc: 'The driver rejected a command. `errorCode` has the reason.' },
+  DRIVER_TIMEOUT: { category: 'FATAL', doc: 'There is no media driver, or it did not reply in time.' },
+  CLIENT_TIMEOUT: {
+    category: 'FATAL',
+    doc: 'The driver did not hear from this client in time, and released its resources.',
+  },
+  CONDUCTOR_SERVICE_TIMEOUT: {
+    category: 'FATAL',
+    doc: 'The client did not run for longer than the liveness timeout: the event loop was blocked, or the process was suspended.',
+  },
+  NOT_DELIVERED: {
+    category: 'WARN',
+    doc: 'A connected receiver has not confirmed the last messages of a stream. It may not have them.',
+  },
+  IMAGE_LOST: {
+    category: 'ERROR',
+    doc: 'A publisher has gone without ending its stream. Its last messages may be missing.',
+  },
+  ARCHIVE: { category: 'ERROR', doc: 'The archive rejected or failed a request. `errorCode` has the reason.' },
+  ARCHIVE_DISCONNECTED: {
+    category: 'ERROR',
+    doc: 'The connection to the archive was lost. It is unknown whether the request was carried out.',
+  },
+  CLUSTER: {
+    category: 'ERROR',
+    doc: 'A cluster rejected a request, or a part of it has failed. The message says why.',
+  },
+  CLUSTER_RESTART: {
+    category: 'ERROR',
+    doc: 'The `cause` of the error with which a member ends to rebuild its state. Launch its consensus module and new services again.',
+  },
+  CLUSTER_SERVICE: {
+    category: 'ERROR',
+    doc: 'A replicated service has thrown the `cause`. Its changes up to there stay, and it goes on with the next entry.',
+  },
+  CLUSTER_NOT_STANDBY: {
+    category: 'ERROR',
+    doc: 'A client with `readsStandby` has reached a member that is no standby, or whose service has no `onStandbyQuery`.',
+  },
+  CLUSTER_SESSION_LOST: {
+    category: 'ERROR',
+    doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
+  },
+  CLUSTER_CLOCK: {
+    category: 'WARN',
+    doc: 'The wall clock of a member is wrong. Cluster time does not follow it. Check the time service of that machine.',
+  },
+  CLUSTER_ELECTION: {
+    category: 'WARN',
+    doc: 'A member has started an election. The message says why. Look for the cause if this happens often.',
+  },
+  CLUSTER_PEER_REFUSED: {
+    category: 'ERROR',
+    doc: 'A peer belongs to another cluster, or its settings differ. Correct the settings of one side.',
+  },
+  CLUSTER_DIVERGED: {
+    category: 'ERROR',
+    doc: 'The services of the members have different state or output. Look for code that is not deterministic.',
+  },
+  CLUSTER_APP_VERSION: {
+    category: 'ERROR',
+    doc: 'The leader or a snapshot has an incompatible version of the service. Run a compatible version.',
+  },
+  CLUSTER_CALL_NOT_ALLOWED: {
+    category: 'ERROR',
+    doc: 'A service has called its cluster at a place where that is not allowed. Correct the service.',
+  },
+  LOG_GAP: {
+    category: 'ERROR',
+    doc: 'A part of the log that a member or a backup needs is missing. The message has the positions.',
+  },
+  SNAPSHOT_FAILED: {
+    category: 'ERROR',
+    doc: 'A snapshot was not taken. The log and the earlier snapshots stay valid. Remove the cause, and take another one.',
+  },
+  SNAPSHOT_UNUSABLE: {
+    category: 'ERROR',
+    doc: 'A snapshot is incomplete, or of another kind. If no repair follows, use `cluster-tool invalidate-latest-snapshot`.',
+  },
+  AUTHENTICATION_REJECTED: { category: 'ERROR', doc: 'A cluster does not accept the credentials of this client.' },
+  CHANNEL_ENDPOINT: {
+    category: 'ERROR',
+    doc: 'A channel endpoint failed. `statusIndicatorId` is the id of its status counter.',
+  },
+  CONTROL_PROTOCOL: {
+    category: 'ERROR',
+    doc: 'A command or reply is invalid, or the driver is too old for the command.',
+  },
+  SECURITY: {
+    category: 'WARN',
+    doc: 'Transport security has refused a peer or a channel, or a key file has a problem. The message says what to do.',
+  },
+  ACTIVE_DRIVER: { category: 'ERROR', doc: 'Another media driver uses this directory.' },
+  ACTIVE_MARK_FILE: {
+    category: 'ERROR',
+    doc: 'Another process uses the directory of this archive, or of this member or service of a cluster.',
+  },
+  CNC_NOT_READY: {
+    category: 'ERROR',
+    doc: 'There is no command-and-control file, or the driver is still creating it.',
+  },
+  CNC_VERSION: { category: 'ERROR', doc: 'The command-and-control file was written by an incompatible version.' },
+  CNC_CORRUPT: { category: 'ERROR', doc: 'The command-and-control file is truncated or has invalid lengths.' },
+  LOG_BUFFER_CORRUPT: { category: 'ERROR', doc: 'A log buffer file is truncated or has invalid metadata.' },
+  STORAGE_SPACE: { category: 'ERROR', doc: 'The file system is full.' },
+  FILE_ACCESS: { category: 'ERROR', doc: 'A file or directory is missing, or access is denied.' },
+  MAPPING: { category: 'ERROR', doc: 'A file could not be mapped into memory.' },
+  INVALID_URI: { category: 'ERROR', doc: 'A channel URI is malformed.' },
+  INVALID_MESSAGE: {
+    category: 'ERROR',
+    doc: 'A received message belongs to another schema, or is shorter than its fields.',
+  },
+  INVALID_ARGUMENT: { category: 'ERROR', doc: 'An argument is out of range.' },
+  INSUFFICIENT_CAPACITY: { category: 'ERROR', doc: 'A ring buffer or another buffer in shared memory is full.' },
+  LIMIT_REACHED: {
+    category: 'WARN',
+    doc: 'A peer has asked for more than it may have. The message names the limit, the peer and the setting.',
+  },
+  TIMEOUT: { category: 'ERROR', doc: 'An operation took longer than its `timeoutMs`.' },
+  REQUEST_FAILED: {
+    category: 'ERROR',
+    doc: 'A responder failed to handle a request. The message contains its error.',
+  },
+  MAX_POSITION_EXCEEDED: { category: 'ERROR', doc: 'A stream has reached its maximum position.' },
+  CLOSED: { category: 'ERROR', doc: 'The object, or the client that owns it, is closed.' },
+  REENTRANT_CALL: { category: 'ERROR', doc: 'A client was called from within one of its callbacks.' },
+  TERMINATED: { category: 'FATAL', doc: 'An agent has terminated itself.' },
+  BROADCAST_LAPPED: {
+    category: 'FATAL',
+    doc: 'Messages from the driver were overwritten before the client read them.',
+  },
+  BROADCAST_CORRUPT: { category: 'ERROR', doc: 'A broadcast buffer had an invalid record, which was dropped.' },
+  RING_BUFFER_CORRUPT: {
+    category: 'ERROR',
+    doc: 'A ring buffer had an invalid record or position. The record was dropped.',
+  },
+} as const satisfies Record<string, { category: ErrorCategory; doc: string }>;
+
+/** Code of an {@link AeronError}. The meaning of a code never changes. */
+export type AeronErrorCode = keyof typeof ERROR_CODES;
+
+/** Optional properties of an AeronError. */
+export interface AeronErrorOptions {
+  readonly category?: ErrorCategory | undefined;
+  readonly cause?: unknown;
+}
+
+/** An operational failure. */
+export class AeronError extends Error {
+  override readonly name: string = 'AeronError';
+  readonly code: AeronErrorCode;
+  readonly category: ErrorCategory;
+
+  /** @param options `category` defaults to that of the code. */
+  constructor(code: AeronErrorCode, message: string, options: AeronErrorOptions = {}) {
+    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    this.code = code;
+    this.category = options.category ?? ERROR_CODES[code].category;
+  }
+
+  /** Whether the category is FATAL: the client or driver can't continue. */
+  get isFatal(): boolean {
+    return this.category === 'FATAL';
+  }
+}
+
+/** Whether `error` is an AeronError, with this code if one is given. Also works for errors from another installed copy. */
+export function isAeronError(error: unknown, code?: AeronErrorCode): error is AeronError {
+  if (!(error instanceof Error) || !('code' in error) || !('category' in error)) {
+    return false;
+  }
+  return code === undefined ? (error.code as string) in ERROR_CODES : error.code === code;
+}
+
+/** An invalid setting, or an invalid combination of settings. */
+export class ConfigurationError extends AeronError {
+  override readonly name = 'ConfigurationError';
+
+  /** @param message names the settings as the user wrote them, and their values. */
+  constructor(message: string, options: AeronErrorOptions = {}) {
+    super('CONFIGURATION', message, options);
+  }
+}
+
+/** Options of an AgentTerminationError. */
+export interface AgentTerminationOptions extends AeronErrorOptions {
+  /** Whether the termination was requested. Then the error handler does not get it. */
+  readonly isExpected?: boolean;
+}
+
+/** Thrown by an agent from `doWork` to terminate itself. */
+export class AgentTerminationError extends AeronError {
+  override readonly name = 'AgentTerminationError';
+  readonly isExpected: boolean;
+
+  /** @param message the reason. */
+  constructor(message: string, options: AgentTerminationOptions = {}) {
+    super('TERMINATED', message, options);
+    this.isExpected = options.isExpected ?? false;
+  }
+}
+
+/** Thrown for programming errors and impossible states. Assertions are always active. */
+class AssertionError extends Error {
+  override readonly name = 'AssertionError';
+}
+
+export function assert(condition: boolean, message: string): asserts condition {
+  if (!condition) {
+    throw new AssertionError(message);
+  }
+}
+
+/** For an impossible case in an expression. Unlike `assert`, it costs no call while all is well. */
+export function fail(message: string): never {
+  throw new AssertionError(message);
+}
+
+/** Returns a thrown value as an Error: itself if it is one, else an AeronError that has it as its cause. */
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error
+    ? thrown
+    : new AeronError('AERON', `thrown value is not an Error: ${describeThrown(thrown)}`, { cause: thrown });
+}
+
+/** `String` throws for an object without a usable `toString`, and error handling must not fail. */
+export function describeThrown(thrown: unknown): string {
+  try {
+    return String(thrown);
+  } catch {
+    return typeof thrown;
+  }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Errors as plain data, for messages between threads. Cloning an Error object would lose its code. */
+import { AeronError, type AeronErrorCode, describeThrown, type ErrorCategory, isAeronError } from './aeron-error.ts';
+
+export interface ErrorData {
+  readonly name: string;
+  readonly message: string;
+  readonly stack?: string | undefined;
+  readonly code?: AeronErrorCode | undefined;
+  readonly category?: ErrorCategory | undefined;
+  readonly cause?: ErrorData | undefined;
+}
+
+/** Chains of causes can be circular. */
+const CAUSE_DEPTH_LIMIT = 8;
+
+/** @param error any thrown value. */
+export function errorToData(error: unknown, depth = 0): ErrorData {
+  if (!(error instanceof Error)) {
+    return { name: 'Error', message: String(error) };
+  }
+  const { name, message, stack, cause } = error;
+  const isCausePassed = cause !== undefined && depth < CAUSE_DEPTH_LIMIT;
+  return {
+    name,
+    message,
+    stack,
+    code: isAeronError(error) ? error.code : undefined,
+    category: isAeronError(error) ? error.category : undefined,
+    cause: isCausePassed ? errorToData(cause, depth + 1) : undefined,
+  };
+}
+
+export function errorFromData(data: ErrorData): Error {
+  const { code, category, message, name, stack } = data;
+  const cause = data.cause === undefined ? undefined : errorFromData(data.cause);
+  const error =
+    code === undefined
+      ? new Error(message, cause === undefined ? undefined : { cause })
+      : new AeronError(code, message, { category, cause });
+  Object.defineProperty(error, 'name', { value: name, configurable: true, writable: true });
+  if (stack !== undefined) {
+    error.stack = stack;
+  }
+  return error;
+}
+
+// The text of an error for an error log: name, message and stack, also of its causes.
+
+/** Chains of causes can be long or circular. */
+const MAX_ERRORS = 16;
+
+export function errorText(error: Error): string {
+  const seen = new Set<unknown>();
+  return textOf(error, seen);
+}
+
+function textOf(thrown: unknown, seen: Set<unknown>): string {
+  if (!(thrown instanceof Error)) {
+    return `${describeThrown(thrown)}\n`;
+  }
+  if (seen.has(thrown) || seen.size === MAX_ERRORS) {
+    return `${thrown.name}: see above, or omitted\n`;
+  }
+  seen.add(thrown);
+  let text = describe(thrown);
+  for (const part of thrown instanceof AggregateError ? thrown.errors : []) {
+    text += `Together with: ${textOf(part, seen)}`;
+  }
+  if (thrown.cause !== undefined && thrown.cause !== null) {
+    text += `Caused by: ${textOf(thrown.cause, seen)}`;
+  }
+  return text;
+}
+
+/** Takes only the frames of the stack, because its first line has the name of the class that captured it. */
+function describe(error: Error): string {
+  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+  const code = 'code' in error ? ` [${String(error.code)}]` : '';
+  // Checks of error logs look for the word WARN, as the reference writes it.
+  const category = 'category' in error && error.category !== 'ERROR' ? `${String(error.category)} - ` : '';
+  return `${error.name}${code}: ${category}${error.message}\n${frames.map((line) => `${line}\n`).join('')}`;
+}

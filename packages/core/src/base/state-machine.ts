@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A state with a table of allowed transitions. The resource that owns the state changes it only through `transition`, so a
+ * forbidden step fails where it happens.
+ */
+import { assert } from './aeron-error.ts';
+
+/** State → states that may follow it. */
+export type Transitions<S extends string> = Readonly<Record<S, readonly S[]>>;
+
+/** Called after each transition, for example to log it. */
+export type TransitionObserver<S extends string> = (from: S, to: S) => void;
+
+export class StateMachine<S extends string> {
+  /** A field, because it is read in every duty cycle. */
+  readonly current: S;
+  readonly #name: string;
+  readonly #allowed: Transitions<S>;
+  readonly #onTransition: TransitionObserver<S> | undefined;
+
+  /** @param name of the resource, for error messages. */
+  constructor(name: string, allowed: Transitions<S>, initial: S, onTransition?: TransitionObserver<S>) {
+    this.#name = name;
+    this.#allowed = allowed;
+    this.current = initial;
+    this.#onTransition = onTransition;
+  }
+
+  /** @throws AssertionError if the table does not allow the transition; the state stays as it is. */
+  transition(to: S): void {
+    const from = this.current;
+    assert(this.#allowed[from].includes(to), `forbidden transition: resource=${this.#name} from=${from} to=${to}`);
+    (this as { current: S }).current = to;
+    this.#onTransition?.(from, to);
+  }
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The error log of a process in shared memory: its writer, its reader, and its text form. */
+
+import { AeronError } from '../base/aeron-error.ts';
+import { errorText } from '../base/error-data.ts';
+import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import type { OpenFile, Platform } from '../platform/ports.ts';
+
+// The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct error has one record; further
+// occurrences are counted. Errors are the same if name, message and stack are equal, also those of their causes.
+//
+//     record, aligned to 8:  +0 i32 length including this header, 0 after the last record   +4 i32 number of observations
+//                            +8 i64 last, +16 i64 first observation (epoch ms)              +24 UTF-8 text
+//
+// Each thread has its own instance. Instances over the same memory record the same error once each.
+//
+// @source agrona/DistinctErrorLog
+
+export const ERROR_OBSERVATION_COUNT_OFFSET = 4;
+export const ERROR_LAST_OBSERVATION_OFFSET = 8;
+export const ERROR_FIRST_OBSERVATION_OFFSET = 16;
+export const ERROR_TEXT_OFFSET = 24;
+
+export function alignErrorRecord(length: number): number {
+  return (length + 7) & ~7;
+}
+
+export class DistinctErrorLog {
+  readonly buffer: AtomicBuffer;
+  readonly #epochClock: { epochMs(): number };
+  /** Offset of the record of each error text. Bounded by the length of the log. */
+  readonly #offsets = new Map<string, number>();
+  #nextOffset = 0;
+
+  /** @throws AeronError INVALID_ARGUMENT unless the memory starts at a multiple of 8. */
+  constructor(buffer: AtomicBuffer, epochClock: { epochMs(): number }) {
+    if (buffer.int32.length === 0) {
+      throw new AeronError('INVALID_ARGUMENT', `error log must start at a multiple of 8: length=${buffer.capacity}`);
+    }
+    this.buffer = buffer;
+    this.#epochClock = epochClock;
+  }
+
+  /** Records an error. @returns false if the log is full. */
+  record(error: Error): boolean {
+    const timestampMs = this.#epochClock.epochMs();
+    const text = errorText(error);
+    const offset = this.#offsets.get(text);
+    if (offset === undefined) {
+      return this.#append(text, timestampMs);
+    }
+    this.buffer.getAndAddInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET, 1);
+    this.buffer.putInt64Release(offset + ERROR_LAST_OBSERVATION_OFFSET, timestampMs);
+    return true;
+  }
+
+  #append(text: string, timestampMs: number): boolean {
+    const bytes = Buffer.from(text);
+    const length = ERROR_TEXT_OFFSET + bytes.length;
+    const offset = this.#claim(length);
+    if (offset < 0) {
+      return false;
+    }
+    const buffer = this.buffer;
+    buffer.putUint8Array(offset + ERROR_TEXT_OFFSET, bytes);
+    buffer.putInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET, timestampMs);
+    buffer.putInt64(offset + ERROR_LAST_OBSERVATION_OFFSET, timestampMs);
+    buffer.putInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET, 1);
+    buffer.putInt32Release(offset, length);
+    this.#offsets.set(text, offset);
+    return true;
+  }
+
+  /** Claims the next free space by writing the negative length, at which readers stop. */
+  #claim(length: number): number {
+    for (;;) {
+      const offset = this.#nextOffset;
+      if (offset + length > this.buffer.capacity) {
+        return -1;
+      }
+      if (this.buffer.compareAndSetInt32(offset, 0, -length)) {
+        this.#nextOffset = offset + alignErrorRecord(length);
+        return offset;
+      }
+      const taken = Math.abs(this.buffer.getInt32Volatile(offset)); // claimed by another thread
+      this.#nextOffset = offset + alignErrorRecord(Math.max(taken, ERROR_TEXT_OFFSET));
+    }
+  }
+}
+
+// Reads an error log. The process that writes it may be running, or have ended long ago.
+//
+// @source agrona/ErrorLogReader
+
+/** Called for each distinct error. Times are epoch ms. */
+export type ErrorConsumer = (
+  observationCount: number,
+  firstObservationMs: number,
+  lastObservationMs: number,
+  text: string,
+) => void;
+
+/**
+ * Delivers the errors that were last observed at `sinceMs` or later, oldest first. Stops at an invalid length.
+ *
+ * @returns number of errors delivered.
+ */
+export function readErrorLog(log: AtomicBuffer, consumer: ErrorConsumer, sinceMs = 0): number {
+  let entries = 0;
+  let offset = 0;
+  while (offset + ERROR_TEXT_OFFSET <= log.capacity) {
+    const length = Math.min(log.getInt32Volatile(offset), log.capacity - offset);
+    if (length < ERROR_TEXT_OFFSET) {
+      break;
+    }
+    const lastObservationMs = log.getInt64Volatile(offset + ERROR_LAST_OBSERVATION_OFFSET);
+    if (lastObservationMs >= sinceMs) {
+      entries++;
+      consumer(
+        log.getInt32(offset + ERROR_OBSERVATION_COUNT_OFFSET),
+        log.getInt64(offset + ERROR_FIRST_OBSERVATION_OFFSET),
+        lastObservationMs,
+        log.getUtf8(offset + ERROR_TEXT_OFFSET, length - ERROR_TEXT_OFFSET),
+      );
+    }
+    offset += alignErrorRecord(length);
+  }
+  return entries;
+}
+
+// The text form of a distinct error log, for tools and for saved error files.
+
+export interface ErrorLogReport {
+  readonly distinctErrorCount: number;
+  readonly text: string;
+}
+
+/**
+ * Formats all errors of a log, each with its number of observations and their times.
+ *
+ * @source aeron-client/CommonContext
+ */
+export function formatErrorLog(errorLog: AtomicBuffer): ErrorLogReport {
+  const lines: string[] = [];
+  const count = readErrorLog(errorLog, (observationCount, firstObservationMs, lastObservationMs, text) => {
+    const from = formatTimestamp(firstObservationMs);
+    const to = formatTimestamp(lastObservationMs);
+    lines.push('', `${observationCount} observations from ${from} to ${to} for:`, text);
+  });
+  lines.push('', `${count} distinct errors observed${count === 0 ? '' : '.'}`, '');
+  return { distinctErrorCount: count, text: lines.join('\n') };
+}
+
+/**
+ * Path of the file for saved errors.
+ *
+ * @param prefix start of the path: that of a directory or a mark file.
+ * @param epochMs the current time.
+ */
+export function savedErrorsPath(prefix: string, epochMs: number): string {
+  return `${prefix}-${formatTimestamp(epochMs).replace(/[ :.]/g, '-')}-error.log`;
+}
+
+/**
+ * Writes errors to a new file. It may lie in a directory of all users, so a name that is taken is never used.
+ *
+ * @returns the path. @throws what the file system reports, and then leaves no file.
+ */
+export function saveErrorText(
+  { files, clock }: Pick<Platform, 'files' | 'clock'>,
+  prefix: string,
+  text: string,
+): string {
+  const content = new TextEncoder().encode(text);
+  for (let epochMs = clock.epochMs(); ; epochMs++) {
+    let file: OpenFile | undefined;
+    try {
+      file = files.open(savedErrorsPath(prefix, epochMs), 'create');
+      file.write(0, content, 0, content.length);
+      return file.path;
+    } catch (error) {
+      if (file !== undefined) {
+        files.deleteFile(file.path);
+      }
+      if ((error as { readonly code?: unknown }).code !== 'EEXIST') {
+        throw error;
+      }
+    } finally {
+      file?.close();
+    }
+  }
+}
+
+const FIRST_EPOCH_MS = -62_135_596_800_000;
+const LAST_EPOCH_MS = 253_402_300_799_999;
+
+/** Formats as `yyyy-MM-dd HH:mm:ss.SSS+0000`. A time outside of the calendar becomes the nearest valid one. */
+function formatTimestamp(epochMs: number): string {
+  const time = new Date(Math.min(Math.max(epochMs, FIRST_EPOCH_MS), LAST_EPOCH_MS));
+  return time.toISOString().replace('T', ' ').replace('Z', '+0000');
+}

@@ -1,7 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-import type { Clock } from './ports.ts';
-
-/** Monotonic time in ns that runs on while the process is paused. Timeouts use `nanoTime`; timers and ages use this. */
-export function elapsedNs(clock: Pick<Clock, 'elapsedNs' | 'nanoTime'>): number {
-  return clock.elapsedNs?.() ?? clock.nanoTime();
-}

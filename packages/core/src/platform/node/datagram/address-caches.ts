@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Caches that convert between the kernel's records of addresses and their text.
+ *
+ * @hot
+ */
+
+import type { SocketAddress } from '../../ports.ts';
+import { AF_INET, type NativeSockets, SocketName } from '../native/native-sockets.ts';
+import { NativeBlock } from './native-block.ts';
+import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';
+
+// Converts the source addresses of datagrams to text. There are only a few, so each text is created once: two records are compared word by word, and only an
+// unknown one is decoded.
+
+/** Maximum number of texts. When it is exceeded, all are removed. */
+const KNOWN_MAX = 4096;
+const IPV6_WORDS = [2, 3, 4, 5, 6] as const; // address and scope
+const [WORD_2, WORD_3, WORD_4, WORD_5, WORD_6] = IPV6_WORDS;
+
+export class SourceAddresses {
+  readonly #names: SocketNames;
+  readonly #scratch: NativeBlock;
+  readonly #ipv4: Map<number, string>;
+  readonly #ipv6: Map<string, string>;
+  readonly #lastIPv6: Int32Array;
+  #lastIPv6Text: string;
+  #lastIPv4: number;
+  #lastIPv4Text: string;
+
+  constructor(native: NativeSockets, names: SocketNames) {
+    this.#names = names;
+    this.#scratch = new NativeBlock(native, ADDRESS_TEXT_LENGTH);
+    this.#ipv4 = new Map();
+    this.#ipv6 = new Map();
+    this.#lastIPv6 = new Int32Array(IPV6_WORDS.length);
+    this.#lastIPv6Text = '::';
+    this.#lastIPv4 = 0;
+    this.#lastIPv4Text = '0.0.0.0';
+  }
+
+  /** Returns the address in the record at `offset`. */
+  textOf(block: NativeBlock, offset: number): string {
+    if (block.getUint16(offset + SocketName.FAMILY) !== AF_INET) {
+      return this.#textOfIPv6(block, offset);
+    }
+    const address = block.getInt32(offset + SocketName.IPV4_ADDRESS);
+    if (address !== this.#lastIPv4) {
+      this.#lastIPv4Text = this.#ipv4.get(address) ?? this.#learnIPv4(block, offset, address);
+      this.#lastIPv4 = address;
+    }
+    return this.#lastIPv4Text;
+  }
+
+  #textOfIPv6(block: NativeBlock, offset: number): string {
+    const last = this.#lastIPv6;
+    const isSame =
+      block.getInt32(offset + 4 * WORD_2) === last[0] &&
+      block.getInt32(offset + 4 * WORD_3) === last[1] &&
+      block.getInt32(offset + 4 * WORD_4) === last[2] &&
+      block.getInt32(offset + 4 * WORD_5) === last[3] &&
+      block.getInt32(offset + 4 * WORD_6) === last[4];
+    return isSame ? this.#lastIPv6Text : this.#changeIPv6(block, offset);
+  }
+
+  /** @cold */
+  #learnIPv4(block: NativeBlock, offset: number, address: number): string {
+    if (this.#ipv4.size >= KNOWN_MAX) {
+      this.#ipv4.clear();
+    }
+    const text = this.#names.decodeAddress(block, offset, this.#scratch);
+    this.#ipv4.set(address, text);
+    return text;
+  }
+
+  /** @cold */
+  #changeIPv6(block: NativeBlock, offset: number): string {
+    const words = IPV6_WORDS.map((word) => block.getInt32(offset + 4 * word));
+    const key = words.join();
+    let text = this.#ipv6.get(key);
+    if (text === undefined) {
+      if (this.#ipv6.size >= KNOWN_MAX) {
+        this.#ipv6.clear();
+      }
+      text = this.#names.decodeAddress(block, offset, this.#scratch);
+      this.#ipv6.set(key, text);
+    }
+    this.#lastIPv6.set(words);
+    this.#lastIPv6Text = text;
+    return text;
+  }
+}
+
+// Caches the kernel's records of target addresses. Callers pass the same address objects again and again, so each one is encoded once and found by its
+// identity.
+
+/** Maximum number of targets. A further one replaces the oldest. */
+const TARGETS_KEPT = 4096;
+
+/** Shared by all sockets of a thread. */
+export class TargetNames {
+  readonly #names: SocketNames;
+  readonly #block: NativeBlock;
+  readonly #offsets: Map<SocketAddress, number>;
+  readonly #targets: (SocketAddress | undefined)[];
+  #nextSlot: number;
+
+  constructor(native: NativeSockets, names: SocketNames) {
+    this.#names = names;
+    this.#block = new NativeBlock(native, TARGETS_KEPT * SocketName.LENGTH);
+    this.#offsets = new Map();
+    this.#targets = [];
+    this.#nextSlot = 0;
+  }
+
+  /** Writes the address of the target's record to a register. The record is valid until the next call. @throws Error unless the address is numeric. */
+  locate(target: SocketAddress, registers: Float64Array, register: number): void {
+    registers[register] = this.#block.address + (this.#offsets.get(target) ?? this.#add(target));
+  }
+
+  /** @cold */
+  #add(target: SocketAddress): number {
+    const slot = this.#nextSlot;
+    const offset = slot * SocketName.LENGTH;
+    const former = this.#targets[slot];
+    if (former !== undefined) {
+      this.#offsets.delete(former);
+      this.#targets[slot] = undefined;
+    }
+    this.#names.encode(this.#block, offset, target);
+    this.#nextSlot = (slot + 1) % TARGETS_KEPT;
+    this.#targets[slot] = target;
+    this.#offsets.set(target, offset);
+    return offset;
+  }
+}

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A datagram socket over system calls. It needs no event loop: received datagrams wait in the kernel until `poll`, and sent datagrams have left when the call
+ * returns, so the caller's memory is not used afterwards.
+ *
+ * @hot
+ * @source aeron-driver/UdpChannelTransport
+ */
+import { constants } from 'node:os';
+import {
+  type DatagramHandler,
+  type DatagramOptions,
+  type DatagramSocket,
+  type SocketAddress,
+  UNBOUNDED_BURST,
+} from '../../ports.ts';
+import type { MemoryAddresses } from '../native/memory-addresses.ts';
+import { type NativeSockets, SO_RCVBUF, SO_SNDBUF, SocketName, systemCallError } from '../native/native-sockets.ts';
+import type { TargetNames } from './address-caches.ts';
+import type { Readiness, Watch } from './readiness.ts';
+import type { ReceiveBatch } from './receive-batch.ts';
+import { CONTENT, type SendBatch, TARGET } from './send-batch.ts';
+import type { SocketOpener } from './socket-opener.ts';
+import { isTransient } from './transient-errors.ts';
+
+/** What all sockets of a thread share. */
+export interface BatchDependencies {
+  readonly native: NativeSockets;
+  readonly opener: SocketOpener;
+  readonly targets: TargetNames;
+  readonly addresses: MemoryAddresses;
+  readonly receiveBatch: ReceiveBatch;
+  readonly sendBatch: SendBatch;
+  readonly readiness: Readiness;
+  /** Maximum length of datagrams that the kernel splits from one message; 0 if it can't. */
+  readonly segmentLengthMax: number;
+  readonly isCoalescing: boolean;
+}
+
+/** Maximum number of datagrams per call of `sendRun`. */
+const RUN_LIMIT = 64;
+/**
+ * Applies if the kernel does not join datagrams. It charges more bytes to the receive buffer than they have (2,304 for 1,408; 16,640 for 8 KiB), and releases a quarter of
+ * them late. A buffer of 128 KiB, which Linux doubles, then has room for at least 85 datagrams of 1,408 bytes, which is less than the receiver
+ * window allows.
+ */
+export const BURST_LENGTH = 64 * 1024;
+
+/** Errors if the kernel, the path or the device can't split a message. */
+const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = constants.errno;
+const NOT_CUT: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
+
+export class BatchSocket implements DatagramSocket {
+  state: DatagramSocket['state'];
+  error: Error | undefined;
+  localAddress: SocketAddress | undefined;
+  readonly isReconnecting = false; // `reconnect` completes before it returns
+  reconnectError: Error | undefined;
+  receiveBufferLength: number;
+  sendBufferLength: number;
+  readonly droppedCount = 0; // the kernel drops datagrams if the receive buffer is full
+  readonly runLimit = RUN_LIMIT;
+  readonly #dependencies: BatchDependencies;
+  readonly #onReadable: DatagramOptions['onReadable'];
+  #descriptor: number;
+  #isConnected: boolean;
+  #watch: Watch | undefined;
+  /** Whether the last poll reached its limit. */
+  #hasBacklog = false;
+  #segmentLengthMax: number;
+
+  constructor(options: DatagramOptions, dependencies: BatchDependencies) {
+    this.state = 'failed';
+    this.error = undefined;
+    this.localAddress = undefined;
+    this.reconnectError = undefined;
+    this.receiveBufferLength = 0;
+    this.sendBufferLength = 0;
+    this.#dependencies = dependencies;
+    this.#onReadable = options.onReadable;
+    this.#descriptor = -1;
+    this.#isConnected = options.connect !== undefined;
+    this.#watch = undefined;
+    this.#segmentLengthMax = dependencies.segmentLengthMax;
+    this.#open(options);
+  }
+
+  get burstLength(): number {
+    const { segmentLengthMax } = this.#dependencies;
+    return segmentLengthMax > 0 && this.#segmentLengthMax === segmentLengthMax ? UNBOUNDED_BURST : BURST_LENGTH;
+  }
+
+  poll(handler: DatagramHandler, context: number, limit: number): number {
+    if (this.state !== 'open') {
+      return 0;
+    }
+    const { readiness, receiveBatch } = this.#dependencies;
+    this.#watch ??= readiness.add(this.#descriptor, this.#onReadable);
+    if (!this.#hasBacklog && readiness.isEmpty(this.#watch)) {
+      return 0;
+    }
+    const count = receiveBatch.receive(this.#descriptor, limit);
+    this.#hasBacklog = count >= limit;
+    return count > 0 ? receiveBatch.deliver(count, handler, context) : this.#onNothingReceived(count);
+  }
+
+  send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number {
+    if (this.state !== 'open') {
+      return 0;
+    }
+    const { native, sendBatch } = this.#dependencies;
+    this.#prepare(source, offset, length, target);
+    return sendBatch.sendOne(this.#descriptor, length) ? length : this.#onRefused(native.errno(), length);
+  }
+
+  sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number {
+    if (this.state !== 'open') {
+      return 0;
+    }
+    const { native, sendBatch } = this.#dependencies;
+    this.#prepare(source, offset, totalLength(lengths, count), target);
+    let sentCount = 0;
+    while (sentCount < count) {
+      const sent = sendBatch.send(this.#descriptor, lengths, sentCount, count, this.#segmentLengthMax);
+      sentCount += sent;
+      if (sent === 0 && !this.#mayRetry(native.errno(), lengths[sentCount] as number, sentCount > 0)) {
+        break;
+      }
+    }
+    return sentCount;
+  }
+
+  /** @cold */
+  reconnect(target: SocketAddress): void {
+    if (this.state !== 'open') {
+      return;
+    }
+    try {
+      this.#dependencies.opener.connect(this.#descriptor, target);
+      this.#isConnected = true;
+      this.reconnectError = undefined;
+    } catch (error) {
+      this.reconnectError = error as Error;
+    }
+  }
+
+  /** @cold */
+  close(): void {
+    if (this.#descriptor >= 0) {
+      this.#dependencies.native.close(this.#descriptor);
+      this.#dependencies.readiness.forget(this.#descriptor);
+      this.#descriptor = -1;
+    }
+    this.state = 'closed';
+  }
+
+  /** @cold */
+  #open(options: DatagramOptions): void {
+    const { opener, isCoalescing } = this.#dependencies;
+    try {
+      this.#descriptor = opener.open(options, isCoalescing && (options.isBulkReceiver ?? false));
+      this.localAddress = opener.localAddress(this.#descriptor);
+      this.receiveBufferLength = opener.bufferLength(this.#descriptor, SO_RCVBUF);
+      this.sendBufferLength = opener.bufferLength(this.#descriptor, SO_SNDBUF);
+      this.state = 'open';
+    } catch (error) {
+      this.close();
+      this.state = 'failed';
+      this.error = error as Error;
+    }
+  }
+
+  /** Sets the registers for a send. */
+  #prepare(source: Uint8Array, offset: number, length: number, target: SocketAddress | undefined): void {
+    const { addresses, targets, sendBatch } = this.#dependencies;
+    addresses.locate(source, offset, length, sendBatch.registers, CONTENT);
+    if (this.#isConnected) {
+      sendBatch.nameLength = 0;
+    } else if (target === undefined) {
+      throwNoTarget();
+    } else {
+      targets.locate(target, sendBatch.registers, TARGET);
+      sendBatch.nameLength = target.family === 'IPv6' ? SocketName.IPV6_LENGTH : SocketName.IPV4_LENGTH;
+    }
+  }
+
+  #onNothingReceived(count: number): number {
+    const errno = count < 0 ? this.#dependencies.native.errno() : 0;
+    if (errno !== 0 && !isTransient(errno)) {
+      throwSystemCallError('recvmmsg', errno, 0);
+    }
+    return 0;
+  }
+
+  /** Handles the error of one datagram. @returns 0 if it is temporary. */
+  #onRefused(errno: number, length: number): number {
+    if (!isTransient(errno)) {
+      throwSystemCallError('send', errno, length);
+    }
+    return 0;
+  }
+
+  /**
+   * Handles the error of the first of several datagrams. @returns whether to try again with fewer at a time.
+   *
+   * @param isPartial whether some were sent. Then the error is left to the next call.
+   * @cold
+   */
+  #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
+    if (this.#dependencies.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
+      // The path does not support packets of this length, or the device can't compute their checksums. That does not change for this socket.
+      this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
+      return true;
+    }
+    if (!isPartial) {
+      this.#onRefused(errno, length);
+    }
+    return false;
+  }
+}
+
+function totalLength(lengths: Int32Array, count: number): number {
+  let total = 0;
+  for (let i = 0; i < count; i++) {
+    total += lengths[i] as number;
+  }
+  return total;
+}
+
+function throwNoTarget(): never {
+  throw new Error('a socket that is not connected needs a target address');
+}
+
+function throwSystemCallError(call: string, errno: number, length: number): never {
+  throw systemCallError(call, errno, `length=${length}`);
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each thread has its own. Its memory and its
+ * descriptor are released when the thread ends.
+ */
+import { AeronError } from '../../../base/aeron-error.ts';
+import type {
+  DatagramOptions,
+  DatagramSocket,
+  Datagrams,
+  NetworkInterface,
+  SocketAddress,
+  SocketBufferLimits,
+} from '../../ports.ts';
+import { MemoryAddresses } from '../native/memory-addresses.ts';
+import { type NativeSockets, nativeSockets, UDP_GRO, UDP_SEGMENT } from '../native/native-sockets.ts';
+import { SourceAddresses, TargetNames } from './address-caches.ts';
+import { type BatchDependencies, BatchSocket } from './batch-socket.ts';
+import { probeBufferLimits } from './buffer-limits.ts';
+import { listInterfaces } from './interfaces.ts';
+import { Readiness } from './readiness.ts';
+import { ReceiveBatch } from './receive-batch.ts';
+import { SendBatch } from './send-batch.ts';
+import { SocketNames } from './socket-names.ts';
+import { SocketOpener } from './socket-opener.ts';
+
+/** `batch` uses plain system calls. With `offload`, the kernel also splits and joins datagrams. */
+export type BatchTransportKind = 'batch' | 'offload';
+
+/** Tests replace some system calls, to simulate other kernels. */
+export interface BatchTransportOptions {
+  readonly native?: NativeSockets | Error;
+}
+
+/** @source aeron-driver/UdpChannelTransport */
+export class BatchTransport implements Datagrams {
+  readonly name: BatchTransportKind;
+  readonly readiness: Readiness;
+  readonly survey: () => void;
+  readonly #dependencies: BatchDependencies;
+
+  /** @throws AeronError CONFIGURATION if the system calls or the offload can't be used. */
+  constructor(kind: BatchTransportKind, options: BatchTransportOptions = {}) {
+    const native = options.native ?? nativeSockets();
+    if (native instanceof Error) {
+      throw unusable(kind, native.message, native);
+    }
+    const dependencies = createDependencies(native);
+    this.readiness = dependencies.readiness;
+    this.survey = dependencies.readiness.survey;
+    try {
+      this.name = kind;
+      this.#dependencies = kind === 'offload' ? { ...dependencies, ...probeOffload(dependencies) } : dependencies;
+      exchange(this.#dependencies);
+    } catch (cause) {
+      throw unusable(kind, (cause as Error).message, cause);
+    }
+  }
+
+  open(options: DatagramOptions): DatagramSocket {
+    return new BatchSocket(options, this.#dependencies);
+  }
+
+  interfaces(): readonly NetworkInterface[] {
+    return listInterfaces();
+  }
+
+  bufferLimits(): Promise<SocketBufferLimits> {
+    return probeBufferLimits();
+  }
+
+  readonly wait = (timeoutNs: number): void => {
+    this.#dependencies.readiness.wait(timeoutNs);
+  };
+}
+
+/** For transports without offload. */
+function createDependencies(native: NativeSockets): BatchDependencies {
+  const names = new SocketNames(native, listInterfaces);
+  return {
+    native,
+    opener: new SocketOpener(native, names),
+    targets: new TargetNames(native, names),
+    addresses: new MemoryAddresses(native),
+    receiveBatch: new ReceiveBatch(native, new SourceAddresses(native, names)),
+    sendBatch: new SendBatch(native),
+    readiness: new Readiness(native),
+    segmentLengthMax: 0,
+    isCoalescing: false,
+  };
+}
+
+function unusable(kind: BatchTransportKind, reason: string, cause: unknown): AeronError {
+  return new AeronError('CONFIGURATION', `datagram transport can't be used: transport=${kind}: ${reason}`, { cause });
+}
+
+// Tests the kernel by sending datagrams over loopback when a transport is created. A sandbox may have a system call, but reject its use.
+
+const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
+/** At least two fit into one message. */
+const SEGMENT_LENGTH_MAX = 32768;
+/** Lengths of the test datagrams. */
+const LENGTHS = Int32Array.of(64, 64, 32);
+const TOTAL_LENGTH = 160;
+const POLLS_MAX = 16;
+
+/** @throws Error if the kernel does not support UDP_SEGMENT or UDP_GRO. */
+function probeOffload({
+  native,
+  opener,
+}: BatchDependencies): Pick<BatchDependencies, 'segmentLengthMax' | 'isCoalescing'> {
+  const descriptor = opener.open({ bind: LOOPBACK }, false);
+  try {
+    const isCutting = opener.trySetUdpOption(descriptor, UDP_SEGMENT, SEGMENT_LENGTH_MAX);
+    const isCoalescing = opener.trySetUdpOption(descriptor, UDP_GRO, 1);
+    if (!isCutting && !isCoalescing) {
+      throw new Error('the kernel does not support UDP_SEGMENT or UDP_GRO');
+    }
+    return { segmentLengthMax: isCutting ? SEGMENT_LENGTH_MAX : 0, isCoalescing };
+  } finally {
+    native.close(descriptor);
+  }
+}
+
+/** Sends and receives datagrams. @throws Error unless all arrive as they were sent. */
+function exchange(dependencies: BatchDependencies): void {
+  const receiver = new BatchSocket({ bind: LOOPBACK, isBulkReceiver: true }, dependencies);
+  const sender = new BatchSocket({ bind: LOOPBACK }, dependencies);
+  try {
+    const target = receiver.localAddress;
+    const failure = receiver.error ?? sender.error;
+    if (failure !== undefined || target === undefined) {
+      throw failure ?? new Error('a socket has no address');
+    }
+    const sentCount = sender.sendRun(new Uint8Array(TOTAL_LENGTH), 0, LENGTHS, LENGTHS.length, target);
+    const received: number[] = [];
+    for (let i = 0; i < POLLS_MAX && received.length < sentCount; i++) {
+      receiver.poll((_bytes, _offset, length) => received.push(length), 0, LENGTHS.length);
+    }
+    if (received.join() !== LENGTHS.join()) {
+      throw new Error(
+        `test datagrams did not arrive as they were sent: sent=${LENGTHS.join()} received=${received.join()}`,
+      );
+    }
+  } finally {
+    sender.close();
+    receiver.close();
+  }
+}

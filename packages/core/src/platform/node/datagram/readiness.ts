@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Waits until a datagram arrives at a socket of this thread, and tells which sockets have one. Only polled sockets are watched, because a socket that
+ * nobody reads would end every wait at once.
+ *
+ * @hot
+ */
+import { performance } from 'node:perf_hooks';
+import { NS_PER_SECOND } from '../../time-units.ts';
+import { EPOLL_CTL_ADD, EPOLLIN, type NativeSockets, POLLIN, systemCallError } from '../native/native-sockets.ts';
+import { NativeBlock } from './native-block.ts';
+
+/** EPOLL_CLOEXEC */
+const CLOSE_ON_EXEC = 0x80000;
+/** `struct pollfd`, `struct timespec` and `struct epoll_event`. */
+const POLL_DESCRIPTOR = 0;
+const POLL_EVENTS = 4;
+const TIMEOUT = 8;
+const EPOLL_EVENT = 24;
+const BLOCK_LENGTH = 40;
+const TIMEOUT_LENGTH = 16;
+
+/** `struct epoll_event` is packed on x64 only. */
+const EVENT_DATA = process.arch === 'x64' ? 4 : 8;
+const EVENT_LENGTH = EVENT_DATA + 8;
+/** If more sockets are ready, the kernel reports them in turns. */
+const EVENTS_PER_SURVEY = 1024;
+/** Up to this number of sockets, reading each of them costs no more than a survey. */
+const FEW_SOCKETS = 3;
+const SLOW_YIELD_MS = 1.5;
+const YIELD_PAUSE_MS = 200;
+/** Keeps the number of a survey a small integer for V8. */
+const SURVEY_MASK = 0x3fffffff;
+
+const { floor } = Math;
+
+/** The last survey that a socket has used, and the last one that found a datagram at it. */
+export interface Watch {
+  usedSurvey: number;
+  readySurvey: number;
+  readonly onReadable: (() => void) | undefined;
+}
+
+export class Readiness {
+  /** Set by a wait that has found no datagram. It saves the next survey. */
+  isQuiet = false;
+  readonly #native: NativeSockets;
+  readonly #block: NativeBlock;
+  readonly #timeout: Uint8Array;
+  readonly #events: NativeBlock;
+  /** By descriptor. */
+  readonly #watches = new Map<number, Watch>();
+  #epoll: number;
+  #survey = 0;
+  #isSurveyOld = true;
+  #hasWaited = false;
+  /** Whether the thread calls `survey`, and so polls only what is readable. */
+  #isSurveyed = false;
+  #nextYieldMs = 0;
+
+  constructor(native: NativeSockets) {
+    this.#native = native;
+    this.#block = new NativeBlock(native, BLOCK_LENGTH);
+    this.#timeout = this.#block.bytes.subarray(TIMEOUT, TIMEOUT + TIMEOUT_LENGTH);
+    this.#events = new NativeBlock(native, EVENTS_PER_SURVEY * EVENT_LENGTH);
+    this.#epoll = -1;
+  }
+
+  /** @cold */
+  add(descriptor: number, onReadable?: () => void): Watch {
+    if (this.#epoll < 0) {
+      this.#open();
+    }
+    this.#block.putInt32(EPOLL_EVENT, EPOLLIN);
+    this.#block.putWord(EPOLL_EVENT + EVENT_DATA, descriptor);
+    if (this.#native.epollControl(this.#epoll, EPOLL_CTL_ADD, descriptor, this.#block.address + EPOLL_EVENT) < 0) {
+      throw systemCallError('epoll_ctl', this.#native.errno(), `descriptor=${descriptor}`);
+    }
+    const watch = { usedSurvey: this.#survey, readySurvey: -1, onReadable };
+    this.#watches.set(descriptor, watch);
+    return watch;
+  }
+
+  /** For a closed socket. The kernel has removed it already. @cold */
+  forget(descriptor: number): void {
+    this.#watches.delete(descriptor);
+  }
+
+  /**
+   * Whether reading the socket can be skipped. One system call surveys all sockets, and each may use the result once. So it can be one duty cycle old.
+   * That is safe only in a thread that sleeps in `wait`, because a datagram that was missed ends the sleep at once.
+   */
+  isEmpty(watch: Watch): boolean {
+    if (this.#isSurveyed || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
+      return false;
+    }
+    if (this.#isSurveyOld || watch.usedSurvey === this.#survey) {
+      this.#takeSurvey();
+    }
+    watch.usedSurvey = this.#survey;
+    return watch.readySurvey !== this.#survey;
+  }
+
+  /** Tells each socket that has a datagram. */
+  readonly survey = (): void => {
+    this.#isSurveyed = true;
+    if (this.isQuiet) {
+      this.isQuiet = false;
+    } else if (this.#epoll >= 0) {
+      this.#takeSurvey();
+    }
+  };
+
+  /** Call it before each sleep. @returns a descriptor that is readable while a socket is; -1 without sockets. */
+  prepareWait(): number {
+    this.#hasWaited = true;
+    this.#isSurveyOld = true;
+    return this.#epoll;
+  }
+
+  /** Returns when a datagram arrives, the time is over, or a signal arrives. With 0, it only lets other threads run. */
+  wait(timeoutNs: number): void {
+    this.prepareWait();
+    if (timeoutNs === 0) {
+      this.#yield();
+      return;
+    }
+    const block = this.#block;
+    const seconds = floor(timeoutNs / NS_PER_SECOND);
+    block.putWord(TIMEOUT, seconds);
+    block.putWord(TIMEOUT + 8, timeoutNs - seconds * NS_PER_SECOND);
+    this.#native.ppoll(block.bytes, this.#epoll < 0 ? 0 : 1, this.#timeout, null);
+  }
+
+  close(): void {
+    if (this.#epoll >= 0) {
+      this.#native.close(this.#epoll);
+      this.#epoll = -1;
+    }
+  }
+
+  /**
+   * On a machine with too few cores, the thread that has the next datagram may be waiting for this core. But a thread that spins keeps the core for
+   * its whole time slice. After such a yield there are no others for a while.
+   */
+  #yield(): void {
+    const startMs = performance.now();
+    if (startMs < this.#nextYieldMs) {
+      return;
+    }
+    this.#native.yieldProcessor();
+    if (performance.now() - startMs > SLOW_YIELD_MS) {
+      this.#nextYieldMs = startMs + YIELD_PAUSE_MS;
+    }
+  }
+
+  #takeSurvey(): void {
+    this.#survey = (this.#survey + 1) & SURVEY_MASK;
+    this.#isSurveyOld = false;
+    const count = this.#native.epollWait(this.#epoll, this.#events.bytes, EVENTS_PER_SURVEY, 0);
+    for (let i = 0; i < count; i++) {
+      const watch = this.#watches.get(this.#events.view.getInt32(i * EVENT_LENGTH + EVENT_DATA, true));
+      if (watch !== undefined) {
+        watch.readySurvey = this.#survey;
+        watch.onReadable?.();
+      }
+    }
+  }
+
+  /** @cold */
+  #open(): void {
+    this.#epoll = this.#native.epollCreate(CLOSE_ON_EXEC);
+    if (this.#epoll < 0) {
+      throw systemCallError('epoll_create1', this.#native.errno(), 'too many open files');
+    }
+    this.#block.putInt32(POLL_DESCRIPTOR, this.#epoll);
+    this.#block.putInt32(POLL_EVENTS, POLLIN);
+  }
+}

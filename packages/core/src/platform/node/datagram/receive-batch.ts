@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Receives several datagrams with one system call into permanent memory, and passes each one to a handler in place. All sockets of a thread share one instance, which keeps
+ * nothing between two calls.
+ *
+ *     headers    [ name* iovec* control* ][ … ]   the pointers are written once; the kernel writes the lengths
+ *     content    [ 64 KiB ][ 64 KiB ] …           one datagram each, or several that the kernel has joined
+ *
+ * @hot
+ */
+import type { DatagramHandler } from '../../ports.ts';
+import type { NativeSockets } from '../native/native-sockets.ts';
+import {
+  ControlMessage,
+  Iovec,
+  MessageHeader,
+  RECEIVE_FLAGS,
+  SOL_UDP,
+  SocketName,
+  UDP_GRO,
+} from '../native/native-sockets.ts';
+import type { SourceAddresses } from './address-caches.ts';
+import { NativeBlock } from './native-block.ts';
+
+/** Maximum number of messages per call. */
+const RECEIVE_BATCH_MAX = 16;
+/** Maximum length of a message: one datagram, or several that the kernel has joined. */
+const CONTENT_LENGTH = 65536;
+/** Offset in the block of the headers. */
+const IOVECS = RECEIVE_BATCH_MAX * MessageHeader.LENGTH;
+
+const { min } = Math;
+
+export class ReceiveBatch {
+  readonly #native: NativeSockets;
+  readonly #sources: SourceAddresses;
+  readonly #headers: NativeBlock;
+  readonly #names: NativeBlock;
+  readonly #controls: NativeBlock;
+  readonly #content: Uint8Array;
+  readonly #segmentLengths: Int32Array;
+
+  constructor(native: NativeSockets, sources: SourceAddresses) {
+    const content = new NativeBlock(native, RECEIVE_BATCH_MAX * CONTENT_LENGTH);
+    const headers = new NativeBlock(native, IOVECS + RECEIVE_BATCH_MAX * Iovec.LENGTH);
+    this.#native = native;
+    this.#sources = sources;
+    this.#headers = headers;
+    this.#names = new NativeBlock(native, RECEIVE_BATCH_MAX * SocketName.LENGTH);
+    this.#controls = new NativeBlock(native, RECEIVE_BATCH_MAX * ControlMessage.LENGTH);
+    this.#content = content.bytes;
+    this.#segmentLengths = new Int32Array(RECEIVE_BATCH_MAX);
+    for (let i = 0; i < RECEIVE_BATCH_MAX; i++) {
+      const header = i * MessageHeader.LENGTH;
+      const iovec = IOVECS + i * Iovec.LENGTH;
+      headers.putWord(iovec + Iovec.BASE, content.address + i * CONTENT_LENGTH);
+      headers.putWord(iovec + Iovec.BYTES, CONTENT_LENGTH);
+      headers.putWord(header + MessageHeader.NAME, this.#names.address + i * SocketName.LENGTH);
+      headers.putWord(header + MessageHeader.IOVEC, headers.address + iovec);
+      headers.putWord(header + MessageHeader.IOVEC_COUNT, 1);
+      headers.putWord(header + MessageHeader.CONTROL, this.#controls.address + i * ControlMessage.LENGTH);
+      this.#makeReady(header);
+    }
+  }
+
+  /** Receives messages for `deliver`. @returns how many; -1 if it failed, see `errno`. */
+  receive(descriptor: number, limit: number): number {
+    const headers = this.#headers;
+    const wanted = min(limit, RECEIVE_BATCH_MAX);
+    const count = this.#native.recvmmsg(descriptor, headers.bytes, wanted, RECEIVE_FLAGS, null);
+    // Before the first delivery: a handler that throws must not leave headers that are not ready for the next call.
+    for (let i = 0; i < count; i++) {
+      const header = i * MessageHeader.LENGTH;
+      const hasControl = headers.view.getInt32(header + MessageHeader.CONTROL_LENGTH, true) > 0;
+      this.#segmentLengths[i] = hasControl ? this.#segmentLengthAt(i * ControlMessage.LENGTH) : 0;
+      this.#makeReady(header);
+    }
+    return count;
+  }
+
+  /** Delivers the messages of the last `receive`. @returns number of bytes. */
+  deliver(count: number, handler: DatagramHandler, context: number): number {
+    let bytesReceived = 0;
+    for (let i = 0; i < count; i++) {
+      const length = this.#headers.view.getInt32(i * MessageHeader.LENGTH + MessageHeader.MOVED, true);
+      const name = i * SocketName.LENGTH;
+      const address = this.#sources.textOf(this.#names, name);
+      const port = this.#names.getUint16BigEndian(name + SocketName.PORT);
+      const segmentLength = this.#segmentLengths[i] as number;
+      const start = i * CONTENT_LENGTH;
+      bytesReceived += length;
+      if (segmentLength <= 0 || segmentLength >= length) {
+        handler(this.#content, start, length, address, port, context);
+      } else {
+        for (let at = 0; at < length; at += segmentLength) {
+          handler(this.#content, start + at, min(segmentLength, length - at), address, port, context);
+        }
+      }
+    }
+    return bytesReceived;
+  }
+
+  /** Returns the length of the datagrams that the kernel has joined (the last one can be shorter); 0 if it has not. */
+  #segmentLengthAt(control: number): number {
+    const controls = this.#controls;
+    const isSegmentLength =
+      controls.getInt32(control + ControlMessage.LEVEL) === SOL_UDP &&
+      controls.getInt32(control + ControlMessage.TYPE) === UDP_GRO;
+    return isSegmentLength ? controls.getInt32(control + ControlMessage.VALUE) : 0;
+  }
+
+  /** The kernel reads the available length where it wrote the used length before. */
+  #makeReady(header: number): void {
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, SocketName.LENGTH, true);
+    this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, ControlMessage.LENGTH, true);
+  }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Sends consecutive datagrams with one system call, without copying them. If the kernel supports it (UDP_SEGMENT), datagrams of the same length are sent as one message, which the
+ * kernel splits. The last datagram of a message can be shorter.
+ *
+ *     run        [1376][1376][1376][ 512 ][1376][1376]
+ *     messages   └─── split by 1376 ─────┘└ by 1376 ─┘
+ *
+ * All sockets of a thread share one instance, which keeps nothing between two calls.
+ *
+ * @hot
+ */
+
+import type { NativeSockets } from '../native/native-sockets.ts';
+import {
+  ControlMessage,
+  Iovec,
+  MessageHeader,
+  SEND_FLAGS,
+  SOL_UDP,
+  UDP_SEGMENT,
+  UDP_SEGMENTS_MAX,
+} from '../native/native-sockets.ts';
+import { NativeBlock } from './native-block.ts';
+
+/** Maximum number of messages per call. */
+const SEND_BATCH_MAX = 64;
+/** Maximum length of a message, for IPv4 and IPv6. */
+const MESSAGE_LENGTH_MAX = 65507;
+/** CMSG_LEN of a 16-bit value. */
+const SEGMENT_CONTROL_LENGTH = ControlMessage.VALUE + 2;
+
+/** Registers: the address of the next datagram, and that of the target's name. */
+export const CONTENT = 0;
+export const TARGET = 1;
+
+export class SendBatch {
+  /** Addresses are kept here, because they would be allocated as results and fields. */
+  readonly registers: Float64Array;
+  /** Length of the target's name; 0 for a connected socket. */
+  nameLength = 0;
+  /** Result: number of datagrams in the first message that was not sent. */
+  refusedCount = 0;
+  readonly #native: NativeSockets;
+  readonly #headers: NativeBlock;
+  readonly #iovecs: NativeBlock;
+  readonly #controls: NativeBlock;
+  readonly #counts: Int32Array;
+  readonly #bytes: Int32Array;
+
+  constructor(native: NativeSockets) {
+    this.registers = new Float64Array(2);
+    this.#native = native;
+    this.#headers = new NativeBlock(native, SEND_BATCH_MAX * MessageHeader.LENGTH);
+    this.#iovecs = new NativeBlock(native, SEND_BATCH_MAX * Iovec.LENGTH);
+    this.#controls = new NativeBlock(native, SEND_BATCH_MAX * ControlMessage.LENGTH);
+    this.#counts = new Int32Array(SEND_BATCH_MAX);
+    this.#bytes = new Int32Array(SEND_BATCH_MAX);
+    for (let i = 0; i < SEND_BATCH_MAX; i++) {
+      const control = i * ControlMessage.LENGTH;
+      this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.IOVEC, this.#iovecs.address + i * Iovec.LENGTH);
+      this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.IOVEC_COUNT, 1);
+      this.#headers.putWord(i * MessageHeader.LENGTH + MessageHeader.CONTROL, this.#controls.address + control);
+      this.#controls.putWord(control + ControlMessage.BYTES, SEGMENT_CONTROL_LENGTH);
+      this.#controls.putInt32(control + ControlMessage.LEVEL, SOL_UDP);
+      this.#controls.putInt32(control + ControlMessage.TYPE, UDP_SEGMENT);
+    }
+  }
+
+  /** Sends one datagram. @returns false if it failed; see `errno`. */
+  sendOne(descriptor: number, length: number): boolean {
+    this.#describe(0, length);
+    this.#headers.view.setInt32(MessageHeader.CONTROL_LENGTH, 0, true);
+    return this.#native.sendmmsg(descriptor, this.#headers.bytes, 1, SEND_FLAGS) === 1;
+  }
+
+  /**
+   * Sends the datagrams at the address in the register, and advances it.
+   *
+   * @param lengths of the datagrams. Those from `from` to before `to` are sent.
+   * @param segmentLengthMax maximum length of datagrams that the kernel splits; 0 if it can't.
+   * @returns number of datagrams sent; 0 if it failed, see `errno`.
+   */
+  send(descriptor: number, lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
+    const start = this.registers[CONTENT] as number;
+    let messageCount = 0;
+    for (let i = from; i < to && messageCount < SEND_BATCH_MAX; messageCount++) {
+      const count = messageCountAt(lengths, i, to, segmentLengthMax);
+      this.#put(messageCount, lengths, i, count);
+      i += count;
+    }
+    this.registers[CONTENT] = start;
+    const sentCount = this.#native.sendmmsg(descriptor, this.#headers.bytes, messageCount, SEND_FLAGS);
+    return this.#tally(sentCount, messageCount);
+  }
+
+  /** Adds one message, and advances the register. */
+  #put(index: number, lengths: Int32Array, from: number, count: number): void {
+    let bytes = 0;
+    for (let i = from; i < from + count; i++) {
+      bytes += lengths[i] as number;
+    }
+    this.#describe(index, bytes);
+    const header = index * MessageHeader.LENGTH;
+    this.#headers.view.setInt32(header + MessageHeader.CONTROL_LENGTH, count > 1 ? ControlMessage.LENGTH : 0, true);
+    if (count > 1) {
+      this.#controls.putUint16(index * ControlMessage.LENGTH + ControlMessage.VALUE, lengths[from] as number);
+    }
+    this.#counts[index] = count;
+    this.#bytes[index] = bytes;
+    this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytes;
+  }
+
+  /** Writes the headers of a message. */
+  #describe(index: number, length: number): void {
+    const header = index * MessageHeader.LENGTH;
+    const iovec = index * Iovec.LENGTH;
+    this.#iovecs.putWord(iovec + Iovec.BASE, this.registers[CONTENT] as number);
+    this.#iovecs.putWord(iovec + Iovec.BYTES, length);
+    this.#headers.putWord(header + MessageHeader.NAME, this.nameLength > 0 ? (this.registers[TARGET] as number) : 0);
+    this.#headers.view.setInt32(header + MessageHeader.NAME_LENGTH, this.nameLength, true);
+  }
+
+  #tally(sentCount: number, messageCount: number): number {
+    let datagramCount = 0;
+    let bytesSent = 0;
+    for (let i = 0; i < sentCount; i++) {
+      datagramCount += this.#counts[i] as number;
+      bytesSent += this.#bytes[i] as number;
+    }
+    this.registers[CONTENT] = (this.registers[CONTENT] as number) + bytesSent;
+    const refused = Math.max(sentCount, 0);
+    this.refusedCount = refused < messageCount ? (this.#counts[refused] as number) : 0;
+    return datagramCount;
+  }
+}
+
+/** Returns how many datagrams from `from` on fit into one message: those of the same length, and a shorter one after them. */
+export function messageCountAt(lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
+  const segmentLength = lengths[from] as number;
+  if (segmentLength > segmentLengthMax || segmentLength === 0) {
+    return 1;
+  }
+  let bytes = segmentLength;
+  let count = 1;
+  for (let i = from + 1; i < to && count < UDP_SEGMENTS_MAX; i++) {
+    const length = lengths[i] as number;
+    bytes += length;
+    if (length > segmentLength || length === 0 || bytes > MESSAGE_LENGTH_MAX) {
+      break;
+    }
+    count++;
+    if (length < segmentLength) {
+      break;
+    }
+  }
+  return count;
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reserves disk space, so that later writes and stores to mapped memory can't run out of it. */
+import * as fs from 'node:fs';
+import { nativeMemory } from '../native/native-memory.ts';
+
+const ZEROS_LENGTH = 1024 * 1024;
+
+/**
+ * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file system supports it.
+ * Elsewhere it extends the file by writing zeros.
+ *
+ * @throws Error with the operating system's code; the length of the file is then as before.
+ */
+export function reserveSpace(path: string, descriptor: number, length: number): void {
+  const native = nativeMemory();
+  const presentLength = fs.fstatSync(descriptor).size;
+  try {
+    const code = native instanceof Error ? 'unsupported' : native.reserve(descriptor, length);
+    if (code === 'unsupported') {
+      writeZeros(descriptor, presentLength, length);
+    } else if (code !== undefined) {
+      throw Object.assign(new Error(`${code}: can't reserve disk space: path=${path} length=${length}`), { code });
+    }
+  } catch (error) {
+    restoreLength(descriptor, presentLength);
+    throw error;
+  }
+}
+
+function writeZeros(descriptor: number, start: number, end: number): void {
+  const zeros = new Uint8Array(Math.min(Math.max(end - start, 0), ZEROS_LENGTH));
+  for (let position = start; position < end; ) {
+    position += fs.writeSync(descriptor, zeros, 0, Math.min(zeros.length, end - position), position);
+  }
+}
+
+function restoreLength(descriptor: number, length: number): void {
+  try {
+    fs.ftruncateSync(descriptor, length);
+  } catch {
+    // The caller gets the first error, which says more.
+  }
+}

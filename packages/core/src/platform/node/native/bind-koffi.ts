@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+import { createRequire } from 'node:module';
+
+/**
+ * Binds functions of the C library with koffi.
+ *
+ * @param bind creates the functions. Type koffi as far as you use it.
+ * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such function.
+ */
+export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
+  const { module, error } = loadOptionalModule('koffi');
+  if (error !== undefined) {
+    return error;
+  }
+  try {
+    return bind(((module as { default?: Koffi }).default ?? module) as Koffi);
+  } catch (cause) {
+    return cause instanceof Error ? cause : new Error(String(cause));
+  }
+}
+
+// Loads a module that may be missing, or may not support this machine. Works in ESM and CommonJS.
+
+const here = import.meta.url ?? __filename;
+
+/** The exports of a module, or why it can't be loaded. */
+export type OptionalModule =
+  | { readonly module: unknown; readonly error?: undefined }
+  | { readonly module?: undefined; readonly error: Error };
+
+/**
+ * @param name package name or absolute path.
+ * @param from file or URL of the module that depends on the package; default: this one.
+ */
+export function loadOptionalModule(name: string, from: string = here): OptionalModule {
+  try {
+    return { module: createRequire(from)(name) as unknown };
+  } catch (error) {
+    return { error: error instanceof Error ? error : new Error(String(error)) };
+  }
+}

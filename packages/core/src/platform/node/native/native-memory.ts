@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread, so that other providers work without
+ * koffi.
+ */
+import { bindKoffi } from './bind-koffi.ts';
+import type { NativeMemory } from './memory-calls.ts';
+import { win32 } from './win32.ts';
+
+/** Values of mmap(2) that are the same on all platforms. */
+const PROTECTION_READ = 1;
+const PROTECTION_WRITE = 2;
+const MAP_SHARED = 1;
+const MAP_PRIVATE = 2;
+const MAP_FIXED = 0x10;
+/** Linux only. */
+const MADV_REMOVE = 9;
+/** Linux only: reserves no swap space. Omitted on processors where it has another value. */
+const MAP_NO_RESERVE_LINUX = ['mips', 'mipsel', 'ppc', 'ppc64'].includes(process.arch) ? 0 : 0x4000;
+
+/** MAP_FIXED | MAP_ANONYMOUS by platform. Omitted on the few processors where Linux uses other values. */
+const REPLACE_FLAGS_BY_PLATFORM: Readonly<Record<string, number>> = {
+  linux: ['mips', 'mipsel'].includes(process.arch) ? 0 : 0x30,
+  darwin: 0x1010,
+  freebsd: 0x1010,
+};
+
+const MS_SYNC_BY_PLATFORM: Readonly<Record<string, number>> = { linux: 4, android: 4, darwin: 0x10, openbsd: 2 };
+const UNSUPPORTED_CODES = new Set(['EOPNOTSUPP', 'ENOTSUP', 'ENOSYS', 'EINVAL']); // depends on the file system
+const FALLBACK_PAGE_SIZE = process.platform === 'darwin' && process.arch === 'arm64' ? 16384 : 4096;
+
+type Call = (...values: unknown[]) => unknown;
+
+interface Koffi {
+  load(path: string | null): { func(definition: string): Call };
+  view(address: bigint, length: number): ArrayBuffer;
+  errno(): number;
+  sizeof(type: string): number;
+  os: { errno: Readonly<Record<string, number>> };
+}
+
+let loaded: NativeMemory | Error | undefined;
+
+/** @returns the functions, or the reason why they can't be used on this machine. */
+export function nativeMemory(): NativeMemory | Error {
+  loaded ??= load();
+  return loaded;
+}
+
+/** Length of a memory page in bytes. The usual length on this platform if the C library can't be called. */
+export function pageSize(): number {
+  const native = nativeMemory();
+  return native instanceof Error ? FALLBACK_PAGE_SIZE : native.pageSize();
+}
+
+function load(): NativeMemory | Error {
+  if (process.platform === 'win32') {
+    const calls = win32();
+    return calls instanceof Error ? calls : calls.memory;
+  }
+  return bindKoffi(bind);
+}
+
+function bind(koffi: Koffi): NativeMemory {
+  const library = koffi.load(null);
+  // On 32-bit machines, the plain names have 32-bit offsets. On 64-bit machines both are the same.
+  const find = (result: string, name: string, parameters: string): Call | undefined => {
+    for (const symbol of [`${name}64`, name]) {
+      try {
+        return library.func(`${result} ${symbol}(${parameters})`);
+      } catch {
+        // this C library does not have the symbol: try the next name
+      }
+    }
+    return undefined;
+  };
+  const mmap = find('void *', 'mmap', 'void *, size_t, int, int, int, int64_t');
+  const fallocate = find('int', 'posix_fallocate', 'int, int64_t, int64_t');
+  const munmap = library.func('int munmap(void *, size_t)');
+  const msync = library.func('int msync(void *, size_t, int)');
+  const madvise = library.func('int madvise(void *, size_t, int)');
+  const pageLength = library.func('int getpagesize()')() as number;
+  if (mmap === undefined) {
+    throw new Error('the C library has no mmap function');
+  }
+  const errorName = (number: number): string =>
+    Object.entries(koffi.os.errno).find(([, value]) => value === number)?.[0] ?? `errno ${number}`;
+  const addressBits = 8 * koffi.sizeof('void *');
+  const syncFlag = MS_SYNC_BY_PLATFORM[process.platform] ?? 0;
+  const replaceFlags = REPLACE_FLAGS_BY_PLATFORM[process.platform] ?? 0;
+  const noReserve = process.platform === 'linux' ? MAP_NO_RESERVE_LINUX : 0;
+  const isFailed = (address: unknown): boolean =>
+    address === null || BigInt.asIntN(addressBits, address as bigint) === -1n;
+  return {
+    map: (length, { isWritable }, descriptor, offset, at) => {
+      const { protection, flags } = protectionAndFlags(isWritable);
+      const address = mmap(
+        at ?? null,
+        length,
+        protection,
+        at === undefined ? flags : flags | MAP_FIXED,
+        descriptor,
+        offset,
+      );
+      return isFailed(address) ? undefined : (address as bigint); // MAP_FAILED is -1
+    },
+    reserveAddresses: (length) => {
+      const flags = MAP_PRIVATE | (replaceFlags & ~MAP_FIXED) | noReserve;
+      const address = replaceFlags === 0 || addressBits < 64 ? null : mmap(null, length, 0, flags, -1, 0);
+      return isFailed(address) ? undefined : (address as bigint);
+    },
+    unmap: (address, length) => munmap(address, length) === 0,
+    release: (memory, length) => {
+      const flags = MAP_PRIVATE | replaceFlags | noReserve;
+      return replaceFlags !== 0 && !isFailed(mmap(memory, length, PROTECTION_READ | PROTECTION_WRITE, flags, -1, 0));
+    },
+    discard: (memory, length) => process.platform === 'linux' && madvise(memory, length, MADV_REMOVE) === 0,
+    sync: (address, length) => msync(address, length, syncFlag) === 0,
+    reserve: (descriptor, length) => {
+      if (fallocate === undefined) {
+        return 'unsupported';
+      }
+      let code = 'EINTR'; // a signal can interrupt a long reservation; try again
+      while (code === 'EINTR') {
+        const result = fallocate(descriptor, 0, length) as number;
+        if (result === 0) {
+          return undefined;
+        }
+        code = errorName(result);
+      }
+      return UNSUPPORTED_CODES.has(code) ? 'unsupported' : code;
+    },
+    view: (address, length) => koffi.view(address, length),
+    pageSize: () => pageLength,
+    errorCode: () => errorName(koffi.errno()),
+  };
+}
+
+/**
+ * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an accidental write changes a private copy
+ * instead of crashing the process. On other platforms, private mappings may not show the changes of others.
+ */
+function protectionAndFlags(isWritable: boolean): { protection: number; flags: number } {
+  if (isWritable) {
+    return { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_SHARED };
+  }
+  return process.platform === 'linux'
+    ? { protection: PROTECTION_READ | PROTECTION_WRITE, flags: MAP_PRIVATE | MAP_NO_RESERVE_LINUX }
+    : { protection: PROTECTION_READ, flags: MAP_SHARED };
+}

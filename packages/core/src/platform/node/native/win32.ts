@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The calls of Windows that stand in for mmap(2) and flock(2), through koffi. */
+import { bindKoffi } from './bind-koffi.ts';
+import type { NativeMemory } from './memory-calls.ts';
+
+type Call = (...values: unknown[]) => unknown;
+
+interface Koffi {
+  load(path: string | null): { func(definition: string): Call };
+  view(address: bigint, length: number): ArrayBuffer;
+}
+
+/** Loaded once in each thread. */
+export interface Win32 {
+  readonly memory: NativeMemory;
+  tryLock(descriptor: number): 'locked' | 'busy' | 'unsupported';
+}
+
+const MEMORY_PAGE_LENGTH = 4096;
+/** A view begins at a multiple of this, in the file and in memory. */
+const VIEW_ALIGNMENT = 64 * 1024;
+const PAGE_READONLY = 2;
+const PAGE_READWRITE = 4;
+const FILE_MAP_WRITE = 2;
+const FILE_MAP_READ = 4;
+const LOCK_EXCLUSIVE_AT_ONCE = 3;
+/** Locks keep others from reading and writing their range. So the locked byte lies far beyond the end of each file. */
+const LOCKED_OFFSET_HIGH = 2 ** 30;
+const ERROR_LOCK_VIOLATION = 33;
+const ERROR_NAMES: Readonly<Record<number, string>> = { 5: 'EACCES', 8: 'ENOMEM', 87: 'EINVAL', 112: 'ENOSPC' };
+const TWO_POW_32 = 2 ** 32;
+
+let loaded: Win32 | Error | undefined;
+
+/** @returns the calls, or the reason why koffi can't make them. */
+export function win32(): Win32 | Error {
+  loaded ??= bindKoffi(bind);
+  return loaded;
+}
+
+function bind(koffi: Koffi): Win32 {
+  const kernel = koffi.load('kernel32.dll');
+  const call = (result: string, name: string, parameters: string) =>
+    kernel.func(`${result} __stdcall ${name}(${parameters})`);
+  // Node has a C library of its own, so only Node knows the handle of a descriptor.
+  const handleOf = koffi.load(process.execPath).func('intptr_t uv_get_osfhandle(int)');
+  const createMapping = call('intptr_t', 'CreateFileMappingW', 'intptr_t, void *, uint32, uint32, uint32, void *');
+  const mapView = call('void *', 'MapViewOfFile', 'intptr_t, uint32, uint32, uint32, size_t');
+  const unmapView = call('int', 'UnmapViewOfFile', 'void *');
+  const flushView = call('int', 'FlushViewOfFile', 'void *, size_t');
+  const closeHandle = call('int', 'CloseHandle', 'intptr_t');
+  const lockFile = call('int', 'LockFileEx', 'intptr_t, uint32, uint32, uint32, uint32, void *');
+  const lastError = call('uint32', 'GetLastError', '');
+  // Without this, each timer and each sleep of this process takes a multiple of 15.6 ms.
+  koffi.load('winmm.dll').func('uint32 __stdcall timeBeginPeriod(uint32)')(1);
+  let error = 0;
+  const checked = (result: unknown): boolean => {
+    error = result ? 0 : (lastError() as number);
+    return Boolean(result);
+  };
+  const memory: NativeMemory = {
+    map: (length, { isWritable }, descriptor, offset) => {
+      const mapping = createMapping(
+        handleOf(descriptor),
+        null,
+        isWritable ? PAGE_READWRITE : PAGE_READONLY,
+        0,
+        0,
+        null,
+      );
+      if (!checked(mapping)) {
+        return undefined;
+      }
+      const skipped = offset % VIEW_ALIGNMENT;
+      const start = offset - skipped;
+      const access = isWritable ? FILE_MAP_WRITE : FILE_MAP_READ;
+      const view = mapView(mapping, access, Math.floor(start / TWO_POW_32), start % TWO_POW_32, skipped + length);
+      const isMapped = checked(view);
+      closeHandle(mapping); // the view keeps it
+      return isMapped ? (view as bigint) + BigInt(skipped) : undefined;
+    },
+    unmap: (address) => checked(unmapView(address - (address % BigInt(VIEW_ALIGNMENT)))),
+    release: () => false,
+    sync: (address, length) => checked(flushView(address, length)),
+    reserve: () => 'unsupported',
+    view: (address, length) => koffi.view(address, length),
+    pageSize: () => MEMORY_PAGE_LENGTH,
+    errorCode: () => ERROR_NAMES[error] ?? `error ${error}`,
+  };
+  const tryLock = (descriptor: number) => {
+    const overlapped = new Uint32Array(8);
+    overlapped[process.arch === 'ia32' ? 3 : 5] = LOCKED_OFFSET_HIGH; // behind two pointers and the low word
+    if (checked(lockFile(handleOf(descriptor), LOCK_EXCLUSIVE_AT_ONCE, 0, 1, 0, overlapped))) {
+      return 'locked';
+    }
+    return error === ERROR_LOCK_VIOLATION ? 'busy' : 'unsupported';
+  };
+  return { memory, tryLock };
+}

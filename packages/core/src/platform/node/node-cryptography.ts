@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The primitives of transport security, all from Node's OpenSSL. Nothing is loaded before its first use. */
+import * as crypto from 'node:crypto';
+import { AEAD_TAG_LENGTH, type Aead, type Cryptography, type KeyPair } from '../ports.ts';
+import { loadOpenSsl, type OpenSsl, OpenSslAead } from './openssl-aead.ts';
+import { decrypt, encrypt, PortableAead } from './portable-aead.ts';
+
+const X25519 = { kty: 'OKP', crv: 'X25519' } as const;
+/** The start of an X25519 private key in PKCS #8 (RFC 8410). */
+const PKCS8_PREFIX = '302e020100300506032b656e04220420';
+
+let openSsl: OpenSsl | 'unusable' | undefined;
+
+export class NodeCryptography implements Cryptography {
+  readonly encrypt = encrypt;
+  readonly decrypt = decrypt;
+
+  get hasFastAead(): boolean {
+    return usableOpenSsl() !== undefined;
+  }
+
+  randomBytes(length: number): Uint8Array {
+    return crypto.randomBytes(length);
+  }
+
+  sha256(data: Uint8Array): Uint8Array {
+    return crypto.createHash('sha256').update(data).digest();
+  }
+
+  hmac(key: Uint8Array, data: Uint8Array): Uint8Array {
+    return crypto.createHmac('sha256', key).update(data).digest();
+  }
+
+  isEqual(a: Uint8Array, b: Uint8Array): boolean {
+    return a.length === b.length && crypto.timingSafeEqual(a, b);
+  }
+
+  keyPair(privateKey: Uint8Array): KeyPair {
+    const own = importPrivateKey(privateKey);
+    return {
+      publicKey: Buffer.from(crypto.createPublicKey(own).export({ format: 'jwk' }).x ?? '', 'base64url'),
+      agree: (other) => {
+        try {
+          const publicKey = crypto.createPublicKey({ format: 'jwk', key: { ...X25519, x: base64Url(other) } });
+          return crypto.diffieHellman({ privateKey: own, publicKey });
+        } catch {
+          return undefined; // OpenSSL refuses points of low order
+        }
+      },
+    };
+  }
+
+  aead(key: Uint8Array, isPortable: boolean): Aead {
+    const ssl = isPortable ? undefined : usableOpenSsl();
+    return ssl === undefined ? new PortableAead(key) : new OpenSslAead(ssl, key);
+  }
+}
+
+function importPrivateKey(key: Uint8Array): crypto.KeyObject {
+  try {
+    // Several times faster than PKCS #8. A version of Node that wants the public half, too, takes the slow way.
+    return crypto.createPrivateKey({ format: 'jwk', key: { ...X25519, d: base64Url(key), x: '' } });
+  } catch {
+    const encoded = Buffer.concat([Buffer.from(PKCS8_PREFIX, 'hex'), key]);
+    return crypto.createPrivateKey({ format: 'der', type: 'pkcs8', key: encoded });
+  }
+}
+
+function base64Url(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64url');
+}
+
+function usableOpenSsl(): OpenSsl | undefined {
+  if (openSsl === undefined) {
+    const loaded = loadOpenSsl();
+    openSsl = loaded instanceof Error || !agreesWithNode(loaded) ? 'unusable' : loaded;
+  }
+  return openSsl === 'unusable' ? undefined : openSsl;
+}
+
+/** The functions are found by their names, so they could be those of another library. */
+function agreesWithNode(ssl: OpenSsl): boolean {
+  const key = crypto.randomBytes(32);
+  const plain = crypto.randomBytes(100);
+  const encrypted = Buffer.alloc(plain.length + AEAD_TAG_LENGTH);
+  const decrypted = Buffer.alloc(plain.length);
+  let aead: Aead | undefined;
+  try {
+    aead = new OpenSslAead(ssl, key);
+    aead.encrypt(1, plain, 0, plain.length, encrypted, 0);
+    return (
+      encrypted.equals(encrypt(key, 1, new Uint8Array(0), plain)) &&
+      !aead.decrypt(2, encrypted, 0, encrypted.length, decrypted) &&
+      aead.decrypt(1, encrypted, 0, encrypted.length, decrypted) &&
+      decrypted.equals(plain)
+    );
+  } catch {
+    return false;
+  } finally {
+    aead?.close();
+  }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Doorbells as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
+import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
+import { Socket } from 'node:net';
+import type { BellPush, Doorbell, Doorbells, WaitResult } from '../ports.ts';
+import { NS_PER_SECOND } from '../time-units.ts';
+import { tryLock } from './file-lock.ts';
+import { bindKoffi } from './native/bind-koffi.ts';
+import { type FileAccess, modesFor } from './native/file-access.ts';
+import { POLLIN } from './native/native-sockets.ts';
+
+const WRITE_BITS = 0o222;
+/** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
+const BELL = 0;
+const SOCKETS = 2;
+const EVENT_LOOP = 4;
+/** `ppoll` ignores it. */
+const NO_DESCRIPTOR = -1;
+
+/** Sockets that the event loop does not know. */
+export interface PolledSockets {
+  /** @returns a descriptor that is readable while one of them is; negative if there are none. */
+  prepareWait(): number;
+  /** Set after a wait: whether none of them is readable. */
+  isQuiet: boolean;
+}
+
+export function nodeDoorbells(sockets: PolledSockets | undefined, access?: FileAccess): Doorbells | undefined {
+  const native = nativeCalls();
+  return native && new NodeDoorbells(native, sockets, access);
+}
+
+class NodeDoorbells implements Doorbells {
+  readonly fallbackIntervalMs = 1000;
+  readonly #native: NativeCalls;
+  readonly #sockets: PolledSockets | undefined;
+  readonly #access: FileAccess | undefined;
+  readonly #polled: Int32Array;
+  readonly #timespec = new Int32Array(4);
+
+  constructor(native: NativeCalls, sockets: PolledSockets | undefined, access: FileAccess | undefined) {
+    this.#native = native;
+    this.#access = access;
+    this.#sockets = sockets;
+    this.#polled = Int32Array.of(NO_DESCRIPTOR, POLLIN, NO_DESCRIPTOR, POLLIN, native.eventLoopDescriptor, POLLIN);
+  }
+
+  create(path: string): boolean {
+    const { file, ignoresUmask } = modesFor(path, this.#access);
+    if (this.#native.mkfifo(path, file & WRITE_BITS) !== 0) {
+      return false;
+    }
+    // Only writers may read, because a reader can take a ring away from the sleeper.
+    const writers = (ignoresUmask ? file : statSync(path).mode) & WRITE_BITS;
+    chmodSync(path, writers | (writers << 1));
+    return true;
+  }
+
+  claim(path: string): Doorbell | undefined {
+    const fifo = Fifo.open(path, this.#native);
+    if (fifo === undefined || tryLock(fifo.descriptor) === 'locked') {
+      return fifo;
+    }
+    fifo.close();
+    return undefined;
+  }
+
+  open(path: string): BellPush | undefined {
+    return Fifo.open(path, this.#native);
+  }
+
+  yieldCore(): void {
+    this.#native.yieldCore();
+  }
+
+  readonly wait = (doorbell: Doorbell | undefined, timeoutNs: number): WaitResult => {
+    const fifo = doorbell as Fifo | undefined;
+    const polled = this.#polled;
+    polled[BELL] = fifo?.descriptor ?? NO_DESCRIPTOR;
+    polled[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
+    this.#timespec[0] = timeoutNs / NS_PER_SECOND;
+    this.#timespec[2] = timeoutNs % NS_PER_SECOND;
+    const count = this.#native.ppoll(polled, 3, this.#timespec, null);
+    if (this.#sockets !== undefined) {
+      this.#sockets.isQuiet = count >= 0 && polled[SOCKETS + 1] === POLLIN;
+    }
+    if (count <= 0) {
+      return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
+    }
+    if (polled[BELL + 1] !== POLLIN) {
+      fifo?.drain();
+    }
+    return polled[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
+  };
+}
+
+// An open FIFO, as either end of a doorbell.
+
+/** Every writer is also a reader. So opening never blocks, and writing never raises SIGPIPE. */
+const OPEN_FLAGS = constants.O_RDWR | constants.O_NONBLOCK | constants.O_NOFOLLOW | constants.O_NOCTTY;
+const F_DUPFD_CLOEXEC = 1030;
+const CLOSED = -1;
+/** The content means nothing. */
+const BYTES = new Uint8Array(1024);
+
+class Fifo implements Doorbell, BellPush {
+  descriptor: number;
+  readonly #native: NativeCalls;
+  #socket: Socket | undefined;
+
+  private constructor(descriptor: number, native: NativeCalls) {
+    this.descriptor = descriptor;
+    this.#native = native;
+  }
+
+  /** Another user may have put a link or a file there. Nothing is ever written to those. */
+  static open(path: string, native: NativeCalls): Fifo | undefined {
+    let descriptor: number;
+    try {
+      descriptor = openSync(path, OPEN_FLAGS);
+    } catch {
+      return undefined; // the caller does without, whatever the reason
+    }
+    if (fstatSync(descriptor).isFIFO()) {
+      return new Fifo(descriptor, native);
+    }
+    closeSync(descriptor);
+    return undefined;
+  }
+
+  /** A write fails only if the FIFO is full, and then the sleeper wakes anyway. */
+  ring(): void {
+    this.#native.write(this.descriptor, BYTES, 1);
+  }
+
+  drain(): void {
+    this.#native.read(this.descriptor, BYTES, BYTES.length);
+  }
+
+  listen(listener: () => void): void {
+    // A worker thread closes both its sockets and its files when it ends. So they must not share a descriptor.
+    const fd = this.#native.fcntl(this.descriptor, F_DUPFD_CLOEXEC, 0);
+    const callback = (): boolean => {
+      listener();
+      return true;
+    };
+    const options = { fd, readable: true, writable: false, onread: { buffer: BYTES, callback } };
+    this.#socket = new Socket(options).resume().unref();
+  }
+
+  holdProcess(isHeld: boolean): void {
+    if (isHeld) {
+      this.#socket?.ref();
+    } else {
+      this.#socket?.unref();
+    }
+  }
+
+  close(): void {
+    if (this.descriptor !== CLOSED) {
+      this.#socket?.destroy();
+      this.#socket = undefined;
+      closeSync(this.descriptor);
+      this.descriptor = CLOSED;
+    }
+  }
+}
+
+// The system calls of doorbells, through koffi. They are loaded on first use, in each thread.
+
+/** Results are those of the C library: -1 means a failure. */
+export interface NativeCalls {
+  mkfifo(path: string, mode: number): number;
+  fcntl(descriptor: number, command: number, argument: number): number;
+  read(descriptor: number, target: Uint8Array, length: number): number;
+  write(descriptor: number, source: Uint8Array, length: number): number;
+  ppoll(descriptors: Int32Array, count: number, timespec: Int32Array, signalMask: null): number;
+  yieldCore(): number;
+  /** The epoll descriptor of this thread's event loop. It is readable while the loop has events to deliver. */
+  readonly eventLoopDescriptor: number;
+}
+
+interface Koffi {
+  load(path: null): { func<Call = (...values: unknown[]) => number>(definition: string): Call };
+  readonly node: { readonly env: unknown };
+}
+
+let loaded: NativeCalls | Error | undefined;
+
+/** @returns undefined except in Node on 64-bit Linux. Deno and Bun have other event loops. */
+function nativeCalls(): NativeCalls | undefined {
+  const { platform, arch, versions } = process;
+  if (platform !== 'linux' || !['x64', 'arm64'].includes(arch) || 'deno' in versions || 'bun' in versions) {
+    return undefined;
+  }
+  loaded ??= bindKoffi(bind);
+  return loaded instanceof Error ? undefined : loaded;
+}
+
+function bind(koffi: Koffi): NativeCalls {
+  const library = koffi.load(null);
+  const loop = [null];
+  const status = library.func('int napi_get_uv_event_loop(void *, _Out_ void **)')(koffi.node.env, loop);
+  if (status !== 0) {
+    throw new Error(`can't find the event loop: status=${status}`);
+  }
+  return {
+    mkfifo: library.func('int mkfifo(const char *, uint32_t)'),
+    fcntl: library.func('int fcntl(int, int, int)'),
+    read: library.func('int read(int, void *, size_t)'),
+    write: library.func('int write(int, void *, size_t)'),
+    ppoll: library.func('int ppoll(void *, size_t, void *, void *)'),
+    yieldCore: library.func('int sched_yield()'),
+    eventLoopDescriptor: library.func('int uv_backend_fd(void *)')(loop[0]),
+  };
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/** AES-256-GCM through `node:crypto`. It works everywhere, but creates a cipher object for each message. */
+import { createCipheriv, createDecipheriv } from 'node:crypto';
+import { AEAD_TAG_LENGTH, type Aead } from '../ports.ts';
+
+const ALGORITHM = 'aes-256-gcm';
+const OPTIONS = { authTagLength: AEAD_TAG_LENGTH } as const;
+const NOTHING = new Uint8Array(0);
+
+export function encrypt(key: Uint8Array, counter: number, associated: Uint8Array, plain: Uint8Array): Uint8Array {
+  const cipher = createCipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS).setAAD(associated);
+  return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+}
+
+export function decrypt(
+  key: Uint8Array,
+  counter: number,
+  associated: Uint8Array,
+  encrypted: Uint8Array,
+): Uint8Array | undefined {
+  const length = encrypted.length - AEAD_TAG_LENGTH;
+  if (length < 0) {
+    return undefined;
+  }
+  const decipher = createDecipheriv(ALGORITHM, key, nonceOf(counter), OPTIONS);
+  const plain = decipher
+    .setAAD(associated)
+    .setAuthTag(encrypted.subarray(length))
+    .update(encrypted.subarray(0, length));
+  try {
+    decipher.final();
+    return plain;
+  } catch {
+    return undefined; // Node reports a wrong tag only by throwing
+  }
+}
+
+export class PortableAead implements Aead {
+  #key: Uint8Array | undefined;
+
+  constructor(key: Uint8Array) {
+    this.#key = Uint8Array.from(key);
+  }
+
+  encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void {
+    target.set(encrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length)), at);
+  }
+
+  decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean {
+    const plain = decrypt(this.#usableKey(), counter, NOTHING, rangeOf(source, offset, length));
+    target.set(plain ?? NOTHING);
+    return plain !== undefined;
+  }
+
+  close(): void {
+    this.#key?.fill(0);
+    this.#key = undefined;
+  }
+
+  #usableKey(): Uint8Array {
+    if (this.#key === undefined) {
+      throw new Error('the cipher is closed');
+    }
+    return this.#key;
+  }
+}
+
+function rangeOf(source: Uint8Array, offset: number, length: number): Uint8Array {
+  if (!(offset >= 0 && length >= 0 && offset + length <= source.length)) {
+    throw new RangeError(
+      `range is outside of the memory: offset=${offset} length=${length} available=${source.length}`,
+    );
+  }
+  return source.subarray(offset, offset + length);
+}
+
+function nonceOf(counter: number): Uint8Array {
+  const nonce = Buffer.alloc(12);
+  nonce.writeUInt32BE(counter, 8);
+  return nonce;
+}

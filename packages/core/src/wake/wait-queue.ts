@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Something in shared memory that threads can wait for, such as new data in a log (ADR 110).
+ *
+ *     sleeper:   arm      ─▶ fence ─▶ poll once more ─▶ sleep
+ *     producer:  publish  ─▶ fence ─▶ if armed: disarm, and wake the sleepers
+ *
+ * A fence costs as much as a short message. So a producer drops it while nobody sleeps, and starts a new epoch. A sleeper
+ * that finds a new epoch may have raced with a message without a fence, and polls again a millisecond later.
+ *
+ * Other processes can write anything here. That causes needless or late wake-ups, and nothing else.
+ *
+ * @hot
+ */
+import { fullFence } from '../buffer/memory-order.ts';
+import type { Doorbell } from '../platform/ports.ts';
+
+/** A claimed doorbell. */
+export interface Berth {
+  readonly file: TopicFile;
+  readonly slot: number;
+  readonly doorbell: Doorbell;
+  /** The memory with the state of the sleeper, and its index there. */
+  readonly words: Int32Array;
+  readonly stateIndex: number;
+}
+
+/** The states of a sleeper. */
+export const AWAKE = 0;
+export const ASLEEP = 1;
+export const SIGNALLED = 2;
+
+/** A wake file, as topics and sleepers use it. `WakeFile` describes the calls. */
+export interface TopicFile {
+  readonly directory: string;
+  declareClient(clientId: number): void;
+  claim(): Berth | undefined;
+  wake(slot: number, key: number): void;
+  fallAsleep(slot: number): boolean;
+  takeKeys(slot: number, onKey: (key: number) => void): boolean;
+  close(): void;
+}
+
+/** Bytes of a topic: a cache line. */
+export const TOPIC_LENGTH = 64;
+/** Number of threads that can sleep on the topics of one driver. Further ones poll. */
+export const SLEEPER_COUNT = 128;
+/** A sleeper learns the keys of the signalled topics. Topics with the same key cause a needless poll. */
+export const KEY_COUNT = 2048;
+
+/** Word indexes: flags and epoch, the token of a producer that signals, and one bit for each sleeper. */
+const STATE = 0;
+const TOKEN = 1;
+const SLEEPERS = 2;
+
+const ARMED = 2;
+/** ARMED, and the lowest bit, which asks for a fence. `signal` does nothing while both are clear in the first word. */
+export const TOPIC_FLAGS = 3;
+const EPOCH_STEP = 4;
+const SIGNALS_UNTIL_UNFENCED = 256;
+const NO_WORDS = new Int32Array(TOPIC_LENGTH >> 2);
+
+export class Topic {
+  /** Undefined if nobody can be woken. */
+  readonly file: TopicFile | undefined;
+  readonly key: number = 0;
+  readonly #words: Int32Array = NO_WORDS;
+  readonly #token: number = 0;
+  #unheardCount = 0;
+
+  /** @param token tells apart the topics that use the same memory. Not 0. */
+  constructor(file: TopicFile | undefined, words: Int32Array, key: number, token = 1) {
+    this.file = file;
+    this.key = key & (KEY_COUNT - 1);
+    this.#words = words;
+    this.#token = token;
+  }
+
+  /** Whether every producer signals. If not, consumers must poll. */
+  get isAnnounced(): boolean {
+    return this.#words[TOKEN] === this.#token;
+  }
+
+  set isAnnounced(isAnnounced: boolean) {
+    if (this.file !== undefined && isAnnounced !== this.isAnnounced) {
+      this.#words[TOKEN] = isAnnounced ? this.#token : 0;
+      this.#signalFenced();
+    }
+  }
+
+  /** Wakes those who wait. Call it after the work is in shared memory. It costs one load while nobody sleeps. */
+  signal(): void {
+    if (((this.#words[STATE] as number) & TOPIC_FLAGS) !== 0) {
+      this.#signalFenced();
+    }
+  }
+
+  /**
+   * Asks for one wake-up. Poll once more afterwards.
+   *
+   * @returns the epoch, which is not negative; -1 if a producer does not signal.
+   */
+  arm(slot: number): number {
+    const words = this.#words;
+    if (words[TOKEN] !== this.#token) {
+      return -1;
+    }
+    Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
+    const epoch = Atomics.or(words, STATE, TOPIC_FLAGS) >>> 2;
+    fullFence();
+    return words[TOKEN] === this.#token ? epoch : -1; // such a producer may have joined meanwhile
+  }
+
+  #signalFenced(): void {
+    const words = this.#words;
+    fullFence();
+    const state = Atomics.load(words, STATE);
+    if ((state & ARMED) === 0) {
+      if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
+        this.#unheardCount = 0;
+        Atomics.compareExchange(words, STATE, state, ((state & ~TOPIC_FLAGS) + EPOCH_STEP) | 0);
+      }
+      return;
+    }
+    this.#unheardCount = 0;
+    Atomics.and(words, STATE, ~ARMED);
+    for (let i = 0; i < SLEEPER_COUNT >> 5; i++) {
+      for (let bits = Atomics.exchange(words, SLEEPERS + i, 0); bits !== 0; bits &= bits - 1) {
+        this.file?.wake((i << 5) + 31 - Math.clz32(bits & -bits), this.key);
+      }
+    }
+  }
+}
+
+/** Stands for every topic of a driver that wakes nobody. It is never announced. */
+export const NO_TOPIC: Topic = new Topic(undefined, NO_WORDS, 0);

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Refusals of client commands. The error code tells the client the reason. */
+import { type ChannelUri, ErrorCode, invalidUri } from '@aeron/codecs/internal';
+import { AeronError, type ErrorCategory, isAeronError } from '@aeron/core/internal';
+
+/** @source aeron-client/ControlProtocolException */
+export class ControlProtocolError extends AeronError {
+  override readonly name = 'ControlProtocolError';
+  /** One of `ErrorCode`. */
+  readonly errorCode: number;
+
+  constructor(errorCode: number, message: string, options: { readonly cause?: unknown } = {}) {
+    const isTransient = errorCode === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE;
+    const category: ErrorCategory = isTransient ? 'WARN' : 'ERROR';
+    super('CONTROL_PROTOCOL', message, { ...options, category });
+    this.errorCode = errorCode;
+  }
+}
+
+/** @throws AeronError INVALID_URI with the problem and the channel. The client gets the error code INVALID_CHANNEL. */
+export function refuseChannel(channel: string | ChannelUri, problem: string): never {
+  throw invalidUri(String(channel), problem);
+}
+
+/** As `refuseChannel`, if only a part of the channel is known. @throws AeronError INVALID_URI. */
+export function throwInvalidChannel(message: string): never {
+  throw new AeronError('INVALID_URI', message);
+}
+
+// Converts an error into the error code and the message that a client gets. Pure.
+
+export interface ErrorAnswer {
+  readonly errorCode: number;
+  readonly message: string;
+}
+
+/** Chains of causes can be circular. */
+const CAUSE_DEPTH_LIMIT = 16;
+const NO_SPACE = 'ENOSPC';
+
+/**
+ * Unexpected errors get the code GENERIC_ERROR. Their message starts with the class of the error.
+ *
+ * @source aeron-driver/ClientCommandAdapter
+ */
+export function errorAnswer(error: unknown): ErrorAnswer {
+  if (error instanceof ControlProtocolError) {
+    return { errorCode: error.errorCode, message: error.message };
+  }
+  if (isAeronError(error, 'INVALID_URI')) {
+    return { errorCode: ErrorCode.INVALID_CHANNEL, message: error.message };
+  }
+  if (!(error instanceof Error)) {
+    return { errorCode: ErrorCode.GENERIC_ERROR, message: String(error) };
+  }
+  if (isStorageSpaceError(error)) {
+    return { errorCode: ErrorCode.STORAGE_SPACE, message: error.message };
+  }
+  const message = error instanceof AeronError ? error.message : `${error.name}: ${error.message}`;
+  return { errorCode: ErrorCode.GENERIC_ERROR, message };
+}
+
+/**
+ * Adds the words with which the C driver begins these messages, because programs search for them. The other codes have their name in the
+ * message already.
+ */
+export function clientErrorText({ errorCode, message }: ErrorAnswer): string {
+  switch (errorCode) {
+    case ErrorCode.INVALID_CHANNEL:
+      return `(-${errorCode}) invalid channel: ${message}`;
+    case ErrorCode.GENERIC_ERROR:
+      return `(-${errorCode}) generic error: ${message}`;
+    default:
+      return message;
+  }
+}
+
+function isStorageSpaceError(error: Error): boolean {
+  let current: unknown = error;
+  for (let depth = 0; current instanceof Error && depth < CAUSE_DEPTH_LIMIT; depth++) {
+    const code: unknown = 'code' in current ? current.code : undefined;
+    if (code === NO_SPACE || isAeronError(current, 'STORAGE_SPACE')) {
+      return true;
+    }
+    current = current.cause;
+  }
+  return false;
+}

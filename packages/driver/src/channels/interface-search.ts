@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Finds the network interface of the `interface` parameter. Formats: `address[:port][/prefix]` and `{name}[:port]`. Pure.
+ *
+ * @source aeron-driver/InterfaceSearchAddress, aeron-driver/NamedInterface
+ */
+
+import { parseIpAddress } from '@aeron/codecs/internal';
+import type { NetworkInterface, SocketAddress } from '@aeron/core/internal';
+import { PORT_MAX } from '@aeron/core/internal';
+import { throwInvalidChannel } from './control-protocol-error.ts';
+import { hostAddressText, isPrefixEqual, isWildcardAddress } from './ip-addresses.ts';
+
+export type InterfaceText =
+  | {
+      readonly kind: 'search';
+      /** A host name or numeric address, without brackets. */
+      readonly host: string;
+      readonly port: number;
+      /** Bits; undefined: the whole address. */
+      readonly prefixLength: number | undefined;
+    }
+  | { readonly kind: 'named'; readonly name: string; readonly port: number };
+
+/** For channels without the parameter. */
+export const ANY_INTERFACE: InterfaceText = { kind: 'search', host: '0.0.0.0', port: 0, prefixLength: 0 };
+
+const SEARCH = /^(?:\[([^\]]*)\]|([^:/[\]]*))(?::(\d+))?(?:\/(\d+))?$/;
+const NAMED = /^\{(.+)\}(?::(\d+))?$/;
+
+/** @throws AeronError INVALID_URI for a malformed text. */
+export function parseInterfaceText(text: string): InterfaceText {
+  if (text.startsWith('{')) {
+    const named = NAMED.exec(text);
+    return named === null
+      ? throwInvalidChannel(`must have the format '{interface_name}' or '{interface_name}:port': interface=${text}`)
+      : { kind: 'named', name: named[1] ?? '', port: parsePort(named[2], text) };
+  }
+  const search = text === '' ? null : SEARCH.exec(text);
+  if (search === null) {
+    return throwInvalidChannel(`must have the format address[:port][/prefix] or {interface_name}: interface=${text}`);
+  }
+  const prefixLength = search[4] === undefined ? undefined : Number(search[4]);
+  return { kind: 'search', host: search[1] ?? search[2] ?? '', port: parsePort(search[3], text), prefixLength };
+}
+
+export interface FoundInterface {
+  /** Undefined for the wildcard address. */
+  readonly name: string | undefined;
+  readonly address: SocketAddress;
+  /** For canonical forms. */
+  readonly hostText: string;
+}
+
+export interface InterfaceSearch {
+  readonly address: SocketAddress;
+  /** Bits. */
+  readonly prefixLength: number;
+}
+
+/**
+ * Finds an interface with an address in the subnet. It must support multicast or be a loopback interface. Loopback interfaces come last, longer
+ * prefixes first. The wildcard address needs no search, except for multicast channels.
+ *
+ * @param interfaces slow, so it is only called for a search.
+ * @throws AeronError INVALID_URI if no interface matches.
+ */
+export function searchInterface(
+  search: InterfaceSearch,
+  isMulticast: boolean,
+  interfaces: () => readonly NetworkInterface[],
+): FoundInterface {
+  const { address, prefixLength } = search;
+  if (!isMulticast && isWildcardAddress(address.address)) {
+    return { name: undefined, address, hostText: hostAddressText(address.address, undefined) };
+  }
+  const query = parseIpAddress(address.address) ?? new Uint8Array();
+  if (prefixLength > query.length * 8) {
+    throwInvalidChannel(`prefix out of range, must be at most ${query.length * 8}: ${address.address}/${prefixLength}`);
+  }
+  const candidates = firstOfEachInterface(interfaces(), (candidate) => {
+    const bytes = parseIpAddress(candidate.address);
+    return bytes !== undefined && isPrefixEqual(bytes, query, prefixLength);
+  }).sort(byPreference);
+  const found = candidates.find(({ supportsMulticast, isLoopback }) => supportsMulticast || isLoopback);
+  if (found === undefined) {
+    const list = candidates.map(({ name, address: text, prefixLength: bits }) => `${name}=${text}/${bits}`).join(' ');
+    return throwInvalidChannel(
+      'Unable to find multicast or loopback interface matching criteria: ' +
+        `${address.address}/${prefixLength} candidates=[${list}]`,
+    );
+  }
+  return foundAt(found, address.port);
+}
+
+/**
+ * Finds the first address of the interface that has this family.
+ *
+ * @throws AeronError INVALID_URI if there is none.
+ */
+export function namedInterface(
+  { name, port }: { readonly name: string; readonly port: number },
+  family: SocketAddress['family'],
+  interfaces: readonly NetworkInterface[],
+): FoundInterface {
+  const ofName = interfaces.filter((candidate) => candidate.name === name);
+  const found = ofName.find((candidate) => candidate.family === family);
+  if (found === undefined) {
+    return throwInvalidChannel(
+      ofName.length === 0 ? `unknown interface ${name}` : `no ${family} addresses found on interface ${name}`,
+    );
+  }
+  return foundAt(found, port);
+}
+
+export function addressOfFamily(
+  name: string,
+  family: SocketAddress['family'],
+  interfaces: readonly NetworkInterface[],
+): string | undefined {
+  return interfaces.find((candidate) => candidate.name === name && candidate.family === family)?.address;
+}
+
+function foundAt({ name, family, address }: NetworkInterface, port: number): FoundInterface {
+  return { name, address: { family, address, port }, hostText: hostAddressText(address, name) };
+}
+
+function firstOfEachInterface(
+  interfaces: readonly NetworkInterface[],
+  matches: (candidate: NetworkInterface) => boolean,
+): NetworkInterface[] {
+  const byName = new Map<string, NetworkInterface>();
+  for (const candidate of interfaces) {
+    if (!byName.has(candidate.name) && matches(candidate)) {
+      byName.set(candidate.name, candidate);
+    }
+  }
+  return [...byName.values()];
+}
+
+function byPreference(a: NetworkInterface, b: NetworkInterface): number {
+  return Number(a.isLoopback) - Number(b.isLoopback) || b.prefixLength - a.prefixLength;
+}
+
+function parsePort(digits: string | undefined, text: string): number {
+  const port = Number(digits ?? '0');
+  return port <= PORT_MAX
+    ? port
+    : throwInvalidChannel(`port out of range, must be at most ${PORT_MAX}: interface=${text}`);
+}

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Converts a UDP channel URI into a UdpChannel by resolving its names. Never blocks; must be polled. Native-resource agent. */
+import {
+  type ChannelUri,
+  formatIpAddress,
+  keyNameOf,
+  parseIdentity,
+  parseIpAddress,
+  URI_PARAMETERS,
+  uriParameter,
+  uriTag,
+} from '@aeron/codecs/internal';
+import type { NetworkInterface, SocketAddress } from '@aeron/core/internal';
+import { AddressResolution } from './address-resolution.ts';
+import { refuseChannel, throwInvalidChannel } from './control-protocol-error.ts';
+import {
+  ANY_INTERFACE,
+  addressOfFamily,
+  type FoundInterface,
+  type InterfaceText,
+  namedInterface,
+  parseInterfaceText,
+  searchInterface,
+} from './interface-search.ts';
+import { hostAddressText, isMulticastAddress, isWildcardAddress, wildcardAddress } from './ip-addresses.ts';
+import { type NameParameter, type NameResolution, type NameResolver, unresolvedProblem } from './name-resolver.ts';
+import { parseChannel } from './parse-channel.ts';
+import { type ControlMode, canonicalForm, type UdpChannel } from './udp-channel.ts';
+
+export interface UdpChannelDependencies {
+  /** Resolves `endpoint` and `control`. */
+  readonly resolver: NameResolver;
+  /** Resolves `interface`, which is always a host name or address of this machine. */
+  readonly hostResolver: NameResolver;
+  readonly interfaces: () => readonly NetworkInterface[];
+  /** For multicast channels without `ttl`. 0: default of the operating system. */
+  readonly multicastTtl: number;
+  /** Whether the driver has transport security. */
+  readonly hasKeys?: boolean;
+  /** Distinguishes channels that are equal but must not share an endpoint. */
+  readonly nextUniqueNumber: () => number;
+}
+
+/** @source aeron-driver/UdpChannel */
+export class UdpChannelResolution {
+  readonly #dependencies: UdpChannelDependencies;
+  readonly #parameters: UdpChannelParameters;
+  readonly #isDestination: boolean;
+  readonly #endpoint: AddressResolution | undefined;
+  readonly #control: AddressResolution | undefined;
+  #interface: { readonly text: InterfaceText; readonly host: NameResolution | undefined } | undefined;
+  #channel: UdpChannel | undefined;
+
+  /**
+   * @param isDestination of a multi-destination subscription.
+   * @throws AeronError INVALID_URI for invalid parameters.
+   */
+  constructor(uri: string, isDestination: boolean, dependencies: UdpChannelDependencies) {
+    this.#dependencies = dependencies;
+    this.#isDestination = isDestination;
+    this.#parameters = udpChannelParameters(uri);
+    const { security = 'off' } = this.#parameters;
+    if (security !== 'off' && dependencies.hasKeys !== true) {
+      refuseChannel(uri, `security=${security} needs a driver with aeron.security.key.file`);
+    }
+    this.#endpoint = this.#startAddress(this.#parameters.endpointText, 'endpoint');
+    this.#control = this.#startAddress(this.#parameters.controlText, 'control');
+  }
+
+  /** @throws AeronError INVALID_URI if a name has no address or the interface does not exist. */
+  step(): 'pending' | UdpChannel {
+    this.#channel ??= this.#tryResolve();
+    return this.#channel ?? 'pending';
+  }
+
+  #tryResolve(): UdpChannel | undefined {
+    const endpoint = this.#stepAddress(this.#endpoint);
+    const control = this.#stepAddress(this.#control);
+    if (endpoint === 'pending' || control === 'pending') {
+      return undefined;
+    }
+    if (endpoint !== undefined && isMulticastAddress(endpoint.address)) {
+      const found = this.#stepInterface(endpoint.family, true);
+      return found === undefined ? undefined : this.#multicast(endpoint, found);
+    }
+    const remote = endpoint ?? anyAddress(control?.family ?? 'IPv4');
+    if (control !== undefined) {
+      return this.#unicast(remote, control, undefined);
+    }
+    const found = this.#stepInterface(remote.family, false);
+    return found === undefined ? undefined : this.#unicast(remote, this.#localAddress(remote.family, found), found);
+  }
+
+  #startAddress(text: string | undefined, parameter: NameParameter): AddressResolution | undefined {
+    return text === undefined
+      ? undefined
+      : new AddressResolution({ text, parameter, isReResolution: false }, this.#dependencies.resolver);
+  }
+
+  #stepAddress(resolution: AddressResolution | undefined): 'pending' | SocketAddress | undefined {
+    const address = resolution?.step();
+    if (resolution !== undefined && address === undefined) {
+      const { text, parameter } = resolution.request;
+      refuseChannel(this.#parameters.uri, unresolvedProblem(parameter, text, this.#dependencies.resolver));
+    }
+    return address;
+  }
+
+  /** @returns undefined until the host name is resolved. */
+  #stepInterface(family: SocketAddress['family'], isMulticast: boolean): FoundInterface | undefined {
+    this.#interface ??= this.#startInterface();
+    const { text, host } = this.#interface;
+    if (text.kind === 'named') {
+      return namedInterface(text, family, this.#dependencies.interfaces());
+    }
+    const resolved = host?.poll();
+    if (resolved === 'pending') {
+      return undefined;
+    }
+    if (resolved === undefined) {
+      const { interfaceText = '' } = this.#parameters;
+      return refuseChannel(
+        this.#parameters.uri,
+        unresolvedProblem('interface', interfaceText, this.#dependencies.hostResolver),
+      );
+    }
+    const address = { ...resolved, port: text.port };
+    const prefixLength = text.prefixLength ?? (resolved.family === 'IPv4' ? 32 : 128);
+    return searchInterface({ address, prefixLength }, isMulticast, this.#dependencies.interfaces);
+  }
+
+  #startInterface() {
+    const { interfaceText } = this.#parameters;
+    const text = interfaceText === undefined ? ANY_INTERFACE : parseInterfaceText(interfaceText);
+    const host =
+      text.kind === 'named' ? undefined : this.#dependencies.hostResolver.resolve(text.host, 'endpoint', false);
+    return { text, host };
+  }
+
+  #multicast(endpoint: SocketAddress, found: FoundInterface): UdpChannel {
+    const ttl = uriParameter(parseChannel(this.#parameters.uri, 'udp'), 'ttl');
+    const local = this.#localAddress(endpoint.family, found);
+    return this.#build({
+      canonicalForm: canonicalForm(`${found.hostText}:${found.address.port}`, this.#hostAndPortText(endpoint)),
+      isMulticast: true,
+      hasExplicitControl: false,
+      remoteData: endpoint,
+      localData: local,
+      remoteControl: multicastControlAddress(endpoint),
+      localControl: local,
+      interfaceAddress: local.address,
+      interfaceName: found.name,
+      multicastTtl: ttl ?? this.#dependencies.multicastTtl,
+    });
+  }
+
+  /** @param found the interface; undefined if `local` is the explicit control address. */
+  #unicast(remote: SocketAddress, local: SocketAddress, found: FoundInterface | undefined): UdpChannel {
+    const { controlText = '', endpointText = this.#hostAndPortText(remote) } = this.#parameters;
+    const hasExplicitControl = found === undefined;
+    const localText = hasExplicitControl ? controlText : `${found.hostText}:${found.address.port}`;
+    const suffix = this.#uniqueSuffix(hasExplicitControl ? local : undefined);
+    return this.#build({
+      canonicalForm: canonicalForm(localText, endpointText) + suffix,
+      isMulticast: false,
+      hasExplicitControl,
+      remoteData: remote,
+      localData: local,
+      remoteControl: remote,
+      localControl: local,
+      interfaceAddress: found?.name === undefined ? undefined : local.address,
+      interfaceName: found?.name,
+      multicastTtl: 0,
+    });
+  }
+
+  /**
+   * The local address must have the family of the endpoint, because a socket has one family. The canonical form contains the address that was
+   * found.
+   */
+  #localAddress(family: SocketAddress['family'], { name, address }: FoundInterface): SocketAddress {
+    if (address.family === family) {
+      return address;
+    }
+    if (isWildcardAddress(address.address)) {
+      return { family, address: wildcardAddress(family), port: address.port };
+    }
+    const other = name === undefined ? undefined : addressOfFamily(name, family, this.#dependencies.interfaces());
+    return other === undefined ? address : { family, address: other, port: address.port };
+  }
+
+  /** As in the reference, a resolved name stays in the text. */
+  #hostAndPortText({ address, port }: SocketAddress): string {
+    const host = this.#endpoint?.target.host ?? '';
+    const isName = host !== '' && !host.includes(':') && !/^[\d.]+$/.test(host);
+    return `${isName ? host : hostAddressText(address, undefined)}:${port}`;
+  }
+
+  /** Two channels with port 0 get different ports, so they must not share an endpoint, except if they have the same tag. */
+  #uniqueSuffix(control: SocketAddress | undefined): string {
+    const endpointPort = this.#endpoint?.target.port;
+    const isAmbiguous =
+      (endpointPort === undefined && control === undefined) || endpointPort === 0 || control?.port === 0;
+    if (this.#isDestination || !isAmbiguous) {
+      return '';
+    }
+    const { tag } = this.#parameters;
+    return tag === undefined ? `-${this.#dependencies.nextUniqueNumber()}` : `#${tag}`;
+  }
+
+  #build(addresses: ResolvedPart): UdpChannel {
+    const { interfaceText: _interfaceText, ...parameters } = this.#parameters;
+    return { ...parameters, hasExplicitEndpoint: this.#endpoint !== undefined, ...addresses };
+  }
+}
+
+type ResolvedPart = Omit<UdpChannel, keyof UdpChannelParameters | 'hasExplicitEndpoint'>;
+
+function anyAddress(family: SocketAddress['family']): SocketAddress {
+  return { family, address: wildcardAddress(family), port: 0 };
+}
+
+// Multicast addresses for data have an odd last byte. The next address is used for control frames. Pure.
+
+/**
+ * Returns the address to which receivers send control frames.
+ *
+ * @throws AeronError INVALID_URI if the last byte of the data address is even.
+ */
+export function multicastControlAddress(data: SocketAddress): SocketAddress {
+  const bytes = parseIpAddress(data.address)?.slice() ?? new Uint8Array(1);
+  const last = bytes.length - 1;
+  if ((bytes[last] ?? 0) % 2 === 0) {
+    throwInvalidChannel(
+      `multicast data address must be odd: address=${data.address}, because the next one is used for control frames`,
+    );
+  }
+  // Wraps from 255 to 0 without a carry, as in the reference.
+  bytes[last] = (bytes[last] ?? 0) + 1;
+  const scope = /%.*$/.exec(data.address)?.[0] ?? '';
+  return { family: data.family, address: formatIpAddress(bytes) + scope, port: data.port };
+}
+
+// The parameters of a UDP channel that concern its sockets. Pure; resolves no names.
+
+/** The reserved value field of the frame header, which is before the payload. */
+const RESERVED_VALUE_TIMESTAMP_OFFSET = -8;
+
+/** The parts of a channel that need no name resolution. */
+export type UdpChannelParameters = Readonly<ReturnType<typeof udpChannelParameters>>;
+
+/** @throws AeronError INVALID_URI naming the parameter. */
+function udpChannelParameters(text: string) {
+  const uri = parseChannel(text, 'udp');
+  refuseTransportSecurity(uri);
+  const controlMode = controlModeOf(uri.get('control-mode'));
+  const endpointText = uri.get('endpoint');
+  const controlText = uri.get('control');
+  const tag = uriTag(uri, 'channel');
+  if (controlMode === 'dynamic' && controlText === undefined) {
+    refuseChannel(uri, 'explicit control expected with dynamic control mode, for example control=localhost:40456');
+  }
+  const isDistinct = endpointText !== undefined || controlText !== undefined || tag !== undefined;
+  if (!isDistinct && controlMode !== 'manual' && controlMode !== 'response') {
+    const unknown = unknownParameters(uri);
+    const note = unknown.length === 0 ? '' : ` (unknown parameters: ${unknown.join(', ')})`;
+    refuseChannel(uri, `URIs for UDP must specify an endpoint, control, tags, or control-mode=manual/response${note}`);
+  }
+  return {
+    uri: text,
+    controlMode,
+    endpointText,
+    controlText,
+    tag,
+    security: uriParameter(uri, 'security'),
+    ...ownerKeyName(uri),
+    interfaceText: uri.get('interface'),
+    socketReceiveBufferLength: uriParameter(uri, 'socketRcvbufLength') ?? 0,
+    socketSendBufferLength: uriParameter(uri, 'socketSndbufLength') ?? 0,
+    receiverWindowLength: uriParameter(uri, 'receiverWindowLength') ?? 0,
+    groupTag: uriParameter(uri, 'groupTag'),
+    nakDelayNs: uriParameter(uri, 'nakDelay'),
+    sendTimestampOffset: timestampOffset(uriParameter(uri, 'channelSendTimestampOffset')),
+    receiveTimestampOffset: timestampOffset(uriParameter(uri, 'channelReceiveTimestampOffset')),
+  };
+}
+
+function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
+  const owner = parseIdentity(uriParameter(uri, 'owner'));
+  return owner?.startsWith('client:') ? { ownerKeyName: keyNameOf(owner) } : {};
+}
+
+/** Refuses `ats`, as the C driver does. Ignoring it, as the Java driver does, would send plain text unnoticed. */
+function refuseTransportSecurity(uri: ChannelUri): void {
+  const text = uri.get('ats') ?? 'false';
+  if (text !== 'false') {
+    refuseChannel(
+      uri,
+      `ats=${text} is not supported by this driver, which has its own transport security: see aeron.security.key.file`,
+    );
+  }
+}
+
+/** Names that are not in the table: misspelled, or from a newer version. Drivers ignore them, so they only appear in error messages. */
+function unknownParameters(uri: ChannelUri): string[] {
+  const known = new Set<string>(Object.values(URI_PARAMETERS).map(({ name }) => name));
+  const unknown: string[] = [];
+  uri.forEachParameter((name) => {
+    if (!known.has(name)) {
+      unknown.push(name);
+    }
+  });
+  return unknown;
+}
+
+/** As in the reference, unknown text means no control mode. */
+function controlModeOf(text: string | undefined): ControlMode {
+  return text === 'manual' || text === 'dynamic' || text === 'response' ? text : 'none';
+}
+
+/** As in the reference, a negative offset turns timestamps off. */
+function timestampOffset(offset: number | 'reserved' | undefined): number | undefined {
+  if (offset === 'reserved') {
+    return RESERVED_VALUE_TIMESTAMP_OFFSET;
+  }
+  return offset === undefined || (offset < 0 && offset !== RESERVED_VALUE_TIMESTAMP_OFFSET) ? undefined : offset;
+}

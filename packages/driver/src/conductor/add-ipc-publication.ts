@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ADD_PUBLICATION for IPC channels: the client shares an existing publication or gets a new one. Conductor only. */
+import { DRIVER_COUNTERS, type DriverCounterRow, initialiseLog, putIdentity } from '@aeron/codecs/internal';
+import { parseChannel } from '../channels/parse-channel.ts';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/publication-params.ts';
+import { newStreamCounter } from '../status/driver-counters.ts';
+import {
+  checkSharedPublication,
+  grantFor,
+  isShareable,
+  linkPublication,
+  newSession,
+  readPublicationParams,
+  type Session,
+} from './add-publication.ts';
+import { allOrNothing } from './all-or-nothing.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
+import { linkSubscriptions } from './link-subscriptions.ts';
+import { ipcLogParameters } from './log-parameters.ts';
+import type { LogGrant } from './peer-budgets.ts';
+import type { AddPublicationRequest } from './steps.ts';
+import { resultOf, type Steps } from './steps.ts';
+
+/** @source aeron-driver/DriverConductor (AddIpcPublicationCommand) */
+export function* addIpcPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
+  const { streamId, channel, isExclusive, correlationId } = request;
+  const { ipcPublications, natives, sessionIds } = dependencies;
+  const uri = parseChannel(channel, 'ipc');
+  const params = readPublicationParams(uri, streamId, ipcPublications, dependencies);
+  const shared = isExclusive
+    ? undefined
+    : ipcPublications.find((publication) => isShareable(publication, streamId, params));
+  if (shared !== undefined) {
+    checkSharedPublication(uri, params, shared);
+    linkPublication(request, shared, dependencies);
+    return;
+  }
+  const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
+  const logId = { logKind: 'publication', registrationId: correlationId } as const;
+  // Only local subscribers can make this log grow, so its grant does not limit the publisher.
+  const grant = grantFor(params, dependencies);
+  let publication: IpcPublication | undefined;
+  try {
+    const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
+    publication = newPublication(request, params, session, { log, grant }, dependencies);
+  } finally {
+    if (publication === undefined) {
+      grant?.close();
+    }
+  }
+  ipcPublications.add(publication);
+  sessionIds.add(publication.sessionId, streamId, IPC_CANONICAL_CHANNEL);
+  bindResponseSubscription(publication, dependencies);
+  linkPublication(request, publication, dependencies);
+  linkSubscriptions(publication, dependencies);
+}
+
+/** Owns the log from now on. */
+function newPublication(
+  { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
+  params: PublicationParams,
+  { sessionId, start }: Session,
+  { log, grant }: { readonly log: MappedLog; readonly grant: LogGrant | undefined },
+  dependencies: ConductorDependencies,
+): IpcPublication {
+  const { clients, config, counters, natives } = dependencies;
+  const stream = { registrationId, sessionId, streamId, channel };
+  return allOrNothing((keep) => {
+    keep({ close: () => natives.free({ logKind: 'publication', registrationId }, log) });
+    clients.getOrAdd(clientId); // first, because it may fail, and nobody would remove a publication without a client
+    initialiseLog(log.metadata, ipcLogParameters({ ...stream, isExclusive, params, start }, config.filePageSize));
+    putIdentity(log.metadata, `local:${clientId}`);
+    const newCounter = (row: DriverCounterRow) => keep(newStreamCounter(counters, row, clientId, stream));
+    const publisherPosition = newCounter(
+      isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
+    );
+    const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
+    const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
+    const fields = { ...stream, isExclusive, params, start, log, grant, counters: own };
+    return new IpcPublication(fields, dependencies);
+  });
+}
+
+/** A request publication created this response publication. Its response subscription gets the images of this session only. */
+function bindResponseSubscription(
+  { params: { responseCorrelationId }, sessionId }: IpcPublication,
+  { ipcPublications, subscriptionLinks }: ConductorDependencies,
+): void {
+  if (responseCorrelationId !== NO_RESPONSE_CORRELATION_ID) {
+    const subscriptionId = ipcPublications.byId(responseCorrelationId)?.params.responseCorrelationId;
+    subscriptionLinks
+      .find((link) => link.kind === 'ipc' && link.registrationId === subscriptionId)
+      ?.bindSession(sessionId);
+  }
+}

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ADD_PUBLICATION for UDP channels: the client shares an existing publication or gets a new one. Conductor only. */
+import {
+  computePosition,
+  DRIVER_COUNTERS,
+  type DriverCounterRow,
+  initialiseLog,
+  putIdentity,
+} from '@aeron/codecs/internal';
+import { parseChannel } from '../channels/parse-channel.ts';
+import { hasGroupSemantics, type UdpChannel } from '../channels/udp-channel.ts';
+import { multicastFlowControlStrategy } from '../config/network-rules.ts';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import { checkSecuredMtu, securedMtuLength, securityOf, sessionScopeOf } from '../rules/channel-security.ts';
+import {
+  checkPublicationChannel,
+  checkResponseSubscription,
+  checkSendTimestampOffset,
+  checkSpiesSimulateConnection,
+  flowControlParameter,
+  newPublicationParams,
+  responseImage,
+} from '../rules/network-publication-rules.ts';
+import type { PublicationParams } from '../rules/publication-params.ts';
+import { NO_COUNTER, type SenderPublicationSpec } from '../shared/agent-commands.ts';
+import { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
+import { newStreamCounter } from '../status/driver-counters.ts';
+import { flowControlName } from '../strategies/create-flow-control.ts';
+import {
+  checkSharedPublication,
+  grantFor,
+  isShareable,
+  linkPublication,
+  newSession,
+  readPublicationParams,
+} from './add-publication.ts';
+import { allOrNothing, type Keep } from './all-or-nothing.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { bufferLengthsOf } from './endpoint-record.ts';
+import { linkSubscriptions } from './link-subscriptions.ts';
+import { networkLogParameters } from './log-parameters.ts';
+import { NetworkPublication, type NetworkPublicationCounters } from './network-publication.ts';
+import type { PublicationFields } from './publication.ts';
+import type { PublicationImage } from './publication-image.ts';
+import type { SendEndpointRecord } from './send-endpoint-record.ts';
+import { checkMtuFitsSendBuffer, checkSameSocketBuffers } from './socket-buffers.ts';
+import { type AddPublicationRequest, resultOf, type Steps, whenOpen } from './steps.ts';
+
+const OWNER = /[?|]owner=([^|]+)/;
+/** A parameter with a host that is no IP address. */
+const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+\]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
+
+/** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
+export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
+  const { correlationId: registrationId, streamId, isExclusive } = request;
+  const { natives, networkPublications, resources, sendEndpoints } = dependencies;
+  const channel = yield* resolveChannel(request.channel, dependencies);
+  const uri = parseChannel(request.channel, 'udp');
+  const { config } = dependencies;
+  const mtuLength = securityOf(channel, config) === 'off' ? config.mtuLength : securedMtuLength(config.mtuLength);
+  const stated = readPublicationParams(uri, streamId, networkPublications, dependencies, { ...config, mtuLength });
+  checkPublicationChannel(channel);
+  checkResponseSubscription(stated, (id) => dependencies.subscriptionLinks.find((link) => link.registrationId === id));
+  const flowControl = flowControlParameter(uri, channel);
+  const shared = findShared(request, channel, stated, dependencies);
+  if (shared !== undefined) {
+    checkSharedPublication(uri, stated, shared);
+    checkSpiesSimulateConnection(channel.uri, stated, shared);
+    answer(request, shared, findResponseImage(stated, dependencies), dependencies);
+    return;
+  }
+
+  const params = newPublicationParams(stated);
+  const canonicalChannel = sessionScopeOf(channel);
+  const session = newSession(request, params, canonicalChannel, dependencies);
+  const logId = { logKind: 'publication', registrationId } as const;
+  const grant = grantFor(params, dependencies);
+  let log: MappedLog | undefined;
+  let publication: NetworkPublication | undefined;
+  let endpoint: SendEndpointRecord | undefined;
+  try {
+    const isBooked = grant !== undefined && params.isSparse;
+    log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
+    findResponseImage(params, dependencies);
+    endpoint = sendEndpoints.find(channel);
+    checkMtu(channel, params, endpoint, dependencies);
+    const stream = { registrationId, streamId, isExclusive, params, ...session };
+    const bufferLengths = bufferLengthsOf(endpoint?.channel ?? channel, dependencies);
+    const parameters = networkLogParameters(stream, hasGroupSemantics(channel), bufferLengths, resources);
+    initialiseLog(log.metadata, parameters);
+    putIdentity(log.metadata, `local:${request.clientId}`);
+    endpoint ??= sendEndpoints.open(channel, registrationId);
+    yield* whenOpen(endpoint.status);
+    const image = findResponseImage(params, dependencies);
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, grant };
+    publication = createNetworkPublication(spec, dependencies);
+    answer(request, publication, image, dependencies);
+    linkSubscriptions(publication, dependencies);
+  } finally {
+    if (publication === undefined) {
+      grant?.close();
+      if (log !== undefined) {
+        natives.free(logId, log);
+      }
+    }
+    if (endpoint !== undefined) {
+      sendEndpoints.closeIfUnused(endpoint);
+    }
+  }
+}
+
+/** @throws AeronError LIMIT_REACHED if the peer that has named the hosts has kept the driver waiting too often. */
+function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
+  const owner = OWNER.exec(channel)?.[1];
+  const onEnd = owner !== undefined && HOST_NAME.test(channel) ? budgets.beginLookup(owner) : undefined;
+  try {
+    return yield* resultOf(natives.resolveChannel(channel, false));
+  } finally {
+    onEnd?.();
+  }
+}
+
+/** @throws AeronError if the channel contradicts its existing endpoint. */
+function findShared(
+  { streamId, isExclusive }: AddPublicationRequest,
+  channel: UdpChannel,
+  params: PublicationParams,
+  dependencies: ConductorDependencies,
+): NetworkPublication | undefined {
+  const endpoint = dependencies.sendEndpoints.find(channel);
+  if (endpoint === undefined) {
+    return undefined;
+  }
+  checkSendTimestampOffset(channel, endpoint.channel);
+  checkMtu(channel, params, endpoint, dependencies);
+  checkSameSocketBuffers(channel, endpoint.channel, endpoint.bufferLengths);
+  return isExclusive
+    ? undefined
+    : dependencies.networkPublications.find(
+        (publication) => publication.endpoint === endpoint && isShareable(publication, streamId, params),
+      );
+}
+
+function checkMtu(
+  channel: UdpChannel,
+  { mtuLength }: PublicationParams,
+  endpoint: SendEndpointRecord | undefined,
+  dependencies: ConductorDependencies,
+): void {
+  const lengths = bufferLengthsOf(endpoint?.channel ?? channel, dependencies);
+  const channels = { channel, existing: endpoint?.channel };
+  checkSecuredMtu(endpoint?.channel ?? channel, mtuLength, dependencies.config);
+  checkMtuFitsSendBuffer(mtuLength, lengths, dependencies.resources.socketBufferLimits, channels);
+}
+
+/** If the publication sends responses: the image that contains the requests. */
+function findResponseImage(params: PublicationParams, { images }: ConductorDependencies): PublicationImage | undefined {
+  return responseImage(params, (correlationId) => images.byId(correlationId));
+}
+
+function answer(
+  request: AddPublicationRequest,
+  publication: NetworkPublication,
+  responseTo: PublicationImage | undefined,
+  dependencies: ConductorDependencies,
+): void {
+  linkPublication(request, publication, dependencies);
+  if (responseTo !== undefined) {
+    dependencies.receiver.send({
+      kind: 'response-session',
+      correlationId: responseTo.registrationId,
+      responseSessionId: publication.sessionId,
+    });
+  }
+}
+
+// Creates a network publication after its log and its endpoint: allocates the counters and the slot of shared state, and passes it to the
+// sender. Conductor only.
+
+export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
+  readonly clientId: number;
+  readonly canonicalChannel: string;
+  /** The `fc` parameter. */
+  readonly flowControl: string | undefined;
+  readonly endpoint: SendEndpointRecord;
+}
+
+/** Owner of counters without client. */
+const NO_CLIENT = -1;
+
+/** @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use. */
+function createNetworkPublication(
+  spec: NetworkPublicationSpec,
+  dependencies: ConductorDependencies,
+): NetworkPublication {
+  const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
+  return allOrNothing((keep) => {
+    clients.getOrAdd(spec.clientId); // first, because it may fail, and nobody would remove a publication without a client
+    const counters = allocateCounters(spec, dependencies, keep);
+    const { termId, termOffset, initialTermId } = spec.start;
+    const startPosition = computePosition(termId, termOffset, spec.params.termLength, initialTermId);
+    counters.senderPosition.set(startPosition);
+    counters.senderLimit.set(startPosition);
+    const stateIndex = stateSlots.allocate();
+    keep({ close: () => stateSlots.free(stateIndex) });
+    const state = new SharedPublicationState(stateSlot(resources.stateMemory, stateIndex));
+    const publication = new NetworkPublication({ ...spec, counters, stateIndex, state }, dependencies);
+    spec.endpoint.incRef();
+    networkPublications.add(publication);
+    sessionIds.add(spec.sessionId, spec.streamId, spec.canonicalChannel);
+    sender.send({ kind: 'add-publication', publication: senderSpec(spec, counters, stateIndex) });
+    return publication;
+  });
+}
+
+/** In the order of the reference, because users see the counter ids. */
+function allocateCounters(
+  spec: NetworkPublicationSpec,
+  { counters, config }: ConductorDependencies,
+  keep: Keep,
+): NetworkPublicationCounters {
+  const { clientId, isExclusive } = spec;
+  const newCounter = (row: DriverCounterRow, ownerId = clientId) =>
+    keep(newStreamCounter(counters, row, ownerId, spec));
+  const request = { isMulticastSemantics: hasGroupSemantics(spec.endpoint.channel), flowControl: spec.flowControl };
+  const strategy = flowControlName(request, { multicastStrategy: multicastFlowControlStrategy(config) });
+  const tracksReceivers = strategy === 'min' || strategy === 'tagged';
+  return {
+    flowControlReceivers: tracksReceivers ? newCounter(DRIVER_COUNTERS.FLOW_CONTROL_RECEIVERS, NO_CLIENT) : undefined,
+    publisherPosition: newCounter(
+      isExclusive ? DRIVER_COUNTERS.PUBLISHER_POSITION_EXCLUSIVE : DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT,
+    ),
+    publisherLimit: newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT),
+    senderPosition: newCounter(DRIVER_COUNTERS.SENDER_POSITION),
+    senderLimit: newCounter(DRIVER_COUNTERS.SENDER_LIMIT),
+    senderBackPressure: newCounter(DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS),
+    senderNaksReceived: newCounter(DRIVER_COUNTERS.SENDER_NAKS_RECEIVED),
+    logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY),
+  };
+}
+
+function senderSpec(
+  spec: NetworkPublicationSpec,
+  counters: NetworkPublicationCounters,
+  stateIndex: number,
+): SenderPublicationSpec {
+  const { endpoint, params, start, log } = spec;
+  return {
+    ...params,
+    registrationId: spec.registrationId,
+    endpointId: endpoint.endpointId,
+    channel: spec.channel,
+    streamId: spec.streamId,
+    sessionId: spec.sessionId,
+    initialTermId: start.initialTermId,
+    logPath: log.path,
+    stateIndex,
+    senderPositionCounterId: counters.senderPosition.id,
+    senderLimitCounterId: counters.senderLimit.id,
+    senderBackPressureCounterId: counters.senderBackPressure.id,
+    senderNaksReceivedCounterId: counters.senderNaksReceived.id,
+    flowControlReceiversCounterId: counters.flowControlReceivers?.id ?? NO_COUNTER,
+    flowControl: spec.flowControl,
+    isMulticastSemantics: hasGroupSemantics(endpoint.channel),
+  };
+}

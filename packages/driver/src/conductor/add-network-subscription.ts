@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ADD_SUBSCRIPTION for UDP channels. Conductor only. */
+
+import { parseChannel } from '../channels/parse-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import {
+  checkReceiveTimestampOffset,
+  checkSubscriptionChannel,
+  checkSubscriptionOptions,
+  congestionControlName,
+} from '../rules/network-subscription-rules.ts';
+import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { bufferLengthsOf } from './endpoint-record.ts';
+import { linkStreams } from './link-subscriptions.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
+import { checkSameSocketBuffers, checkWindowFitsReceiveBuffer } from './socket-buffers.ts';
+import type { AddSubscriptionRequest } from './steps.ts';
+import { resultOf, type Steps, whenOpen } from './steps.ts';
+import { SubscriptionLink } from './subscription-link.ts';
+
+/** @source aeron-driver/DriverConductor (AddNetworkSubscriptionCommand) */
+export function* addNetworkSubscription(request: AddSubscriptionRequest, dependencies: ConductorDependencies): Steps {
+  const { clientId, correlationId: registrationId, streamId, channel } = request;
+  const { clients, clientProxy, config, events, receiveEndpoints, images, subscriptionLinks } = dependencies;
+  const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
+  const uri = parseChannel(channel, 'udp');
+  checkSubscriptionChannel(uri, udpChannel);
+  congestionControlName(uri, config.congestionControlSupplier);
+  const params = subscriptionParams(uri, config);
+  const existing = receiveEndpoints.find(udpChannel);
+  const lengths = bufferLengthsOf(existing?.channel ?? udpChannel, dependencies);
+  const channels = { channel: udpChannel, existing: existing?.channel };
+  checkWindowFitsReceiveBuffer(
+    params.receiverWindowLength,
+    lengths,
+    dependencies.resources.socketBufferLimits,
+    channels,
+  );
+  if (existing !== undefined) {
+    checkReceiveTimestampOffset(udpChannel, existing.channel);
+    checkSameSocketBuffers(udpChannel, existing.channel, existing.bufferLengths);
+    checkClash(existing, udpChannel, streamId, params, dependencies);
+  }
+  const endpoint = existing ?? receiveEndpoints.open(udpChannel, registrationId);
+  try {
+    yield* whenOpen(endpoint.status);
+    const client = clients.getOrAdd(clientId);
+    const onRemoved = (removed: SubscriptionLink) => {
+      removeFromReceiver(removed, endpoint, dependencies);
+      receiveEndpoints.closeIfUnused(endpoint);
+    };
+    const fields = { kind: 'network', registrationId, streamId, channel, client, params, endpoint, onRemoved } as const;
+    const link = new SubscriptionLink(fields, events);
+    subscriptionLinks.add(link);
+    addToReceiver(link, endpoint, dependencies);
+    // The client must know the subscription before its images.
+    clientProxy.send('ON_SUBSCRIPTION_READY', {
+      correlationId: registrationId,
+      channelStatusCounterId: endpoint.status.counterId,
+    });
+    linkStreams(link, images.items, dependencies);
+  } finally {
+    receiveEndpoints.closeIfUnused(endpoint);
+  }
+}
+
+/** Subscriptions that share images must have the same options. */
+function checkClash(
+  endpoint: ReceiveEndpointRecord,
+  channel: UdpChannel,
+  streamId: number,
+  params: SubscriptionParams,
+  { subscriptionLinks }: ConductorDependencies,
+): void {
+  if (channel.tag !== undefined && !endpoint.matchesTag(channel)) {
+    return;
+  }
+  for (const link of subscriptionLinks.items) {
+    if (link.endpoint === endpoint && link.streamId === streamId && link.sessionId === params.sessionId) {
+      checkSubscriptionOptions(channel.uri, params, { ...link.params, channel: link.channel });
+    }
+  }
+}

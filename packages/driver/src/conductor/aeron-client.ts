@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A client of the driver. The client writes the time to its heartbeat counter. If the counter is too old, or the client's thread has ended,
+ * the client is gone, and its resources are released in the same timer tick. The heartbeat is a wall-clock time, which may jump. So the
+ * silence of a client is measured by the monotonic clock. A client in the driver's own process may be silent for any time. Conductor only.
+ */
+import { hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
+import {
+  type AtomicCounter,
+  type ManagedResource,
+  ManagedResources,
+  NO_TOPIC,
+  NS_PER_MS,
+  type Watch,
+} from '@aeron/core/internal';
+import { newClientHeartbeat } from '../status/driver-counters.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+
+/** @source aeron-driver/AeronClient */
+export class AeronClient implements ManagedResource {
+  readonly clientId: number;
+  /** Whether it signals its commands, messages and progress. Java and C clients do not. */
+  readonly isSignalling: boolean;
+  /** Makes the conductor poll for a client that does not signal. */
+  readonly #polling: Watch | undefined;
+  readonly #livenessTimeoutNs: number;
+  /** Epoch ms, written by the client. */
+  readonly #heartbeat: AtomicCounter;
+  readonly #dependencies: BaseDependencies;
+  /** The heartbeat when it was last looked at. */
+  #heartbeatMs: number;
+  #lookedAtNs: number;
+  /** When the client has last shown that it is alive. */
+  #aliveAtNs: number;
+  #hasTimedOut = false;
+  #isClosedByCommand = false;
+  #hasThreadEnded = false;
+
+  constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
+    this.clientId = clientId;
+    this.isSignalling = dependencies.resources.wakeFile?.isClientDeclared(clientId) === true;
+    this.#polling = this.isSignalling ? undefined : dependencies.duty.watch(NO_TOPIC);
+    dependencies.silentClientCount += this.isSignalling ? 0 : 1;
+    this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
+    this.#heartbeat = heartbeat;
+    this.#dependencies = dependencies;
+    this.#heartbeatMs = heartbeat.get();
+    this.#lookedAtNs = this.#aliveAtNs = dependencies.clock.nanoTime();
+  }
+
+  /** Whether its resources must be released. */
+  get hasTimedOut(): boolean {
+    return this.#hasTimedOut;
+  }
+
+  get hasReachedEndOfLife(): boolean {
+    return this.#hasTimedOut;
+  }
+
+  onKeepalive(nowMs: number): void {
+    this.#heartbeat.set(nowMs);
+  }
+
+  /** The next timer tick removes the client. That does not count as a timeout. */
+  onClosedByCommand(): void {
+    this.#isClosedByCommand = true;
+    this.#heartbeat.set(0);
+  }
+
+  /** Looks for the client's thread. @returns whether it has ended since the last call. */
+  checkThread(): boolean {
+    const { counters, resources } = this.#dependencies;
+    if (this.#hasThreadEnded || !hasClientThreadEnded(counters, this.#heartbeat.id, resources.platform.host)) {
+      return false;
+    }
+    this.#hasThreadEnded = true;
+    return true;
+  }
+
+  onTimeEvent(nowNs: number, nowMs: number): void {
+    this.#checkHeartbeat(nowNs, nowMs);
+    const isGone = this.#isClosedByCommand || this.#hasThreadEnded;
+    if (!isGone && nowNs - this.#aliveAtNs <= this.#livenessTimeoutNs) {
+      return;
+    }
+    const { clientProxy, counters, resources } = this.#dependencies;
+    if (!isGone && isClientInProcess(counters, this.#heartbeat.id, resources.platform.host)) {
+      this.#dependencies.clientPausedAtNs = nowNs;
+      return;
+    }
+    this.#hasTimedOut = true;
+    if (!this.#isClosedByCommand) {
+      this.#dependencies.increment('CLIENT_TIMEOUTS');
+      clientProxy.send('ON_CLIENT_TIMEOUT', { clientId: this.clientId });
+    }
+    clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: this.clientId, counterId: this.#heartbeat.id });
+  }
+
+  close(): void {
+    this.#polling?.close();
+    this.#dependencies.silentClientCount -= this.isSignalling ? 0 : 1;
+    this.#heartbeat.close();
+  }
+
+  /** The age of a new heartbeat tells when it was written, though never before the last look. */
+  #checkHeartbeat(nowNs: number, nowMs: number): void {
+    const heartbeatMs = this.#heartbeat.get();
+    if (heartbeatMs !== this.#heartbeatMs) {
+      const ageNs = Math.max(nowMs - heartbeatMs, 0) * NS_PER_MS;
+      this.#heartbeatMs = heartbeatMs;
+      this.#aliveAtNs = Math.max(nowNs - ageNs, this.#lookedAtNs);
+    }
+    this.#lookedAtNs = nowNs;
+  }
+}
+
+// The clients of the driver. A client is added with its first command that needs it. Conductor only.
+
+export class Clients extends ManagedResources<AeronClient> {
+  readonly #dependencies: BaseDependencies;
+
+  constructor(dependencies: BaseDependencies) {
+    super(dependencies.onError);
+    this.#dependencies = dependencies;
+  }
+
+  /** Looks for the threads of all clients. @returns whether one has ended since the last call. */
+  checkThreads(): boolean {
+    let hasEnded = false;
+    for (let i = 0; i < this.items.length; i++) {
+      hasEnded = this.items[i]?.checkThread() || hasEnded;
+    }
+    return hasEnded;
+  }
+
+  byId(clientId: number): AeronClient | undefined {
+    return this.find((client) => client.clientId === clientId);
+  }
+
+  /**
+   * Returns the client, or adds it with a heartbeat counter. The client is told about that counter before it gets any other event.
+   *
+   * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
+   */
+  getOrAdd(clientId: number): AeronClient {
+    const existing = this.byId(clientId);
+    if (existing !== undefined) {
+      return existing;
+    }
+    const { counters, clock, clientProxy } = this.#dependencies;
+    const heartbeat = newClientHeartbeat(counters, clientId, clock.epochMs());
+    const client = new AeronClient(clientId, heartbeat, this.#dependencies);
+    this.add(client);
+    clientProxy.send('ON_COUNTER_READY', { correlationId: clientId, counterId: heartbeat.id });
+    return client;
+  }
+}

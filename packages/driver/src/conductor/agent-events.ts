@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Handles what sender and receiver report, one event of each per duty cycle. Tasks that have to wait continue in later duty cycles and do not
+ * delay other events. Conductor only.
+ *
+ * @source aeron-driver/DriverConductorProxy, aeron-driver/DriverConductor (drainCommandQueue)
+ */
+import { IPV4_ADDRESS_LENGTH, parseIpAddress } from '@aeron/codecs/internal';
+import { AeronError, type AgentInbox, errorFromData, toError } from '@aeron/core/internal';
+import { isSameSocketAddress } from '../channels/ip-addresses.ts';
+import { withSocketAdvice } from '../channels/socket-problem.ts';
+import { type ConductorCommand, ENDPOINT_ITSELF } from '../shared/agent-commands.ts';
+import type { DriverQueues } from '../shared/driver-queues.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { createImage } from './create-image.ts';
+import { bindResponseSession } from './receiver-interest.ts';
+import { resultOf, type Steps } from './steps.ts';
+
+/** Events from each agent in one duty cycle. */
+const EVENT_LIMIT = 1;
+
+type Event<K extends ConductorCommand['kind']> = Extract<ConductorCommand, { readonly kind: K }>;
+
+export class AgentEvents {
+  readonly #inboxes: readonly AgentInbox<ConductorCommand>[];
+  readonly #dependencies: ConductorDependencies;
+  /** In progress. Bounded by the requests of the agents that are not answered yet. */
+  readonly #tasks: Steps[] = [];
+
+  constructor(queues: DriverQueues, dependencies: ConductorDependencies) {
+    this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
+    this.#dependencies = dependencies;
+    for (const inbox of this.#inboxes) {
+      inbox.wakes(dependencies.duty);
+    }
+  }
+
+  /** Whether a task is in progress. */
+  get isBusy(): boolean {
+    return this.#tasks.length > 0;
+  }
+
+  /** @returns the amount of work done. */
+  doWork(): number {
+    let workCount = 0;
+    for (let i = 0; i < this.#inboxes.length; i++) {
+      workCount += this.#inboxes[i]?.drain(this.#onEvent, EVENT_LIMIT) ?? 0;
+    }
+    return this.#tasks.length === 0 ? workCount : workCount + this.#stepTasks();
+  }
+
+  /** Reports the last errors of the agents, and abandons all tasks. */
+  close(): void {
+    for (const inbox of this.#inboxes) {
+      while (inbox.drain(this.#onLastEvent, EVENT_LIMIT) > 0);
+    }
+    for (const task of this.#tasks.splice(0)) {
+      this.#abandon(task);
+    }
+  }
+
+  readonly #onEvent = (event: ConductorCommand): void => {
+    try {
+      this.#dispatch(event);
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+    }
+  };
+
+  readonly #onLastEvent = (event: ConductorCommand): void => {
+    if (event.kind === 'agent-error') {
+      this.#dependencies.onError(errorFromData(event));
+    }
+  };
+
+  #dispatch(event: ConductorCommand): void {
+    const { sendEndpoints, receiveEndpoints, networkPublications, images, receiver, onError } = this.#dependencies;
+    switch (event.kind) {
+      case 'endpoint-opened':
+        sendEndpoints.onOpened(event);
+        receiveEndpoints.onOpened(event);
+        break;
+      case 'endpoint-failed':
+        this.#onEndpointFailed(event);
+        break;
+      case 'endpoint-closed':
+        sendEndpoints.onClosed(event.endpointId);
+        receiveEndpoints.onClosed(event.endpointId);
+        break;
+      case 'destination-closed':
+        receiveEndpoints.onDestinationClosed(event.endpointId, event.destinationId);
+        break;
+      case 'send-destinations-changed':
+        sendEndpoints.onDestinationsChanged();
+        break;
+      case 'publication-released':
+        networkPublications.byId(event.registrationId)?.onSenderReleased();
+        break;
+      case 'image-released':
+        images.byId(event.correlationId)?.onReceiverReleased();
+        break;
+      case 'create-image':
+        this.#tasks.push(createImage(event, this.#dependencies));
+        break;
+      case 're-resolve':
+        this.#tasks.push(reResolve(event, this.#dependencies));
+        break;
+      case 'send-endpoint-moved':
+        sendEndpoints.byId(event.endpointId)?.status.onMoved(event.isConnected);
+        break;
+      case 'publication-error':
+        this.#onPublicationError(event);
+        break;
+      case 'response-setup':
+        this.#onResponseSetup(event);
+        break;
+      case 'response-connected':
+        receiver.send({
+          kind: 'response-session',
+          correlationId: event.responseCorrelationId,
+          responseSessionId: undefined,
+        });
+        break;
+      case 'agent-error':
+        onError(errorFromData(event));
+        break;
+    }
+  }
+
+  #onEndpointFailed({ endpointId, destinationId, message, osCode }: Event<'endpoint-failed'>): void {
+    const { sendEndpoints, receiveEndpoints } = this.#dependencies;
+    const problem = withSocketAdvice(message, osCode);
+    if (!sendEndpoints.onOpenFailed(endpointId, problem)) {
+      receiveEndpoints.onFailed(endpointId, destinationId, problem);
+    }
+  }
+
+  #onPublicationError(event: Event<'publication-error'>): void {
+    const { registrationId, destinationId, sessionId, streamId, receiverId, groupTag, errorCode } = event;
+    const { address, port } = event.sourceAddress;
+    const owner = this.#dependencies.networkPublications.byId(registrationId)?.params.owner;
+    if (owner !== undefined && !this.#dependencies.budgets.mayWarn(owner)) {
+      return;
+    }
+    const text =
+      `onPublicationError: registrationId=${registrationId}, destinationRegistrationId=${destinationId}, ` +
+      `sessionId=${sessionId}, streamId=${streamId}, receiverId=${receiverId}, groupId=${groupTag}, ` +
+      `errorCode=${errorCode}, errorMessage=${event.message}`;
+    this.#dependencies.onError(new AeronError('AERON', text, { category: 'WARN' }));
+    this.#dependencies.clientProxy.onPublicationError({
+      registrationId,
+      destinationRegistrationId: destinationId,
+      sessionId,
+      streamId,
+      receiverId,
+      groupTag,
+      sourceAddress: parseIpAddress(address) ?? new Uint8Array(IPV4_ADDRESS_LENGTH),
+      sourcePort: port,
+      errorCode,
+      message: event.message,
+    });
+  }
+
+  /**
+   * The first SETUP binds the response subscription to its session. Another one means that the image does not exist yet. One with another
+   * session comes from a restarted responder. It counts once the previous responder is gone, so that nobody can take its place.
+   */
+  #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
+    const { subscriptionLinks, receiver } = this.#dependencies;
+    const link = subscriptionLinks.find((candidate) => candidate.registrationId === responseCorrelationId);
+    const endpoint = link?.endpoint;
+    if (link === undefined || endpoint === undefined) {
+      return;
+    }
+    const { linked, streamId, sessionId } = link;
+    const { isResponse } = link.params;
+    if (sessionId === undefined && isResponse) {
+      bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
+    } else if (sessionId === responseSessionId) {
+      receiver.send({ kind: 'request-setup', endpointId: endpoint.endpointId, streamId, sessionId });
+    } else if (isResponse && !linked.some(({ isAcceptingSubscriptions }) => isAcceptingSubscriptions)) {
+      bindResponseSession(link, endpoint, responseSessionId, this.#dependencies);
+    }
+  }
+
+  #stepTasks(): number {
+    let workCount = 0;
+    for (let i = this.#tasks.length - 1; i >= 0; i--) {
+      const task = this.#tasks[i];
+      if (task !== undefined && this.#step(task)) {
+        this.#tasks.splice(i, 1);
+        workCount++;
+      }
+    }
+    return workCount;
+  }
+
+  /** @returns whether the task is complete. */
+  #step(task: Steps): boolean {
+    try {
+      return task.next().done === true;
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+      return true;
+    }
+  }
+
+  #abandon(task: Steps): void {
+    try {
+      task.return();
+    } catch (error) {
+      this.#dependencies.onError(toError(error));
+    }
+  }
+}
+
+// Sender and receiver ask for this if they have not heard from an address for a while. Conductor only.
+//
+// @source aeron-driver/DriverConductor (ReResolveEndpointAddress, ReResolveControlAddress)
+
+export type ReResolutionRequest = Extract<ConductorCommand, { readonly kind: 're-resolve' }>;
+
+/** Resolves the name again, and notifies the agent if its address has changed. */
+function* reResolve(request: ReResolutionRequest, dependencies: ConductorDependencies): Steps {
+  const { side, endpoint: text, address: before, endpointId, destinationId } = request;
+  const parameter = side === 'send' ? 'endpoint' : 'control';
+  const { address } = yield* resultOf(dependencies.natives.resolveAddress(text, parameter, true));
+  if (address === undefined) {
+    throw new AeronError('AERON', `could not re-resolve: ${parameter}=${text}`, { category: 'WARN' });
+  }
+  if (before !== undefined && isSameSocketAddress(before, address)) {
+    return;
+  }
+  const isEndpointItself = destinationId === ENDPOINT_ITSELF;
+  if (side === 'send') {
+    const endpoint = dependencies.sendEndpoints.byId(endpointId);
+    if (endpoint?.status.state === 'ACTIVE') {
+      endpoint.remoteAddress = isEndpointItself ? address : endpoint.remoteAddress;
+      dependencies.sender.send({ kind: 'send-endpoint-resolved', endpointId, endpoint: text, address });
+    }
+  } else {
+    const endpoint = dependencies.receiveEndpoints.byId(endpointId);
+    if (endpoint?.status.state === 'ACTIVE') {
+      endpoint.controlAddress = isEndpointItself ? address : endpoint.controlAddress;
+      dependencies.receiver.send({ kind: 'receive-endpoint-resolved', endpointId, destinationId, address });
+    }
+  }
+}

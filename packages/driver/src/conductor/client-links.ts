@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a client holds at the driver: its uses of publications, and its counters. Conductor only. */
+import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
+import type { AeronClient } from './aeron-client.ts';
+import type { ClientProxy } from './client-proxy.ts';
+import type { Publication } from './publication.ts';
+
+// One client's use of a publication, which several clients can share. Conductor only.
+
+/** @source aeron-driver/PublicationLink */
+export class PublicationLink implements ManagedResource {
+  readonly registrationId: number;
+  readonly #client: AeronClient;
+  readonly publication: Publication;
+
+  constructor(registrationId: number, client: AeronClient, publication: Publication) {
+    this.registrationId = registrationId;
+    this.#client = client;
+    this.publication = publication;
+    publication.incRef(client.isSignalling);
+  }
+
+  /** Its client is checked before it in the same tick. */
+  get hasReachedEndOfLife(): boolean {
+    return this.#client.hasTimedOut;
+  }
+
+  close(): void {
+    this.publication.decRef(this.#client.isSignalling);
+  }
+}
+
+// A counter that a client has added. It is freed when the client is gone. Conductor only.
+
+/** @source aeron-driver/CounterLink */
+export class CounterLink implements ManagedResource {
+  readonly registrationId: number;
+  readonly counter: AtomicCounter;
+  readonly #client: AeronClient;
+  readonly #clientProxy: ClientProxy;
+
+  constructor(registrationId: number, counter: AtomicCounter, client: AeronClient, clientProxy: ClientProxy) {
+    this.registrationId = registrationId;
+    this.counter = counter;
+    this.#client = client;
+    this.#clientProxy = clientProxy;
+  }
+
+  get hasReachedEndOfLife(): boolean {
+    return this.#client.hasTimedOut;
+  }
+
+  onTimeEvent(): void {
+    if (this.#client.hasTimedOut) {
+      this.#clientProxy.send('ON_UNAVAILABLE_COUNTER', {
+        correlationId: this.registrationId,
+        counterId: this.counter.id,
+      });
+    }
+  }
+
+  close(): void {
+    this.counter.close();
+  }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One row per client command: its message and the function that carries it out. The prefix of the channel decides between IPC, spies and
+ * the network.
+ */
+import {
+  AddCounterFlyweight,
+  AddPublicationFlyweight,
+  AddStaticCounterFlyweight,
+  AddSubscriptionFlyweight,
+  type CommandName,
+  CorrelatedCommandFlyweight,
+  DestinationCommandFlyweight,
+  ErrorCode,
+  type Flyweight,
+  GetNextAvailableSessionIdFlyweight,
+  RejectImageFlyweight,
+  RemoveCounterFlyweight,
+  RemoveDestinationByIdFlyweight,
+  RemovePublicationFlyweight,
+  RemoveSubscriptionFlyweight,
+  TerminateDriverFlyweight,
+} from '@aeron/codecs/internal';
+import { isApproved, MAX_COUNTER_KEY_LENGTH, NULL_COUNTER_ID, STATIC_COUNTER_OWNER_ID } from '@aeron/core/internal';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import { addIpcPublication } from './add-ipc-publication.ts';
+import { addNetworkPublication } from './add-network-publication.ts';
+import { addNetworkSubscription } from './add-network-subscription.ts';
+import { CounterLink } from './client-links.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import {
+  addReceiveDestination,
+  addSendDestination,
+  removeReceiveDestination,
+  removeSendDestination,
+  removeSendDestinationById,
+} from './destinations.ts';
+import type { DestinationRequest, Steps } from './steps.ts';
+import {
+  addIpcLink,
+  addSpyLink,
+  rejectImage,
+  removeLocalDestination,
+  removePublication,
+  removeSubscription,
+} from './stream-commands.ts';
+
+/** A client command. */
+export interface CommandHandler {
+  readonly flyweight: Flyweight;
+  /**
+   * Carries the command out, or begins to. The flyweight is wrapped on a valid message, whose bytes are reused after the call.
+   *
+   * @param length of the message.
+   * @returns the remaining work if the command has to wait for other agents.
+   */
+  readonly run: (dependencies: ConductorDependencies, length: number) => Steps | undefined;
+}
+
+/** Undefined when the command is complete. */
+type Remaining = Steps | undefined;
+type Run<F extends Flyweight, Result> = (message: F, dependencies: ConductorDependencies, length: number) => Result;
+
+function handler<F extends Flyweight>(flyweight: F, run: Run<F, Remaining>): CommandHandler {
+  return { flyweight, run: (dependencies, length) => run(flyweight, dependencies, length) };
+}
+
+/** A command that never waits. */
+function immediate<F extends Flyweight>(flyweight: F, run: Run<F, void>): CommandHandler {
+  return handler(flyweight, (message, dependencies, length) => {
+    run(message, dependencies, length);
+    return undefined;
+  });
+}
+
+type StreamCommand<Request> = (request: Request, dependencies: ConductorDependencies) => Remaining;
+
+interface Media<Request> {
+  readonly ipc: StreamCommand<Request>;
+  readonly spy: StreamCommand<Request>;
+  readonly network: StreamCommand<Request>;
+}
+
+function forMedium<Request>(channel: string, { ipc, spy, network }: Media<Request>): StreamCommand<Request> {
+  if (channel.startsWith('aeron:ipc')) {
+    return ipc;
+  }
+  return channel.startsWith('aeron-spy:') ? spy : network;
+}
+
+function addPublication(isExclusive: boolean): CommandHandler {
+  // Publishing as a spy is refused when the channel is resolved.
+  const media = { ipc: addIpcPublication, spy: addNetworkPublication, network: addNetworkPublication };
+  return handler(new AddPublicationFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+    forMedium(channel, media)({ clientId, correlationId, streamId, channel, isExclusive }, dependencies),
+  );
+}
+
+function addSubscription(): CommandHandler {
+  const media = { ipc: addIpcLink, spy: addSpyLink, network: addNetworkSubscription };
+  return handler(new AddSubscriptionFlyweight(), ({ clientId, correlationId, streamId, channel }, dependencies) =>
+    forMedium(channel, media)({ clientId, correlationId, streamId, channel }, dependencies),
+  );
+}
+
+function destination(media: Media<DestinationRequest>): CommandHandler {
+  return handler(new DestinationCommandFlyweight(), (message, dependencies) => {
+    const { correlationId, resourceRegistrationId: registrationId, channel } = message;
+    return forMedium(channel, media)({ correlationId, registrationId, channel }, dependencies);
+  });
+}
+
+function sendDestination(command: StreamCommand<DestinationRequest>): CommandHandler {
+  return destination({ ipc: command, spy: command, network: command });
+}
+
+/** Creates new flyweights. @source aeron-driver/ClientCommandAdapter */
+export function commandHandlers(): Readonly<Record<CommandName, CommandHandler>> {
+  return {
+    ADD_PUBLICATION: addPublication(false),
+    ADD_EXCLUSIVE_PUBLICATION: addPublication(true),
+    REMOVE_PUBLICATION: immediate(new RemovePublicationFlyweight(), removePublication),
+    ADD_SUBSCRIPTION: addSubscription(),
+    REMOVE_SUBSCRIPTION: immediate(new RemoveSubscriptionFlyweight(), removeSubscription),
+    CLIENT_KEEPALIVE: immediate(new CorrelatedCommandFlyweight(), clientKeepalive),
+    CLIENT_CLOSE: immediate(new CorrelatedCommandFlyweight(), clientClose),
+    ADD_DESTINATION: sendDestination(addSendDestination),
+    REMOVE_DESTINATION: sendDestination(removeSendDestination),
+    REMOVE_DESTINATION_BY_ID: handler(new RemoveDestinationByIdFlyweight(), removeSendDestinationById),
+    ADD_RCV_DESTINATION: destination({ ipc: addIpcLink, spy: addSpyLink, network: addReceiveDestination }),
+    REMOVE_RCV_DESTINATION: destination({
+      ipc: removeLocalDestination,
+      spy: removeLocalDestination,
+      network: removeReceiveDestination,
+    }),
+    ADD_COUNTER: immediate(new AddCounterFlyweight(), addCounter),
+    ADD_STATIC_COUNTER: immediate(new AddStaticCounterFlyweight(), addStaticCounter),
+    REMOVE_COUNTER: immediate(new RemoveCounterFlyweight(), removeCounter),
+    TERMINATE_DRIVER: immediate(new TerminateDriverFlyweight(), terminateDriver),
+    REJECT_IMAGE: immediate(new RejectImageFlyweight(), rejectImage),
+    GET_NEXT_AVAILABLE_SESSION_ID: immediate(new GetNextAvailableSessionIdFlyweight(), nextAvailableSessionId),
+  };
+}
+
+// Client commands about the client itself and the driver as a whole.
+
+/** Ignored for an unknown client. @source aeron-driver/DriverConductor (onClientKeepalive) */
+function clientKeepalive({ clientId }: CorrelatedCommandFlyweight, { clients, clock }: ConductorDependencies): void {
+  clients.byId(clientId)?.onKeepalive(clock.epochMs());
+}
+
+/** Its resources are released at the next timer tick. @source aeron-driver/DriverConductor (onClientClose) */
+function clientClose({ clientId }: CorrelatedCommandFlyweight, { clients }: ConductorDependencies): void {
+  clients.byId(clientId)?.onClosedByCommand();
+}
+
+/** Returns a session id that is free on all channels of the stream. It is not reserved. */
+function nextAvailableSessionId(
+  { correlationId, streamId }: GetNextAvailableSessionIdFlyweight,
+  { clientProxy, sessionIds }: ConductorDependencies,
+): void {
+  clientProxy.send('ON_NEXT_AVAILABLE_SESSION_ID', {
+    correlationId,
+    nextSessionId: sessionIds.nextAvailableOnStream(streamId),
+  });
+}
+
+/** Never answered, also if the token is wrong. @source aeron-driver/DriverConductor (onTerminateDriver) */
+function terminateDriver({ token }: TerminateDriverFlyweight, { config, resources }: ConductorDependencies): void {
+  const ask = (): boolean => resources.validateTermination(config.aeronDirectoryName, token.slice());
+  if (isApproved('validateTermination', ask, resources.onError)) {
+    resources.onTerminationRequested();
+  }
+}
+
+// Client commands that add and remove counters. All clients are told about them.
+
+/** The counter is freed when the client removes it or is gone. @source aeron-driver/DriverConductor (onAddCounter) */
+function addCounter(
+  { clientId, correlationId, typeId, key, label }: AddCounterFlyweight,
+  { clients, clientProxy, counters, counterLinks }: ConductorDependencies,
+): void {
+  checkKey(key);
+  const client = clients.getOrAdd(clientId);
+  const counter = counters.newCounter(label, typeId, (target) => target.putUint8Array(0, key));
+  counters.setCounterRegistrationId(counter.id, correlationId);
+  counters.setCounterOwnerId(counter.id, clientId);
+  counterLinks.add(new CounterLink(correlationId, counter, client, clientProxy));
+  clientProxy.send('ON_COUNTER_READY', { correlationId, counterId: counter.id });
+}
+
+/**
+ * Returns the static counter with this type and registration id, or adds it. It belongs to no client and is never freed.
+ *
+ * @source aeron-driver/DriverConductor (onAddStaticCounter)
+ */
+function addStaticCounter(message: AddStaticCounterFlyweight, dependencies: ConductorDependencies): void {
+  checkKey(message.key);
+  dependencies.clients.getOrAdd(message.clientId);
+  const counterId = findStaticCounter(message, dependencies) ?? newStaticCounter(message, dependencies);
+  dependencies.clientProxy.send('ON_STATIC_COUNTER', { correlationId: message.correlationId, counterId });
+}
+
+/** @source aeron-driver/DriverConductor (onRemoveCounter) */
+function removeCounter(
+  { correlationId, registrationId }: RemoveCounterFlyweight,
+  { clientProxy, counterLinks }: ConductorDependencies,
+): void {
+  const link = counterLinks.take((candidate) => candidate.registrationId === registrationId);
+  if (link === undefined) {
+    throw new ControlProtocolError(ErrorCode.UNKNOWN_COUNTER, `unknown counter: ${registrationId}`);
+  }
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  clientProxy.send('ON_UNAVAILABLE_COUNTER', { correlationId: registrationId, counterId: link.counter.id });
+  link.close();
+}
+
+function checkKey(key: Uint8Array): void {
+  if (key.length > MAX_COUNTER_KEY_LENGTH) {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      `counter key too long: length=${key.length} max=${MAX_COUNTER_KEY_LENGTH}`,
+    );
+  }
+}
+
+function findStaticCounter(
+  { typeId, registrationId }: AddStaticCounterFlyweight,
+  { counters }: ConductorDependencies,
+): number | undefined {
+  const counterId = counters.findByTypeIdAndRegistrationId(typeId, registrationId);
+  if (counterId === NULL_COUNTER_ID) {
+    return undefined;
+  }
+  if (counters.getCounterOwnerId(counterId) !== STATIC_COUNTER_OWNER_ID) {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      `cannot add static counter, because a non-static counter exists (counterId=${counterId}) for ` +
+        `typeId=${typeId} and registrationId=${registrationId}`,
+    );
+  }
+  return counterId;
+}
+
+function newStaticCounter(
+  { typeId, registrationId, key, label }: AddStaticCounterFlyweight,
+  { counters }: ConductorDependencies,
+): number {
+  const counterId = counters.allocate(label, typeId, (target) => target.putUint8Array(0, key));
+  counters.setCounterRegistrationId(counterId, registrationId);
+  counters.setCounterOwnerId(counterId, STATIC_COUNTER_OWNER_ID);
+  return counterId;
+}

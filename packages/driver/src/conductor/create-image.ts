@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Creates an image of a stream after the receiver got its SETUP frame. If nobody subscribes to the stream or it is invalid the receiver is
+ * told so, and may ask again. Conductor only.
+ */
+import {
+  computePosition,
+  DRIVER_COUNTERS,
+  type DriverCounterRow,
+  initialiseLog,
+  parameterProblem,
+  putIdentity,
+} from '@aeron/codecs/internal';
+import { AeronError, type AtomicCounter, type Clock, isAeronError, toError } from '@aeron/core/internal';
+import { parseChannel } from '../channels/parse-channel.ts';
+import { type SubscriptionParams, subscriptionParams } from '../rules/subscription-params.ts';
+import type { ImageRefusal, ImageSetup, ReceiverImageSpec } from '../shared/agent-commands.ts';
+import { SharedImageState } from '../shared/shared-image-state.ts';
+import { stateSlot } from '../shared/state-table.ts';
+import { newStreamCounter } from '../status/driver-counters.ts';
+import type { LossReport, LossReportEntry, LossSource } from '../status/loss-report.ts';
+import { LossDetector } from '../strategies/loss-detector.ts';
+import { type GapRequests, WindowLossDetector } from '../strategies/window-loss-detector.ts';
+import { allOrNothing, type Keep } from './all-or-nothing.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { ImageFlow } from './image-flow.ts';
+import { createCongestionControl, feedbackDelay, hasMulticastSemantics, requestsAllGaps } from './image-strategies.ts';
+import { linkAt, newPosition } from './link-subscriptions.ts';
+import { imageLogParameters } from './log-parameters.ts';
+import { type NewImageSpec, PublicationImage } from './publication-image.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+import { resultOf, type Steps } from './steps.ts';
+import type { SubscriptionLink } from './subscription-link.ts';
+
+/** @source aeron-driver/DriverConductor (CreatePublicationImageCommand) */
+export function* createImage(request: ImageSetup, dependencies: ConductorDependencies): Steps {
+  let image: PublicationImage | undefined;
+  let refusal: ImageRefusal | undefined;
+  try {
+    image = yield* createIfWanted(request, dependencies);
+  } catch (error) {
+    if (dependencies.budgets.mayWarn(request.identity)) {
+      const { transportIndex, controlAddress } = request;
+      refusal = isAeronError(error, 'LIMIT_REACHED')
+        ? { reason: error.message, transportIndex, controlAddress }
+        : undefined;
+      dependencies.onError(toError(error));
+    }
+  } finally {
+    if (image === undefined) {
+      const { endpointId, streamId, sessionId } = request;
+      dependencies.receiver.send({
+        kind: 'image-refused',
+        endpointId,
+        streamId,
+        sessionId,
+        ...(refusal && { refusal }),
+      });
+    }
+  }
+}
+
+function* createIfWanted(
+  request: ImageSetup,
+  dependencies: ConductorDependencies,
+): Steps<PublicationImage | undefined> {
+  const { endpointId, termLength, setupFlags } = request;
+  const { budgets, config, natives } = dependencies;
+  const endpoint = dependencies.receiveEndpoints.byId(endpointId);
+  if (endpoint === undefined) {
+    return undefined;
+  }
+  const params = subscriptionParams(parseChannel(endpoint.channel.uri, 'udp'), config, termLength);
+  checkRequest(request, params);
+  const firstLinks = matchingSubscriptions(endpoint, request, dependencies);
+  if (firstLinks[0] === undefined) {
+    return undefined;
+  }
+  const { isReliable, group } = firstLinks[0].params;
+  const isGroup = hasMulticastSemantics(endpoint.channel, group, setupFlags);
+  const oldest = firstLinks.reduce((found, link) => (link.registrationId < found.registrationId ? link : found));
+  const { isSparse } = oldest.params;
+  const correlationId = dependencies.nextId();
+  const logId = { logKind: 'image', registrationId: correlationId } as const;
+  const grant = budgets.admit(request.identity, { termLength, isSparse, windowLength: params.receiverWindowLength });
+  let freePlace: (() => void) | undefined;
+  let image: PublicationImage | undefined;
+  try {
+    freePlace = budgets.takePlace(request.identity, oldest.params, termLength);
+    const log = yield* resultOf(natives.newLog(logId, termLength, isSparse, isSparse));
+    const links = matchingSubscriptions(endpoint, request, dependencies);
+    if (links.length === 0) {
+      natives.free(logId, log);
+      return undefined;
+    }
+    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, grant, links };
+    image = newPublicationImage({ ...spec, freePlace }, dependencies);
+    return image;
+  } finally {
+    if (image === undefined) {
+      grant.close();
+      freePlace?.();
+    }
+  }
+}
+
+function matchingSubscriptions(
+  endpoint: ReceiveEndpointRecord,
+  { streamId, sessionId }: ImageSetup,
+  { subscriptionLinks }: ConductorDependencies,
+): readonly SubscriptionLink[] {
+  return endpoint.status.state === 'ACTIVE'
+    ? subscriptionLinks.items.filter((link) => link.matchesImage(endpoint, streamId, sessionId))
+    : [];
+}
+
+/** The values come from the network, so they are validated. */
+function checkRequest(request: ImageSetup, { receiverWindowLength }: SubscriptionParams): void {
+  const { mtuLength, termLength } = request;
+  const mtuProblem = parameterProblem('mtu', mtuLength);
+  const problem = mtuProblem ?? parameterProblem('termLength', termLength);
+  if (problem !== undefined) {
+    refuse(request, problem);
+  }
+  if (mtuLength > receiverWindowLength) {
+    refuse(request, `mtu=${mtuLength} must not exceed the receiver window=${receiverWindowLength}`);
+  }
+}
+
+function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: string): never {
+  const source = `${sourceAddress.address}:${sourceAddress.port}`;
+  throw new AeronError(
+    'INVALID_ARGUMENT',
+    `can't create image: ${problem}: streamId=${streamId} sessionId=${sessionId} source=${source}`,
+  );
+}
+
+// Creates an image after its log: allocates the counters and the slot of shared state, passes it to the receiver, and tells the subscribers.
+// Conductor only.
+
+/** Owner of counters without client. */
+const NO_CLIENT = -1;
+const INT32_RANGE = 2 ** 32;
+
+/**
+ * Owns the log from now on.
+ *
+ * @throws AeronError INSUFFICIENT_CAPACITY if all counters or slots of shared state are in use.
+ */
+function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependencies): PublicationImage {
+  const { images, natives, receiver, resources, stateSlots } = dependencies;
+  const { setup, correlationId, endpoint, log, links } = spec;
+  const { sessionId, initialTermId } = setup;
+  return allOrNothing((keep) => {
+    keep({ close: () => natives.free({ logKind: 'image', registrationId: correlationId }, log) });
+    initialiseLog(log.metadata, imageLogParameters({ ...setup, ...spec }, endpoint.bufferLengths, resources));
+    putIdentity(log.metadata, setup.identity);
+    const joinPosition = computePosition(setup.activeTermId, setup.termOffset, setup.termLength, initialTermId);
+    const positions = links.map((link) => ({
+      link,
+      position: keep(newPosition({ registrationId: correlationId, sessionId }, link, joinPosition, dependencies)),
+    }));
+    const { counters, naksSent, logMemory, ...parts } = allocateCounters(spec, dependencies, keep);
+    const stateIndex = stateSlots.allocate();
+    keep({ close: () => stateSlots.free(stateIndex) });
+    const state = new SharedImageState(stateSlot(resources.stateMemory, stateIndex));
+    // As in the reference, without brackets around IPv6 addresses.
+    const sourceIdentity = `${setup.sourceAddress.address}:${setup.sourceAddress.port}`;
+    const lossDetector = createLossDetector(spec, state, sourceIdentity, dependencies);
+    const { terms, termLength } = log;
+    const flow = new ImageFlow({
+      ...parts,
+      grant: spec.grant,
+      terms,
+      termLength,
+      initialTermId,
+      joinPosition,
+      state,
+      lossDetector,
+    });
+    const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
+    const image = new PublicationImage(fields, dependencies);
+    endpoint.addImage();
+    images.add(image);
+    const receiverSpec: ReceiverImageSpec = {
+      ...setup,
+      correlationId,
+      logPath: log.path,
+      stateIndex,
+      hwmCounterId: parts.hwmPosition.id,
+      rebuildPositionCounterId: parts.rebuildPosition.id,
+      naksSentCounterId: naksSent.id,
+      isReliable: spec.isReliable,
+      initialWindowLength: flow.windowLength,
+      maxWindowLength: parts.congestionControl.maxWindowLength,
+    };
+    receiver.send({ kind: 'add-image', image: receiverSpec });
+    for (const { link, position } of positions) {
+      linkAt(position, image, link, dependencies);
+    }
+    return image;
+  });
+}
+
+/** In the order of the reference, because users see the counter ids. Congestion control may add its own counters. */
+function allocateCounters(spec: NewImageSpec, dependencies: ConductorDependencies, keep: Keep) {
+  const { correlationId, endpoint, links } = spec;
+  const { sessionId, streamId, termLength, mtuLength } = spec.setup;
+  const [first] = links;
+  const counters: AtomicCounter[] = [];
+  const newCounter = (
+    row: DriverCounterRow,
+    ownerId = first?.client.clientId ?? NO_CLIENT,
+    channel = first?.channel ?? '',
+  ): AtomicCounter => {
+    const identity = { registrationId: correlationId, sessionId, streamId, channel };
+    const counter = keep(newStreamCounter(dependencies.counters, row, ownerId, identity));
+    counters.push(counter);
+    return counter;
+  };
+  const { channel } = endpoint;
+  const stream = { channel, streamId, sessionId, correlationId, termLength, mtuLength };
+  return {
+    congestionControl: createCongestionControl(stream, dependencies, (row) => newCounter(row, NO_CLIENT, channel.uri)),
+    hwmPosition: newCounter(DRIVER_COUNTERS.RECEIVER_HWM),
+    rebuildPosition: newCounter(DRIVER_COUNTERS.RECEIVER_POSITION),
+    naksSent: newCounter(DRIVER_COUNTERS.RECEIVER_NAKS_SENT),
+    logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY),
+    counters,
+  };
+}
+
+function createLossDetector(
+  spec: NewImageSpec,
+  state: SharedImageState,
+  source: string,
+  dependencies: ConductorDependencies,
+) {
+  const { config, resources } = dependencies;
+  const { sessionId, streamId } = spec.setup;
+  const { channel } = spec.endpoint;
+  const lossStream = { sessionId, streamId, channel: channel.uri, source };
+  const record = new ImageLossRecord(state, resources.lossReport, lossStream, resources.platform.clock);
+  const delays = feedbackDelay(spec, channel, config, () => (dependencies.randomInt32() >>> 0) / INT32_RANGE);
+  return requestsAllGaps(spec, config)
+    ? new WindowLossDetector(delays, record)
+    : new LossDetector(delays, (termId, offset, length) => record.onGap(termId, offset, length));
+}
+
+// Handles gaps in an image: the receiver sends a NAK, and the loss report counts each lost byte once, although a gap is found repeatedly and
+// can grow. Conductor only.
+
+/** @source aeron-driver/PublicationImage (onGapDetected, reportLoss) */
+class ImageLossRecord implements GapRequests {
+  readonly #state: SharedImageState;
+  readonly #stream: LossSource;
+  readonly #clock: Pick<Clock, 'epochMs'>;
+  /** Undefined if the report is full. */
+  #report: LossReport | undefined;
+  #entry: LossReportEntry | undefined;
+  #termId: number | undefined;
+  #termOffset = 0;
+  #length = 0;
+
+  constructor(state: SharedImageState, report: LossReport, stream: LossSource, clock: Pick<Clock, 'epochMs'>) {
+    this.#state = state;
+    this.#report = report;
+    this.#stream = stream;
+    this.#clock = clock;
+  }
+
+  onGap(termId: number, termOffset: number, length: number): void {
+    this.#state.scheduleLoss(termId, termOffset, length);
+    const reportedTo = this.#termOffset + this.#length;
+    const isNew = termId !== this.#termId || termOffset >= reportedTo;
+    const bytesLost = isNew ? length : termOffset + length - reportedTo;
+    if (bytesLost > 0) {
+      this.#record(bytesLost);
+      this.#termId = termId;
+      this.#termOffset = termOffset;
+      this.#length = length;
+    }
+  }
+
+  request(termId: number, termOffset: number, length: number): boolean {
+    const isTaken = this.requestAgain(termId, termOffset, length);
+    if (isTaken) {
+      this.#record(length);
+    }
+    return isTaken;
+  }
+
+  requestAgain(termId: number, termOffset: number, length: number): boolean {
+    return this.#state.offerGap(termId, termOffset, length);
+  }
+
+  #record(bytesLost: number): void {
+    const nowMs = this.#clock.epochMs();
+    if (this.#entry !== undefined) {
+      this.#entry.recordObservation(bytesLost, nowMs);
+    } else if (this.#report !== undefined) {
+      this.#entry = this.#report.createEntry(bytesLost, nowMs, this.#stream);
+      if (this.#entry === undefined) {
+        this.#report = undefined;
+      }
+    }
+  }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the conductor's records of send and receive channel endpoints have in common. Conductor only. */
+
+import { ChannelEndpointStatus } from '@aeron/codecs/internal';
+import { AeronError, type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { SocketBufferLengths } from '../shared/agent-commands.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+
+export abstract class EndpointRecord {
+  readonly endpointId: number;
+  readonly channel: UdpChannel;
+  readonly status: EndpointStatus;
+  readonly bufferLengths: SocketBufferLengths;
+  /** Whether no stream uses it. */
+  abstract readonly isUnused: boolean;
+
+  constructor(channel: UdpChannel, status: AtomicCounter, dependencies: BaseDependencies) {
+    this.endpointId = dependencies.nextId();
+    this.channel = channel;
+    this.status = new EndpointStatus(status, channel.uri);
+    this.bufferLengths = bufferLengthsOf(channel, dependencies);
+  }
+
+  /**
+   * Whether the channel has the tag of this endpoint.
+   *
+   * @throws AeronError INVALID_ARGUMENT if it does, but contradicts the channel of the endpoint.
+   */
+  abstract matchesTag(channel: UdpChannel): boolean;
+  /** Frees the counters. */
+  abstract close(): void;
+}
+
+/** The lengths that an endpoint of this channel has: those in the URI, else the settings. */
+export function bufferLengthsOf(channel: UdpChannel, { config }: BaseDependencies): SocketBufferLengths {
+  return {
+    socketSendBufferLength: channel.socketSendBufferLength || config.socketSendBufferLength,
+    socketReceiveBufferLength: channel.socketReceiveBufferLength || config.socketReceiveBufferLength,
+  };
+}
+
+// The state of a channel endpoint. Clients see it in a counter. Conductor only.
+//
+//     OPENING ──bound──▶ ACTIVE ──unused──▶ CLOSING ──sockets closed──▶ CLOSED
+//        └──failed──▶ ERRORED ────────────────────────────────────────────▲
+
+export type EndpointState = 'OPENING' | 'ACTIVE' | 'ERRORED' | 'CLOSING' | 'CLOSED';
+
+const ALLOWED: Transitions<EndpointState> = {
+  OPENING: ['ACTIVE', 'ERRORED', 'CLOSED'],
+  ACTIVE: ['CLOSING', 'CLOSED'],
+  ERRORED: ['CLOSED'],
+  CLOSING: ['CLOSED'],
+  CLOSED: [],
+};
+
+/** @source aeron-client/ChannelEndpointStatus */
+class EndpointStatus {
+  readonly counterId: number;
+  readonly #counter: AtomicCounter;
+  readonly #state: StateMachine<EndpointState>;
+  readonly #channel: string;
+  #problem = '';
+
+  /** @param channel URI, for error messages. */
+  constructor(counter: AtomicCounter, channel: string) {
+    this.counterId = counter.id;
+    this.#counter = counter;
+    this.#channel = channel;
+    this.#state = new StateMachine<EndpointState>(`channel-endpoint-${counter.id}`, ALLOWED, 'OPENING');
+  }
+
+  get state(): EndpointState {
+    return this.#state.current;
+  }
+
+  /**
+   * @returns whether the sockets are open.
+   * @throws AeronError CHANNEL_ENDPOINT if they can't be opened.
+   */
+  poll(): boolean {
+    if (this.state === 'ERRORED' || this.state === 'CLOSED') {
+      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.#channel}`);
+    }
+    return this.state === 'ACTIVE';
+  }
+
+  /** @param boundAddress undefined if the destinations have the sockets. */
+  onOpened(boundAddress: string | undefined): void {
+    this.#state.transition('ACTIVE');
+    if (boundAddress !== undefined) {
+      this.#counter.appendToLabel(boundAddress);
+    }
+    this.#counter.set(ChannelEndpointStatus.ACTIVE);
+  }
+
+  onFailed(problem: string): void {
+    this.#problem = problem;
+    this.#state.transition('ERRORED');
+    this.#counter.set(ChannelEndpointStatus.ERRORED);
+  }
+
+  /** The remote address has changed. The endpoint stays open if it is unreachable, because the address can change again. */
+  onMoved(isConnected: boolean): void {
+    if (this.state === 'ACTIVE') {
+      this.#counter.set(isConnected ? ChannelEndpointStatus.ACTIVE : ChannelEndpointStatus.ERRORED);
+    }
+  }
+
+  onClosing(): void {
+    this.#state.transition('CLOSING');
+    this.#counter.set(ChannelEndpointStatus.CLOSING);
+  }
+
+  /** Frees the counter. Idempotent. */
+  close(): void {
+    if (this.state !== 'CLOSED') {
+      this.#state.transition('CLOSED');
+      this.#counter.close();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The conductor's records of channel endpoints of one direction. Streams of the same channel share an endpoint: it is opened for the first
+ * one and closed after the last one. Conductor only.
+ */
+
+import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';
+import { ControlProtocolError, refuseChannel } from '../channels/control-protocol-error.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { checkSameSecurity } from '../rules/channel-security.ts';
+import { closeEach } from './all-or-nothing.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+import type { EndpointRecord } from './endpoint-record.ts';
+
+/** @source aeron-driver/DriverConductor (sendChannelEndpointByChannelMap, receiveChannelEndpointByChannelMap) */
+export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
+  protected readonly dependencies: BaseDependencies;
+  readonly #name: string;
+  /** By id. A leader has one for each client, so neither lookup may visit them all. */
+  readonly #endpoints = new Map<number, Endpoint>();
+  readonly #byForm = new Map<string, Endpoint[]>();
+
+  /** @param name of an endpoint in error messages. */
+  constructor(dependencies: BaseDependencies, name: string) {
+    this.dependencies = dependencies;
+    this.#name = name;
+  }
+
+  /** Asks the other agent to close the sockets. */
+  protected abstract closeSockets(endpoint: Endpoint): void;
+
+  /** Where others can begin to talk to the socket of a channel; undefined if it does not listen. */
+  protected abstract listeningAddress(channel: UdpChannel): string | undefined;
+
+  byId(endpointId: number): Endpoint | undefined {
+    return this.#endpoints.get(endpointId);
+  }
+
+  /**
+   * Finds the endpoint of the channel: the one with the same tag, else the one with the same canonical form.
+   *
+   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if it is closing.
+   * @throws AeronError as `matchesTag`.
+   */
+  find(channel: UdpChannel): Endpoint | undefined {
+    const found = (channel.tag === undefined ? undefined : this.byTag(channel)) ?? this.#byCanonicalForm(channel);
+    if (found !== undefined) {
+      this.refuseIfClosing(found);
+      checkSameSecurity(channel, found.channel, this.dependencies.config);
+    }
+    return found;
+  }
+
+  /** @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE if the endpoint is closing. */
+  refuseIfClosing(endpoint: Endpoint): void {
+    if (endpoint.status.state === 'CLOSING') {
+      throw new ControlProtocolError(
+        ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE,
+        `${this.#name} found in CLOSING state, please retry: channel=${endpoint.channel.uri}`,
+      );
+    }
+  }
+
+  /** The sockets could not be opened. @returns whether the endpoint belongs to this registry. */
+  onOpenFailed(endpointId: number, problem: string): boolean {
+    const endpoint = this.#remove(endpointId);
+    endpoint?.status.onFailed(problem);
+    return endpoint !== undefined;
+  }
+
+  /** The other agent has closed the sockets. */
+  onClosed(endpointId: number): void {
+    const endpoint = this.#remove(endpointId);
+    if (endpoint !== undefined) {
+      closeEach([endpoint], this.dependencies.onError);
+    }
+  }
+
+  /** Closes the endpoint if no stream uses it. */
+  closeIfUnused(endpoint: Endpoint): void {
+    if (!endpoint.isUnused) {
+      return;
+    }
+    if (endpoint.status.state === 'ACTIVE') {
+      endpoint.status.onClosing();
+      this.closeSockets(endpoint);
+    } else if (endpoint.status.state === 'ERRORED') {
+      closeEach([endpoint], this.dependencies.onError);
+    }
+  }
+
+  closeAll(): void {
+    for (const endpoint of [...this.#endpoints.values()]) {
+      this.onClosed(endpoint.endpointId);
+    }
+  }
+
+  /** Logs in the format of the reference. */
+  protected log(event: `${'SEND' | 'RECEIVE'}_CHANNEL_${'CREATION' | 'CLOSE'}`, channel: UdpChannel): void {
+    const { events } = this.dependencies;
+    if (events.isOn[event]) {
+      const { localData, remoteData, multicastTtl } = channel;
+      const local = formatAddressAndPort(localData.address, localData.port);
+      const remote = formatAddressAndPort(remoteData.address, remoteData.port);
+      events.log(event, { value: `localData: ${local}, remoteData: ${remote}, ttl: ${multicastTtl}` });
+    }
+  }
+
+  /** @throws AeronError INVALID_URI if the socket would listen without keys, and the settings forbid that. */
+  protected checkExposure(channel: UdpChannel, security = channel.security): void {
+    const address = this.listeningAddress(channel);
+    const refusal = address && this.dependencies.exposure.refusal(address, security);
+    if (refusal !== undefined) {
+      refuseChannel(channel.uri, refusal);
+    }
+  }
+
+  protected warnOfExposure(channel: UdpChannel, security = channel.security): void {
+    const address = this.listeningAddress(channel);
+    if (address !== undefined) {
+      this.dependencies.exposure.onListening(address, security, `channel=${channel.uri}`);
+    }
+  }
+
+  /** Whether a channel gets a further endpoint although one with the same addresses exists. */
+  protected needsOwnSocket(_channel: UdpChannel, _existing: UdpChannel): boolean {
+    return false;
+  }
+
+  protected add(endpoint: Endpoint): void {
+    const { canonicalForm } = endpoint.channel;
+    this.#endpoints.set(endpoint.endpointId, endpoint);
+    this.#byForm.set(canonicalForm, [...(this.#byForm.get(canonicalForm) ?? []), endpoint]);
+  }
+
+  protected byTag(channel: UdpChannel): Endpoint | undefined {
+    return [...this.#endpoints.values()].find(
+      (endpoint) => endpoint.status.state !== 'ERRORED' && endpoint.matchesTag(channel),
+    );
+  }
+
+  /** Endpoints with different tags are different, even if their addresses are the same. */
+  #byCanonicalForm(wanted: UdpChannel): Endpoint | undefined {
+    const { canonicalForm, tag } = wanted;
+    return this.#byForm
+      .get(canonicalForm)
+      ?.find(
+        ({ channel, status }) =>
+          status.state !== 'ERRORED' &&
+          !this.needsOwnSocket(wanted, channel) &&
+          (channel.tag === undefined || tag === undefined || channel.tag === tag),
+      );
+  }
+
+  #remove(endpointId: number): Endpoint | undefined {
+    const endpoint = this.#endpoints.get(endpointId);
+    if (endpoint !== undefined) {
+      const { canonicalForm } = endpoint.channel;
+      const others = this.#byForm.get(canonicalForm)?.filter((each) => each !== endpoint) ?? [];
+      this.#endpoints.delete(endpointId);
+      if (others.length === 0) {
+        this.#byForm.delete(canonicalForm);
+      } else {
+        this.#byForm.set(canonicalForm, others);
+      }
+    }
+    return endpoint;
+  }
+}

@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Flow control of an image, in every duty cycle of the conductor: finds out up to where the image is complete, what is missing, and how far
+ * the subscribers are, and decides on the next status message. Zeroes terms before they are reused, but not the term behind the subscribers.
+ *
+ *     cleaned ┐   one term     slowest      fastest       complete         highest
+ *     ────────┴──────────────────┼────────────┼─────────────┼─ gap ┄┄┄┄┄┄────┼────▶ position
+ *                          status message                rcv-pos           rcv-hwm
+ *
+ * @hot
+ */
+
+import { FRAME_ALIGNMENT, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
+import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-image-state.ts';
+import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
+import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
+import type { LogUse } from './log-memory.ts';
+import type { LogGrant } from './peer-budgets.ts';
+import { SubscribedFlow } from './subscribed-flow.ts';
+
+/** Less progress frees no page. */
+const REPORTED_STEP_LENGTH = 4096;
+/** A sender that is silent for so long does not repair a gap soon. It must not keep the driver busy with short timers. */
+const SILENCE_NS = 20_000_000;
+/** The gaps of a silent sender are looked at after a time that doubles, up to this one. */
+const MAX_SCAN_INTERVAL_NS = 200_000_000;
+/** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
+const HELD_PER_RECEIVED = 4;
+/** The lead of the grant if the sender does not wait for this receiver, as in a multicast group. */
+const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
+
+export interface ImageFlowFields {
+  readonly terms: readonly AtomicBuffer[];
+  readonly termLength: number;
+  readonly initialTermId: number;
+  readonly joinPosition: number;
+  /** Writer: receiver. */
+  readonly hwmPosition: AtomicCounter;
+  /** Writer: conductor. */
+  readonly rebuildPosition: AtomicCounter;
+  readonly state: SharedImageState;
+  readonly congestionControl: CongestionControl;
+  readonly lossDetector: ImageLossDetector;
+  readonly grant?: LogGrant | undefined;
+}
+
+/** @source aeron-driver/PublicationImage (trackRebuild) */
+export class ImageFlow extends SubscribedFlow implements LogUse {
+  private readonly terms: readonly AtomicBuffer[];
+  private readonly termLength: number;
+  private readonly hwmPosition: AtomicCounter;
+  private readonly rebuildCounter: AtomicCounter;
+  private readonly state: SharedImageState;
+  private readonly congestionControl: CongestionControl;
+  private readonly lossDetector: ImageLossDetector;
+  /** Reused in each update. */
+  private readonly rebuild: {
+    rebuildPosition: number;
+    hwmPosition: number;
+    isCutShort: boolean;
+    initialTermId: number;
+  };
+  /** Reused in each update. */
+  private readonly progress: { -readonly [Name in keyof RebuildProgress]: RebuildProgress[Name] };
+  /** The last seen value of `rcv-hwm`. */
+  private readonly highest = new Int64Cell();
+  /** The value of `rcv-pos` during an update. */
+  private readonly complete = new Int64Cell();
+  private readonly smPosition = new Int64Cell();
+  private smWindowLength: number;
+  private readonly cleaner: TermCleaner;
+  private fastestPosition = 0;
+  /** Whether the next update reports any progress of the subscribers, so that both ends can give back what they have read. */
+  private isReportWanted = false;
+  private rttChangeNumber: number;
+  private readonly grant: LogGrant | undefined;
+  /** The end of the grant, as the receiver knows it. */
+  private readonly granted = new Int64Cell();
+  /** How far the grant should be ahead of the highest position. */
+  private leadLength: number;
+  /** What congestion control wanted for the last status message. The grant may have allowed less. */
+  private wantedWindowLength: number;
+  /** The time of the last packet by the receiver's clock, and when a search for gaps first saw it. */
+  private readonly lastPacket = new Int64Cell();
+  private readonly heard = new Int64Cell();
+  private readonly nextScan = new Int64Cell();
+  private isSilent = false;
+  private hasHighestMoved = false;
+  /** Whether the last update has found no gap, or has moved the complete position. */
+  private hasProgressed = true;
+
+  constructor(fields: ImageFlowFields) {
+    super();
+    const { joinPosition, initialTermId } = fields;
+    this.terms = fields.terms;
+    this.termLength = fields.termLength;
+    this.hwmPosition = fields.hwmPosition;
+    this.rebuildCounter = fields.rebuildPosition;
+    this.state = fields.state;
+    this.congestionControl = fields.congestionControl;
+    this.lossDetector = fields.lossDetector;
+    this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isCutShort: false, initialTermId };
+    this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
+    this.highest.value = joinPosition;
+    this.smPosition.value = joinPosition;
+    this.grant = fields.grant;
+    this.leadLength = fields.congestionControl.maxWindowLength;
+    this.wantedWindowLength = fields.congestionControl.initialWindowLength;
+    this.granted.value = Number.POSITIVE_INFINITY;
+    this.slowest = joinPosition;
+    this.grant?.begin(joinPosition);
+    this.extendGrant(this.wantedWindowLength);
+    this.smWindowLength = Math.min(this.wantedWindowLength, this.granted.value - joinPosition);
+    this.cleaner = new TermCleaner('image', this.terms, joinPosition);
+    this.fastestPosition = joinPosition;
+    this.rttChangeNumber = fields.state.rttChangeNumber;
+    fields.hwmPosition.set(joinPosition);
+    fields.rebuildPosition.set(joinPosition);
+  }
+
+  /** The current receiver window. */
+  override get windowLength(): number {
+    return this.smWindowLength;
+  }
+
+  /** The furthest position that any subscriber ever had. */
+  override get consumerPosition(): number {
+    return this.fastestPosition;
+  }
+
+  override get endPosition(): number {
+    return this.rebuildPosition;
+  }
+
+  /** The image is complete up to here. */
+  get rebuildPosition(): number {
+    return this.rebuildCounter.getPlain();
+  }
+
+  /** Whether there are no gaps in what was received. */
+  get isComplete(): boolean {
+    return this.rebuildCounter.getPlain() === this.hwmPosition.get();
+  }
+
+  /** @returns 1 if the receiver must send a status message, else 0. */
+  update(now: CycleTime): number {
+    this.hasHighestMoved = this.hwmPosition.getInto(this.highest);
+    this.hasMoved = this.hasHighestMoved;
+    this.rebuildCounter.getInto(this.complete);
+    this.trackSubscribers();
+    const { slowest } = this;
+    this.trackRtt(now);
+    this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value; // a subscriber that is behind can move at any time without waking the conductor
+    this.advance(now);
+    const { congestionControl, progress } = this;
+    progress.consumptionPosition = slowest;
+    progress.lastStatusMessagePosition = this.smPosition.value;
+    progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
+    const isForced = congestionControl.onTrackRebuild(progress, now.ns);
+    const wanted = congestionControl.windowLength;
+    if (this.highest.value + this.leadLength > this.granted.value) {
+      this.extendGrant(wanted);
+    }
+    const window = slowest + wanted <= this.granted.value ? wanted : Math.max(this.granted.value - slowest, 0) | 0;
+    const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
+    this.isReportWanted = false;
+    const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
+    const isDue = isForced || slowest > this.smPosition.value + step || hasWindowChanged;
+    if (!isDue) {
+      return 0;
+    }
+    this.hasMoved = true;
+    this.cleaner.clean(slowest - this.termLength - this.cleaner.position);
+    this.smPosition.value = slowest;
+    this.smWindowLength = window;
+    this.wantedWindowLength = wanted;
+    this.state.scheduleStatusMessage(this.smPosition, window);
+    return 1;
+  }
+
+  /** Also makes the next update report what the subscribers have read since the last status message. */
+  neededPosition(): number {
+    this.isReportWanted = true;
+    return this.slowestBelow(this.state.sentSmPosition);
+  }
+
+  writtenPosition(): number {
+    return this.hwmPosition.get();
+  }
+
+  reachPosition(): number {
+    return this.smPosition.value + this.termLength / 2;
+  }
+
+  onDiscarded(start: number, end: number): void {
+    this.cleaner.skip(start, end);
+  }
+
+  /** As of the last update. */
+  get hasGap(): boolean {
+    return this.complete.value < this.highest.value;
+  }
+
+  /** A gap has short timers. And subscribers signal too rarely for a window that congestion control has reduced. */
+  needsPolling(consumedStepLength: number): boolean {
+    const isWindowSmall = this.smWindowLength < 4 * consumedStepLength || !this.hasSubscribers;
+    if (this.isSilent) {
+      return isWindowSmall && this.slowest < this.complete.value;
+    }
+    return this.complete.value < this.highest.value || (isWindowSmall && this.slowest < this.highest.value);
+  }
+
+  /** Whether all subscribers have consumed what is complete. */
+  isDrained(): boolean {
+    return this.haveSubscribersReached(this.rebuildCounter.getPlain());
+  }
+
+  /** A new subscriber starts at the slowest one, but not before the last status message. */
+  override joinPosition(): number {
+    return Math.max(alignedDown(this.slowestBelow(this.rebuildCounter.getPlain())), this.smPosition.value);
+  }
+
+  /**
+   * If all subscribers rest, what is complete counts as consumed, so that the sender goes on without them.
+   *
+   * Sets `slowest` to the position of the slowest subscriber, at least that of the last status message.
+   */
+  private trackSubscribers(): void {
+    this.slowest = (this.hasSubscribers ? this.highest : this.complete).value;
+    this.fastest = this.fastestPosition;
+    this.scanSubscribers();
+    // Subscribers write any value. Only whole frames that were received are plausible.
+    this.fastestPosition = Math.min(this.fastest, this.highest.value);
+    this.slowest = Math.max(alignedDown(this.slowest), this.smPosition.value);
+  }
+
+  /** Searches for gaps, starting where the image was complete. */
+  private advance(now: CycleTime): void {
+    const { rebuild, termLength, complete } = this;
+    // Reading a hole takes a page, too.
+    const hwm = Math.min(this.highest.value, this.granted.value);
+    const fastest = alignedDown(this.fastestPosition);
+    const position = Math.max(complete.value, fastest);
+    if (position >= hwm) {
+      // Nothing is missing: the usual case of an idle stream.
+      this.isSilent = false;
+      this.hasProgressed = true;
+      this.lossDetector.onComplete(now);
+      complete.value = position;
+      this.rebuildCounter.proposeMaxFrom(complete);
+      return;
+    }
+    if (!this.isScanDue(now)) {
+      return;
+    }
+    this.hasMoved = true;
+    rebuild.rebuildPosition = position;
+    rebuild.hwmPosition = hwm;
+    rebuild.isCutShort = hwm < this.highest.value;
+    const term = this.terms[indexByPosition(position, termLength)] as AtomicBuffer;
+    const completeOffset = this.lossDetector.scan(term, rebuild, now);
+    complete.value = position - (position & (termLength - 1)) + completeOffset;
+    this.hasProgressed = complete.value > position;
+    this.rebuildCounter.proposeMaxFrom(complete);
+  }
+
+  private isScanDue(now: CycleTime): boolean {
+    const { heard, nextScan } = this;
+    if (this.state.readLastPacketTime(this.lastPacket) || this.hasProgressed || this.hasHighestMoved) {
+      heard.value = now.ns;
+    }
+    const silenceNs = now.ns - heard.value;
+    this.isSilent = silenceNs > SILENCE_NS;
+    if (this.isSilent && now.ns < nextScan.value) {
+      return false;
+    }
+    nextScan.value = now.ns + Math.min(silenceNs, MAX_SCAN_INTERVAL_NS);
+    return true;
+  }
+
+  /** @cold */
+  private extendGrant(windowLength: number): void {
+    const { grant, state } = this;
+    if (grant === undefined || grant.end === Number.POSITIVE_INFINITY) {
+      return;
+    }
+    const { receivedLength } = state;
+    const earned = receivedLength < MAX_COUNTED_LENGTH ? HELD_PER_RECEIVED * receivedLength : Number.POSITIVE_INFINITY;
+    const { maxWindowLength } = this.congestionControl;
+    const isAhead = this.highest.value > this.smPosition.value + maxWindowLength;
+    this.leadLength = isAhead
+      ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
+      : maxWindowLength;
+    grant.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
+    if (grant.end !== this.granted.value) {
+      this.granted.value = grant.end;
+      state.grantEnd = grant.end;
+    }
+  }
+
+  private trackRtt(now: CycleTime): void {
+    const { state, congestionControl } = this;
+    const change = state.rttChangeNumber;
+    if (change !== this.rttChangeNumber) {
+      this.rttChangeNumber = change;
+      congestionControl.onRttMeasurement(state.rttNs, now.ns);
+    }
+    if (congestionControl.shouldMeasureRtt(now.ns)) {
+      state.requestRtt();
+    }
+  }
+}
+
+function alignedDown(position: number): number {
+  return position - (position & (FRAME_ALIGNMENT - 1));
+}

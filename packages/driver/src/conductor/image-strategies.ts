@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Chooses how an image requests lost data and how its receiver window changes. Conductor only. */
+import { DRIVER_COUNTERS, SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
+import type { AtomicCounter } from '@aeron/core/internal';
+import { parseChannel } from '../channels/parse-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { NAK_DELAY_MIN_NS } from '../config/adjusted-settings.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { congestionControlName } from '../rules/network-subscription-rules.ts';
+import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
+import {
+  type CongestionControl,
+  type CongestionControlRequest,
+  CubicCongestionControl,
+  StaticWindowCongestionControl,
+} from '../strategies/congestion-control.ts';
+import {
+  type FeedbackDelayGenerator,
+  NO_DELAY,
+  OptimalMulticastDelayGenerator,
+  StaticDelayGenerator,
+} from '../strategies/feedback-delay.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+
+/** Whether there may be other receivers that lose the same data. @source aeron-driver/DriverConductor (isMulticastSemantics) */
+export function hasMulticastSemantics(
+  { isMulticast }: Pick<UdpChannel, 'isMulticast'>,
+  group: GroupConsideration,
+  setupFlags: number,
+): boolean {
+  return group === 'infer' ? isMulticast || (setupFlags & SETUP_GROUP_FLAG) !== 0 : group === 'true';
+}
+
+export interface LossTreatment {
+  readonly isReliable: boolean;
+  readonly isGroup: boolean;
+}
+
+/** @param random uniform in [0, 1). @source aeron-driver/DriverConductor (resolveDelayGenerator) */
+export function feedbackDelay(
+  { isReliable, isGroup }: LossTreatment,
+  { nakDelayNs }: Pick<UdpChannel, 'nakDelayNs'>,
+  config: DriverConfig,
+  random: () => number,
+): FeedbackDelayGenerator {
+  if (!isReliable) {
+    return NO_DELAY;
+  }
+  if (isGroup) {
+    return new OptimalMulticastDelayGenerator(config.nakMulticastMaxBackoffNs, config.nakMulticastGroupSize, random);
+  }
+  const delayNs = nakDelayNs ?? config.nakUnicastDelayNs;
+  return new StaticDelayGenerator(delayNs, Math.max(delayNs, NAK_DELAY_MIN_NS) * config.nakUnicastRetryDelayRatio);
+}
+
+/** Whether all gaps are requested at the same time. Not in groups, because every receiver would send as many NAKs. */
+export function requestsAllGaps({ isReliable, isGroup }: LossTreatment, config: DriverConfig): boolean {
+  return isReliable && !isGroup && config.nakUnicastAllGaps;
+}
+
+export type CongestionStream = Omit<CongestionControlRequest, 'maxWindowLength' | 'nowNs'>;
+
+type CubicCounterRow = typeof DRIVER_COUNTERS.CUBIC_RTT | typeof DRIVER_COUNTERS.CUBIC_WINDOW;
+
+interface CongestionDependencies extends Pick<BaseDependencies, 'config' | 'clock'> {
+  readonly resources: Pick<BaseDependencies['resources'], 'suppliers'>;
+}
+
+/**
+ * @param newCounter allocates a counter that is freed with the image.
+ * @throws AeronError INVALID_ARGUMENT if the strategy does not exist.
+ * @source aeron-driver/DefaultCongestionControlSupplier
+ */
+export function createCongestionControl(
+  stream: CongestionStream,
+  { config, clock, resources }: CongestionDependencies,
+  newCounter: (row: CubicCounterRow) => AtomicCounter,
+): CongestionControl {
+  const { termLength, mtuLength, channel } = stream;
+  const maxWindowLength = receiverWindowLength(termLength, channel.receiverWindowLength || config.initialWindowLength);
+  const nowNs = clock.nanoTime();
+  const supplier = resources.suppliers.congestionControl;
+  if (supplier !== undefined) {
+    return supplier({ ...stream, maxWindowLength, nowNs });
+  }
+  const name = congestionControlName(parseChannel(channel.uri, 'udp'), config.congestionControlSupplier);
+  if (name === 'static') {
+    return new StaticWindowCongestionControl(maxWindowLength);
+  }
+  const rtt = newCounter(DRIVER_COUNTERS.CUBIC_RTT);
+  const window = newCounter(DRIVER_COUNTERS.CUBIC_WINDOW);
+  const options = {
+    mtuLength,
+    maxWindowLength,
+    measureRtt: config.cubicMeasureRtt,
+    initialRttNs: config.cubicInitialRttNs,
+    tcpMode: config.cubicTcpMode,
+    onRtt: (rttNs: number) => rtt.set(rttNs),
+    onWindow: (windowLength: number) => window.set(windowLength),
+  };
+  return new CubicCongestionControl(options, nowNs);
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ipcFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
+import { TERM_LENGTH } from '../testing/ipc-log.ts';
+
+const TRIP = WINDOW / 8;
+
+describe('IpcFlow', () => {
+  it('does not allow publishing without subscribers', () => {
+    const { flow, publisherLimit } = ipcFlowFixture();
+    expect(flow.update()).toBe(0);
+    expect(publisherLimit.get()).toBe(0);
+  });
+
+  it('allows one window ahead of the first subscriber', () => {
+    const { flow, publisherLimit, subscribe } = ipcFlowFixture();
+    subscribe();
+    expect(flow.update()).toBe(1);
+    expect(publisherLimit.get()).toBe(WINDOW);
+    expect(flow.update()).toBe(0);
+  });
+
+  it('moves the limit with the slowest subscriber, in steps of an eighth of the window or more', () => {
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+    const slow = subscribe();
+    const fast = subscribe();
+    flow.update();
+    log.publishToPosition(WINDOW);
+    fast.set(WINDOW);
+    slow.set(TRIP - 32);
+    expect(flow.update()).toBe(0);
+    expect(publisherLimit.get()).toBe(WINDOW);
+    slow.set(TRIP);
+    expect(flow.update()).toBe(1);
+    expect(publisherLimit.get()).toBe(WINDOW + TRIP);
+  });
+
+  it('updates the position of the publisher', () => {
+    const { log, flow, publisherPosition } = ipcFlowFixture();
+    log.publishToPosition(4096);
+    flow.update();
+    expect(publisherPosition.get()).toBe(4096);
+  });
+
+  it('starts a new subscriber at the slowest of the others', () => {
+    const { log, flow, subscribe } = ipcFlowFixture();
+    const first = subscribe();
+    const second = subscribe();
+    flow.update();
+    log.publishToPosition(8192);
+    first.set(8192);
+    second.set(4096);
+    flow.update();
+    expect(flow.joinPosition()).toBe(4096);
+    flow.removeSubscriber(second);
+    expect(flow.joinPosition()).toBe(8192);
+  });
+
+  it('reduces the limit to the consumed position after the last subscriber, and zeroes the log up to there', () => {
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+    const only = subscribe();
+    flow.update();
+    log.publishToPosition(8192);
+    only.set(4096);
+    flow.update();
+    flow.removeSubscriber(only);
+    expect(flow.update()).toBe(1);
+    expect(publisherLimit.get()).toBe(4096);
+    expect(flow.joinPosition()).toBe(4096);
+    expect(log.isZero(0, 4096)).toBe(true);
+    expect(log.isZero(4096, 4096)).toBe(false);
+    expect(flow.update()).toBe(0);
+    subscribe();
+    expect(flow.update()).toBe(1);
+    expect(publisherLimit.get()).toBe(4096 + WINDOW);
+  });
+
+  it('zeroes exactly what all subscribers have consumed', () => {
+    const { log, flow, subscribe } = ipcFlowFixture();
+    const only = subscribe();
+    flow.update();
+    log.publishToPosition(WINDOW);
+    only.set(TRIP);
+    flow.update();
+    expect(log.isZero(0, TRIP)).toBe(true);
+    expect(log.frameLengthAt(TRIP)).toBe(1024);
+  });
+
+  it('zeroes every term before it is used again', () => {
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+    const only = subscribe();
+    flow.update();
+    let published = 0;
+    let consumed = 0;
+    while (published < 7 * TERM_LENGTH) {
+      while (published < publisherLimit.get()) {
+        const result = log.publish(1024 - 32, 0xab);
+        published = result > 0 ? result : published;
+      }
+      for (; consumed < published; consumed += 1024) {
+        expect(log.frameLengthAt(consumed)).toBe(1024);
+        only.set(consumed + 1024);
+        flow.update();
+      }
+    }
+    // The rest of the window was written before, two terms ago, and must be zeroed.
+    for (let position = published; position < publisherLimit.get(); position += 1024) {
+      expect(log.isZero(position, 1024)).toBe(true);
+    }
+  });
+
+  it('starts at a given position', () => {
+    const start = { initialTermId: -2, termId: 3, termOffset: 4096 };
+    const { flow, publisherPosition, publisherLimit, subscribe } = ipcFlowFixture(start);
+    const position = 5 * TERM_LENGTH + 4096;
+    expect([publisherPosition.get(), publisherLimit.get(), flow.consumerPosition]).toEqual([
+      position,
+      position,
+      position,
+    ]);
+    expect(subscribe().get()).toBe(position);
+    flow.update();
+    expect(publisherLimit.get()).toBe(position + WINDOW);
+  });
+
+  it.each([-1, 33, 4096 + 8, 2 ** 40, 2 ** 62, -(2 ** 40)])(
+    'survives a subscriber that writes the position %d',
+    (wrong) => {
+      const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+      const honest = subscribe();
+      const liar = subscribe();
+      flow.update();
+      log.publishToPosition(8192);
+      liar.set(wrong);
+      honest.set(4096);
+      for (let i = 0; i < 5; i++) {
+        flow.update();
+      }
+      expect(publisherLimit.get()).toBeLessThanOrEqual(4096 + WINDOW);
+      expect(flow.consumerPosition).toBeLessThanOrEqual(8192);
+      expect(log.isZero(4096, 4096)).toBe(false);
+    },
+  );
+
+  it('allows at most one window if the only subscriber writes a wrong position', () => {
+    const { log, flow, publisherLimit, subscribe } = ipcFlowFixture();
+    const liar = subscribe();
+    flow.update();
+    log.publishToPosition(8192);
+    liar.set(2 ** 40);
+    flow.update();
+    expect(publisherLimit.get()).toBe(8192 + WINDOW);
+    expect(flow.consumerPosition).toBe(8192);
+  });
+
+  it('detects when everything is consumed', () => {
+    const { log, flow, subscribe } = ipcFlowFixture();
+    const [a, b] = [subscribe(), subscribe()];
+    log.publishToPosition(4096);
+    a.set(4096);
+    expect(flow.haveSubscribersReached(4096)).toBe(false);
+    b.set(4096);
+    expect(flow.haveSubscribersReached(4096)).toBe(true);
+  });
+});

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Flow control of an IPC publication: the publisher may be one window ahead of its slowest subscriber. Runs in every duty cycle of the
+ * conductor.
+ *
+ *     cleaned ┐          slowest         fastest        limit = slowest + window
+ *     ────────┴──────────────┼──────────────┼────────────┼────▶ position
+ *
+ * @hot
+ */
+import { PublisherFlow, type PublisherFlowFields } from './publisher-flow.ts';
+
+/** @source aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
+export class IpcFlow extends PublisherFlow {
+  /** The limit only moves by at least this much, which saves cache misses in the publisher. */
+  private readonly tripGain: number;
+  private tripLimit = 0;
+  private consumedPosition = 0;
+
+  constructor(fields: PublisherFlowFields) {
+    super(fields);
+    this.tripGain = fields.windowLength >> 3;
+    this.consumedPosition = this.producers.value;
+  }
+
+  override get endPosition(): number {
+    return this.producers.value;
+  }
+
+  /** The furthest position that any subscriber ever had. */
+  override get consumerPosition(): number {
+    return this.consumedPosition;
+  }
+
+  /** As `consumerPosition`, while `update` is no longer called. */
+  sampleConsumerPosition(published: number): number {
+    this.slowest = published;
+    this.fastest = this.consumedPosition;
+    this.scanSubscribers();
+    this.consumedPosition = Math.min(this.fastest, published);
+    return this.consumedPosition;
+  }
+
+  /** @param hasConsumers if there are consumers but no subscribers, all of them rest, and the publisher goes on without them. */
+  override update(hasConsumers = false): number {
+    this.hasMoved = this.samplePublisher();
+    const published = this.producers.value;
+    if (this.hasSubscribers) {
+      this.slowest = published;
+      this.fastest = this.consumedPosition;
+      this.scanSubscribers();
+      // Subscribers may have moved on since the publisher was sampled. The next duty cycle sees that.
+      this.consumedPosition = Math.min(this.fastest, published);
+    } else if (hasConsumers) {
+      this.consumedPosition = this.skipMessages(this.consumedPosition);
+      this.slowest = this.consumedPosition;
+    } else {
+      return this.pullLimitBack();
+    }
+    const newLimit = this.slowest + this.windowLength;
+    if (newLimit < this.tripLimit) {
+      return 0;
+    }
+    this.cleanBehind(0);
+    this.setWindow(this.windowLength);
+    this.tripLimit = newLimit + this.tripGain;
+    return 1;
+  }
+
+  /** A new subscriber starts at the slowest one. */
+  override joinPosition(): number {
+    return this.slowestBelow(this.consumedPosition);
+  }
+
+  override neededPosition(): number {
+    return this.joinPosition();
+  }
+
+  /** Without subscribers the publisher must not write what nobody will read. */
+  private pullLimitBack(): number {
+    const position = this.consumedPosition;
+    if (this.limit.value <= position) {
+      return 0;
+    }
+    this.tripLimit = position;
+    this.slowest = position;
+    this.setWindow(0);
+    this.cleanBehind(0);
+    return 1;
+  }
+}

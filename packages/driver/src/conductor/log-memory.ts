@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets the memory of a log follow its backlog: gives the pages that nobody needs back to the file system. A fast stream keeps its pages,
+ * because a page fault costs ten times as much as writing the page. See ADR 177. Conductor only.
+ *
+ *     given back ┐     not needed     needed          written     reach
+ *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position
+ *
+ * The log is a ring. After a whole lap, the oldest pages are those that the writer takes next, so it must be held while they go.
+ */
+import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import type { LogGrant } from './peer-budgets.ts';
+
+/** Above this rate a stream is fast. At this rate, page faults take 1.5 % of a core. */
+const FAST_BYTES_PER_SECOND = 8 * 1024 * 1024;
+/** A stream with a short log is fast at this rate too, because it needs its pages again so soon. */
+const FAST_TERMS_PER_SECOND = 2;
+/** Above this rate a slow stream is also looked at between the timer ticks. */
+const BUSY_BYTES_PER_SECOND = 256 * 1024;
+const BUSY_INTERVAL_NS = 50_000_000;
+/** Ticks can come early. A rate needs this much time. */
+const MIN_RATE_INTERVAL_NS = 500_000_000;
+/** The most that one duty cycle gives back, which takes about a millisecond. */
+const STEP_LENGTH = 4 * 1024 * 1024;
+/** Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet. */
+const MARGIN_LENGTH = 512 * 1024;
+const MARGINS_PER_TERM = 4;
+/** Such messages could reach this far during one step. Before pages go that are nearer, the publishers are held for `HOLD_NS`. */
+const NEAR_LENGTH = 8 * 1024 * 1024;
+const HOLD_NS = 5_000_000;
+
+/** What the flow control of a stream knows of its log. */
+export interface LogUse {
+  /** Nobody can read below this position any more, now or later. */
+  neededPosition(): number;
+  /** The end of what was written or claimed. */
+  writtenPosition(): number;
+  /** Nothing is written at or behind this position until the conductor allows it. */
+  reachPosition(): number;
+  /** The range reads as zeros now, so it needs no cleaning. */
+  onDiscarded(start: number, end: number): void;
+}
+
+export interface LogMemoryFields {
+  readonly log: Pick<MappedLog, 'terms' | 'termLength' | 'length' | 'discard'>;
+  readonly use: LogUse;
+  readonly isSparse: boolean;
+  /** If the log is a peer's. */
+  readonly grant?: LogGrant | undefined;
+  /** Shows how many bytes the log holds. */
+  readonly counter: AtomicCounter;
+  /** Gives back pages that the writer can reach, by the positions that it would write. @returns false to be asked again later. */
+  readonly discardAhead: (start: number, end: number) => boolean;
+  /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
+  readonly hold?: (isHeld: boolean) => void;
+  /** Gets the error after which the log is left alone. */
+  readonly onError: ErrorHandler;
+}
+
+/** The pages of one log. */
+export class LogMemory {
+  isBusy = false;
+  readonly #fields: LogMemoryFields;
+  readonly #pageLength: number;
+  readonly #ringLength: number;
+  readonly #fastBytesPerSecond: number;
+  #canDiscard: boolean;
+  #holdEndNs: number | undefined;
+  #hasFailed = false;
+  /** The pages below this position were given back, or were left for the next lap. */
+  #heldStart: number;
+  /** The end of the pages that were left for the next lap. */
+  #marginEnd = 0;
+  #heldLength = 0;
+  #peakLength = 0;
+  #isFast = false;
+  #ratePosition: number;
+  #rateNs: number;
+
+  constructor(fields: LogMemoryFields, pageLength: number, nowNs: number) {
+    const { log, use, isSparse } = fields;
+    this.#fields = fields;
+    this.#pageLength = pageLength;
+    this.#ringLength = log.terms.length * log.termLength;
+    this.#fastBytesPerSecond = Math.min(FAST_BYTES_PER_SECOND, FAST_TERMS_PER_SECOND * log.termLength);
+    this.#canDiscard = isSparse && pageLength <= log.termLength;
+    this.#ratePosition = use.writtenPosition();
+    this.#rateNs = nowNs;
+    this.#heldStart = this.#pageDown(this.#ratePosition);
+    this.#show(this.#ratePosition);
+  }
+
+  /** Bytes that the log once held at the same time and has given back. It may need them again. */
+  get promisedLength(): number {
+    return this.#isGranted ? 0 : this.#peakLength - this.#heldLength;
+  }
+
+  /** Whether a step could give something back, if the stream is not fast. */
+  get hasSparePages(): boolean {
+    const { use } = this.#fields;
+    return this.#canDiscard && !this.#hasFailed && this.#pageDown(use.neededPosition()) > this.#heldStart;
+  }
+
+  /** Such a log asks before it takes pages again. */
+  get #isGranted(): boolean {
+    return Number.isFinite(this.#fields.grant?.end);
+  }
+
+  /** Whether the publishers wait for the next step. */
+  get isHolding(): boolean {
+    return this.#holdEndNs !== undefined;
+  }
+
+  /** Gives back the next pages, if the stream is slow or short of memory. @returns their length in bytes. */
+  step(nowNs: number): number {
+    if (this.#hasFailed) {
+      return 0;
+    }
+    const holdEndNs = this.#holdEndNs;
+    this.#holdEndNs = undefined;
+    try {
+      const needed = this.#fields.use.neededPosition();
+      const written = this.#fields.use.writtenPosition();
+      this.#measure(written, nowNs);
+      this.#show(written);
+      const isSlow = this.#canDiscard && (!this.#isFast || this.#fields.grant?.isShort === true);
+      const length = isSlow
+        ? this.#discard(Math.min(needed, written), written, nowNs, holdEndNs ?? nowNs + HOLD_NS)
+        : 0;
+      this.#show(written);
+      return length;
+    } catch (error) {
+      this.#hasFailed = true;
+      this.isBusy = false;
+      this.#fields.onError(toError(error));
+      return 0;
+    } finally {
+      if (this.isHolding !== (holdEndNs !== undefined)) {
+        this.#fields.hold?.(this.isHolding);
+      }
+    }
+  }
+
+  #measure(written: number, nowNs: number): void {
+    const length = written - this.#ratePosition;
+    const intervalNs = nowNs - this.#rateNs;
+    if (intervalNs < MIN_RATE_INTERVAL_NS) {
+      this.#isFast ||= length > this.#fastBytesPerSecond;
+      return;
+    }
+    const rate = (length * NS_PER_SECOND) / intervalNs;
+    this.#isFast = rate > this.#fastBytesPerSecond;
+    this.isBusy = this.#canDiscard && !this.#isFast && rate > BUSY_BYTES_PER_SECOND;
+    this.#ratePosition = written;
+    this.#rateNs = nowNs;
+  }
+
+  #discard(needed: number, written: number, nowNs: number, holdEndNs: number): number {
+    const { log, use, discardAhead, hold } = this.#fields;
+    const { termLength } = log;
+    const ringLength = this.#ringLength;
+    const marginEnd = this.#pageUp(written + Math.min(MARGIN_LENGTH, termLength / MARGINS_PER_TERM));
+    if (marginEnd - ringLength > this.#heldStart) {
+      this.#heldStart = marginEnd - ringLength;
+      this.#marginEnd = marginEnd;
+    }
+    const start = this.#heldStart;
+    const termEnd = start - (start % termLength) + termLength;
+    const end = Math.min(this.#pageDown(needed), termEnd, this.#pageUp(start + STEP_LENGTH));
+    if (end <= start) {
+      return 0;
+    }
+    if (start + ringLength < use.reachPosition()) {
+      if (hold !== undefined && nowNs < holdEndNs && start + ringLength - written < NEAR_LENGTH) {
+        this.#holdEndNs = holdEndNs;
+        return 0;
+      }
+      if (!discardAhead(start + ringLength, end + ringLength)) {
+        return 0;
+      }
+    } else if (log.discard(start, end)) {
+      use.onDiscarded(start, end);
+    } else {
+      // The cleaner goes on writing zeros, so the log fills up.
+      this.#canDiscard = false;
+      this.isBusy = false;
+      return 0;
+    }
+    this.#heldStart = end;
+    return end - start;
+  }
+
+  #show(written: number): void {
+    const { log, counter, isSparse, grant, hold } = this.#fields;
+    const ringLength = this.#ringLength;
+    // Padding and heartbeats take an image beyond its grant without touching a page. A publisher can pass it by one message.
+    const touched = hold === undefined ? Math.min(written, grant?.end ?? written) : written;
+    const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
+    const usedLength = usedEnd - this.#heldStart;
+    grant?.settle(this.#heldStart, usedEnd, this.#canDiscard);
+    const termsLength = isSparse ? Math.min(Math.max(usedLength, 0), ringLength) : ringLength;
+    this.#heldLength = termsLength + log.length - ringLength;
+    this.#peakLength = Math.max(this.#peakLength, this.#heldLength);
+    counter.set(this.#heldLength);
+  }
+
+  #pageDown(position: number): number {
+    return position - (position % this.#pageLength);
+  }
+
+  #pageUp(position: number): number {
+    return this.#pageDown(position + this.#pageLength - 1);
+  }
+}
+
+/** The logs of a driver. Each is looked at in every timer tick, and a duty cycle gives back only so much. */
+export class LogMemories {
+  readonly #pageLength: number;
+  readonly #all = new Set<LogMemory>();
+  /** Those that may have pages to give back. */
+  readonly #due = new Set<LogMemory>();
+  readonly #busy = new Set<LogMemory>();
+  readonly #onDue: () => void;
+  #busyDeadlineNs = 0;
+
+  /** @param onDue called when a log needs a step before the next tick. */
+  constructor(pageLength: number, onDue: () => void = () => undefined) {
+    this.#onDue = onDue;
+    this.#pageLength = pageLength;
+  }
+
+  /** Bytes that the logs have given back and may need again. New logs must leave them free. */
+  get promisedLength(): number {
+    let length = 0;
+    for (const memory of this.#all) {
+      length += memory.promisedLength;
+    }
+    return length;
+  }
+
+  get isWorking(): boolean {
+    return this.#due.size > 0;
+  }
+
+  add(fields: LogMemoryFields, nowNs: number): LogMemory {
+    const memory = new LogMemory(fields, this.#pageLength, nowNs);
+    this.#all.add(memory);
+    if (fields.grant !== undefined) {
+      fields.grant.onShort = () => {
+        if (memory.hasSparePages) {
+          this.#due.add(memory);
+          this.#onDue();
+        }
+      };
+    }
+    return memory;
+  }
+
+  remove(memory: LogMemory): void {
+    this.#all.delete(memory);
+    this.#due.delete(memory);
+    this.#busy.delete(memory);
+  }
+
+  onTick(): void {
+    this.#makeDue(this.#all);
+  }
+
+  /** When `doWork` has something to do before the next tick. */
+  get nextStepNs(): number {
+    return this.#busy.size > 0 ? this.#busyDeadlineNs : Number.POSITIVE_INFINITY;
+  }
+
+  /** @returns 1 if it has given pages back, else 0. */
+  doWork(now: CycleTime): number {
+    if (this.#busy.size > 0 && now.ns > this.#busyDeadlineNs) {
+      this.#busyDeadlineNs = now.ns + BUSY_INTERVAL_NS;
+      this.#makeDue(this.#busy);
+    }
+    return this.#due.size === 0 ? 0 : this.#stepDue(now.ns);
+  }
+
+  #makeDue(memories: Iterable<LogMemory>): void {
+    for (const memory of memories) {
+      this.#due.add(memory);
+    }
+  }
+
+  #stepDue(nowNs: number): number {
+    let total = 0;
+    const holding: LogMemory[] = [];
+    for (const memory of this.#due) {
+      const length = memory.step(nowNs);
+      this.#due.delete(memory);
+      if (length > 0) {
+        this.#due.add(memory); // behind the others
+      } else if (memory.isHolding) {
+        holding.push(memory);
+      }
+      this.#busy[memory.isBusy ? 'add' : 'delete'](memory);
+      total += length;
+      if (total >= STEP_LENGTH) {
+        break;
+      }
+    }
+    this.#makeDue(holding);
+    return Math.sign(total);
+  }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+import { ErrorCode } from '@aeron/codecs/internal';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import type { AeronClient } from './aeron-client.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+
+/** A subscription with `control-mode=manual`. */
+export interface MultiDestinationSubscription {
+  readonly streamId: number;
+  readonly client: AeronClient;
+  readonly endpoint: ReceiveEndpointRecord;
+}
+
+/**
+ * Finds the subscription to which a client adds a destination.
+ *
+ * @throws ControlProtocolError UNKNOWN_SUBSCRIPTION if it does not exist or has no destinations.
+ * @source aeron-driver/DriverConductor (findMdsSubscriptionLink)
+ */
+export function findMultiDestinationSubscription(
+  registrationId: number,
+  { subscriptionLinks }: ConductorDependencies,
+): MultiDestinationSubscription {
+  for (const { registrationId: id, streamId, client, endpoint } of subscriptionLinks.items) {
+    if (id === registrationId && endpoint?.hasDestinationControl) {
+      return { streamId, client, endpoint };
+    }
+  }
+  throw new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown MDS subscription: ${registrationId}`);
+}

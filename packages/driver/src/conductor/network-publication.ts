@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The conductor's half of a network publication. The sender's half is sender/sender-publication.ts. They share the log, counters and one slot
+ * of state (shared/shared-publication-state.ts). Conductor only.
+ *
+ * When it is DONE the sender is asked to release it. It is removed after the sender has done so.
+ */
+
+import { Receipts, unblockLog } from '@aeron/codecs/internal';
+import type { AtomicCounter } from '@aeron/core/internal';
+import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
+import { notifyAllUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
+import { Publication, type PublicationFields, publisherFlowFields } from './publication.ts';
+import { PublicationFlow } from './publication-flow.ts';
+import type { SendEndpointRecord } from './send-endpoint-record.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
+import type { SubscriptionLink } from './subscription-link.ts';
+
+export interface NetworkPublicationFields extends PublicationFields {
+  readonly endpoint: SendEndpointRecord;
+  readonly state: SharedPublicationState;
+  readonly stateIndex: number;
+  readonly counters: NetworkPublicationCounters;
+}
+
+/** In the order in which they are allocated. The first one exists only if flow control tracks receivers. */
+export interface NetworkPublicationCounters {
+  readonly flowControlReceivers: AtomicCounter | undefined;
+  readonly publisherPosition: AtomicCounter;
+  readonly publisherLimit: AtomicCounter;
+  readonly senderPosition: AtomicCounter;
+  readonly senderLimit: AtomicCounter;
+  readonly senderBackPressure: AtomicCounter;
+  readonly senderNaksReceived: AtomicCounter;
+  readonly logMemory: AtomicCounter;
+}
+
+/** @source aeron-driver/NetworkPublication */
+export class NetworkPublication extends Publication<PublicationFlow> {
+  readonly endpoint: SendEndpointRecord;
+  readonly #shared: SharedPublicationState;
+  #lingerDeadlineNs = 0;
+  #isSenderReleased = false;
+
+  constructor(fields: NetworkPublicationFields, dependencies: StreamDependencies) {
+    const { counters, state } = fields;
+    const flow = new PublicationFlow({
+      ...publisherFlowFields(fields),
+      senderPosition: counters.senderPosition,
+      state,
+      grant: fields.grant,
+    });
+    super(fields, flow, dependencies);
+    this.endpoint = fields.endpoint;
+    this.#shared = state;
+  }
+
+  override get channelStatusCounterId(): number {
+    return this.endpoint.status.counterId;
+  }
+
+  override get isAcceptingSubscriptions(): boolean {
+    if (this.isCorrupt) {
+      return false;
+    }
+    const hasSpiesToWaitFor = this.state === 'DRAINING' && this.flow.hasSubscribers;
+    return this.state === 'ACTIVE' || (hasSpiesToWaitFor && !this.#isSent(this.flow.samplePublisherPosition()));
+  }
+
+  override get hasReachedEndOfLife(): boolean {
+    return super.hasReachedEndOfLife && this.#isSenderReleased;
+  }
+
+  /** Without receivers the sender follows the spies, which signal only now and then. */
+  override get needsPolling(): boolean {
+    const { flow } = this;
+    return flow.hasSubscribers && this.params.spiesSimulateConnection && flow.consumerPosition < flow.endPosition;
+  }
+
+  override isWantedBy(link: SubscriptionLink): boolean {
+    return link.matchesPublication(this.endpoint, this.streamId, this.sessionId);
+  }
+
+  /** The sender no longer uses the log, the counters and the shared state. */
+  onSenderReleased(): void {
+    this.#isSenderReleased = true;
+  }
+
+  override close(): void {
+    super.close();
+    this.dependencies.stateSlots.free(this.stateIndex);
+  }
+
+  protected override get hasConsumers(): boolean {
+    return this.#shared.isReceived || (this.params.spiesSimulateConnection && this.flow.hasSubscribers);
+  }
+
+  protected override onDrainingTick(nowNs: number): void {
+    const published = this.flow.samplePublisherPosition();
+    if (this.#isSent(published)) {
+      this.#shared.isEndOfStream = true;
+    } else {
+      const { terms, metadata, termLength } = this.log;
+      if (unblockLog(terms, metadata, this.flow.consumerPosition, termLength)) {
+        this.onUnblocked();
+        return;
+      }
+      if (this.#shared.hasReceivers) {
+        return;
+      }
+    }
+    if (this.flow.haveSubscribersReached(published)) {
+      this.#startLinger(nowNs);
+    }
+  }
+
+  /** A publisher that waits for receipts needs the sender, however short the linger time is. */
+  protected override isLingerOver(nowNs: number): boolean {
+    if (!this.isRevoked && new Receipts(this.log.metadata).requestCount !== this.#shared.answeredRequestCount) {
+      return this.#lingerDeadlineNs + this.dependencies.config.imageLivenessTimeoutNs - nowNs < 0;
+    }
+    return this.#shared.hasUnicastEos || this.#lingerDeadlineNs - nowNs < 0;
+  }
+
+  protected override endStream(): number {
+    const position = super.endStream();
+    if (!this.isRevoked && this.#isSent(position)) {
+      this.#shared.isEndOfStream = true;
+    }
+    return position;
+  }
+
+  protected override end(nowNs: number): void {
+    if (this.isRevoked) {
+      this.#shared.isRevoked = true;
+    }
+    this.setConnected(false);
+    this.#shared.isEndOfStream = true;
+    this.#startLinger(nowNs);
+  }
+
+  protected override onDone(): void {
+    const { endpoint, registrationId, dependencies, sessionId, streamId } = this;
+    dependencies.sender.send({ kind: 'remove-publication', registrationId });
+    endpoint.decRef();
+    dependencies.sendEndpoints.closeIfUnused(endpoint);
+    dependencies.sessionIds.remove(sessionId, streamId, endpoint.channel.canonicalForm);
+  }
+
+  /** The spies are done. Receivers can still ask for retransmits. */
+  #startLinger(nowNs: number): void {
+    const { dependencies } = this;
+    notifyAllUnavailable(this, dependencies);
+    unlinkSubscriptions(this, dependencies);
+    this.subscribers.closeAll();
+    this.#lingerDeadlineNs = nowNs + this.params.lingerTimeoutNs;
+    this.linger();
+  }
+
+  #isSent(position: number): boolean {
+    return this.flow.consumerPosition >= position;
+  }
+}

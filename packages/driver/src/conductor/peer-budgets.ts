@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the driver spends on peers: images, and the publications that peers have asked for. A sparse log of theirs may be written only as far
+ * as its grant reaches, and memory is booked before a grant moves. So the network can't fill the file system. See ADR 193. Conductor only.
+ *
+ *     given back ┐         written        grant
+ *     ───────────┴────────────┼─────────────┼────▶ position
+ *                └───────── booked ─────────┘
+ */
+import {
+  computeLogLength,
+  isTrusted,
+  Ledger,
+  type LedgerBounds,
+  type LimitOf,
+  streamWeight,
+} from '@aeron/codecs/internal';
+import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
+import type { SubscriptionParams } from '../rules/subscription-params.ts';
+import type { DriverResources } from '../shared/driver-resources.ts';
+
+const TERM_COUNT = 3;
+const DEFAULT_MAX_MEMORY = 2 ** 30;
+const DEFAULT_FILE_SYSTEM_SHARE = 1 / 4;
+/** A stream has five to nine counters. */
+const COUNTERS_LENGTH_PER_STREAM = 16 * 128;
+/** The shares of a limit that running streams can grow into. The rest stays for new streams. */
+const GROWTH_SHARE_OF_IDENTITY = 1 / 2;
+const GROWTH_SHARE_OF_FREE_SPACE = 1 / 3;
+/** Booked pages may all be untouched. Even then, half of the free space stays for local publications. */
+const SHARE_OF_FREE_SPACE = 1 / 2;
+const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
+/** A grant moves further than it must by a quarter of what is booked, up to this length, so that it moves seldom. */
+const MAX_EXTRA_LENGTH = 1024 * 1024;
+/** A stream keeps a window of this length whatever others take, so it never stops. The longest frame fits twice. */
+export const MIN_WINDOW_LENGTH = 128 * 1024;
+const SLOW_LOOKUP_MS = 500;
+
+export interface LogWish {
+  readonly termLength: number;
+  readonly isSparse: boolean;
+  /** How far the writer may be ahead of the reader. */
+  readonly windowLength: number;
+}
+
+type Resources = Pick<DriverResources, 'config' | 'platform' | 'limitCounters'>;
+
+export class PeerBudgets {
+  /** What is booked for sparse logs. Other logs must leave it free. */
+  sparseLength = 0;
+  readonly pageLength: number;
+  readonly streams: Ledger;
+  readonly memory: Ledger;
+  readonly #terms: Ledger;
+  readonly #warnings: Ledger;
+  readonly #lookups: Ledger;
+  readonly #imagesBySubscription = new WeakMap<SubscriptionParams, Ledger>();
+  readonly #resources: Resources;
+  readonly #clock: CachedClock;
+  readonly #promisedLength: () => number;
+  #lastRefusal: AeronError | undefined;
+  #freeLength = 0;
+  #freeDeadlineNs = Number.NEGATIVE_INFINITY;
+
+  /** @param promisedLength returns the bytes that local logs have given back and may need again. */
+  constructor(resources: Resources, clock: CachedClock, promisedLength: () => number) {
+    const { config, platform, limitCounters } = resources;
+    const ledger = (name: LimitOf<'driver'>, bounds?: LedgerBounds): Ledger =>
+      new Ledger(name, limitCounters(name), bounds);
+    const share = Math.floor(platform.files.totalSpace(config.aeronDirectoryName) * DEFAULT_FILE_SYSTEM_SHARE);
+    const streamCount =
+      config.peerMaxStreams ?? Math.floor(config.counterValuesBufferLength / COUNTERS_LENGTH_PER_STREAM);
+    this.pageLength = Math.max(platform.host.pageSize, config.filePageSize);
+    this.streams = ledger('STREAMS', { each: streamCount, all: config.allPeersMaxStreams ?? 2 * streamCount });
+    this.memory = ledger('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, share) });
+    this.#terms = ledger('TERM_LENGTH', { each: config.peerMaxTermLength });
+    this.#warnings = ledger('DRIVER_WARNINGS');
+    this.#lookups = ledger('SLOW_LOOKUPS');
+    this.#resources = resources;
+    this.#clock = clock;
+    this.#promisedLength = promisedLength;
+  }
+
+  /**
+   * Books a stream before its log is created. The caller must close the grant.
+   *
+   * @throws AeronError LIMIT_REACHED.
+   */
+  admit(identity: string, wish: LogWish): LogGrant {
+    const { streams, memory } = this;
+    const logLength = computeLogLength(wish.termLength, this.#resources.config.filePageSize);
+    const grant = new LogGrant(this, identity, wish, logLength - TERM_COUNT * wish.termLength);
+    const { bookedLength } = grant;
+    this.#refuseIf(
+      this.#terms.refusal(identity, wish.termLength) ??
+        streams.refusal(identity, streams.heldBy(identity) + 1, streams.total + 1) ??
+        memory.refusal(identity, memory.heldBy(identity) + bookedLength) ??
+        (wish.isSparse ? this.#spaceRefusal(identity, bookedLength) : undefined),
+    );
+    streams.take(identity);
+    this.book(identity, bookedLength, wish.isSparse);
+    return grant;
+  }
+
+  /**
+   * Takes the place of an image, of those that a subscription has for each peer.
+   *
+   * @returns a function to call when the subscription no longer polls the image.
+   * @throws AeronError LIMIT_REACHED.
+   */
+  takePlace(identity: string, subscription: SubscriptionParams, termLength: number): () => void {
+    const places =
+      this.#imagesBySubscription.get(subscription) ??
+      new Ledger('INGRESS_IMAGES', this.#resources.limitCounters('INGRESS_IMAGES'), {
+        each: subscription.peerImages,
+        exemptsLoopback: true,
+      });
+    this.#imagesBySubscription.set(subscription, places);
+    const weight = streamWeight(termLength);
+    this.#refuseIf(places.tryTake(identity, weight));
+    return () => places.release(identity, weight);
+  }
+
+  /** @param canGiveBack a log that can't would stop for good, so only the free space limits it. */
+  mayGrow(identity: string, length: number, canGiveBack: boolean): boolean {
+    const isWithinShare = this.memory.heldBy(identity) + length <= this.memory.each * GROWTH_SHARE_OF_IDENTITY;
+    return canGiveBack
+      ? (isWithinShare || isTrusted(identity)) && this.#fits(length, GROWTH_SHARE_OF_FREE_SPACE)
+      : this.#fits(length, SHARE_OF_FREE_SPACE);
+  }
+
+  /** A negative length releases memory. */
+  book(identity: string, length: number, isSparse: boolean): void {
+    this.memory.take(identity, length);
+    this.sparseLength += isSparse ? length : 0;
+  }
+
+  /** Whether the driver may log one more error that this peer has caused, or answer it with an error frame. */
+  mayWarn(identity: string): boolean {
+    return this.#warnings.spend(identity, this.#nowMs);
+  }
+
+  /**
+   * The commands of all clients wait while a name is looked up.
+   *
+   * @returns a function to call when the lookup has ended.
+   * @throws AeronError LIMIT_REACHED.
+   */
+  beginLookup(identity: string): () => void {
+    const startMs = this.#nowMs;
+    this.#refuseIf(this.#lookups.periodRefusal(identity, startMs));
+    return () => {
+      if (this.#nowMs - startMs >= SLOW_LOOKUP_MS) {
+        this.#lookups.spend(identity, this.#nowMs);
+      }
+    };
+  }
+
+  get #nowMs(): number {
+    return this.#clock.nanoTime() / NS_PER_MS;
+  }
+
+  /** A peer repeats what was refused. A new error each time would cost more than all the rest, because of its stack. */
+  #refuseIf(refusal: string | undefined): void {
+    if (refusal !== undefined) {
+      if (this.#lastRefusal?.message !== refusal) {
+        this.#lastRefusal = new AeronError('LIMIT_REACHED', refusal);
+      }
+      throw this.#lastRefusal;
+    }
+  }
+
+  #spaceRefusal(identity: string, length: number): string | undefined {
+    if (this.#fits(length, isTrusted(identity) ? 1 : SHARE_OF_FREE_SPACE)) {
+      return undefined;
+    }
+    this.memory.count();
+    return `the shared memory for all peers together is used up: identity=${identity}: increase the file system of aeron.dir at the other end`;
+  }
+
+  #fits(length: number, share: number): boolean {
+    const { config, platform } = this.#resources;
+    if (!config.performStorageChecks) {
+      return true;
+    }
+    const nowNs = this.#clock.nanoTime();
+    if (nowNs >= this.#freeDeadlineNs) {
+      this.#freeDeadlineNs = nowNs + FREE_SPACE_LIFETIME_NS;
+      this.#freeLength = platform.files.usableSpace(config.aeronDirectoryName) - this.#promisedLength();
+    }
+    return this.sparseLength + length <= this.#freeLength * share;
+  }
+}
+
+/** The memory that is booked for one log of a peer. */
+export class LogGrant {
+  readonly identity: string;
+  /** The log may be written below this position. It never moves back. */
+  end = Number.POSITIVE_INFINITY;
+  /** Whether the stream has less room than it needs, so that it must give back pages even if it is fast. */
+  isShort = false;
+  /** What is booked of the terms, bytes. */
+  length: number;
+  /** Called while the stream is short. */
+  onShort: () => void = () => undefined;
+  readonly #budgets: PeerBudgets;
+  readonly #isSparse: boolean;
+  readonly #ringLength: number;
+  readonly #minLength: number;
+  /** The metadata, and the page at the end of the grant, which subscribers read. */
+  readonly #otherLength: number;
+  /** The pages below this position were given back. */
+  #start = 0;
+  #canGiveBack = true;
+  #isClosed = false;
+
+  constructor(budgets: PeerBudgets, identity: string, wish: LogWish, metadataLength: number) {
+    const { pageLength } = budgets;
+    this.identity = identity;
+    this.#budgets = budgets;
+    this.#isSparse = wish.isSparse;
+    this.#ringLength = TERM_COUNT * wish.termLength;
+    // A window begins and ends within a page.
+    const windowLength = this.#pageUp(Math.min(wish.windowLength, MIN_WINDOW_LENGTH)) + 2 * pageLength;
+    this.#minLength = wish.isSparse ? Math.min(windowLength, this.#ringLength) : this.#ringLength;
+    this.#otherLength = metadataLength + pageLength;
+    this.length = this.#minLength;
+  }
+
+  get bookedLength(): number {
+    return this.length + this.#otherLength;
+  }
+
+  /** From now on the log is written only as far as the grant reaches. */
+  begin(position: number): void {
+    if (this.#minLength < this.#ringLength) {
+      this.#start = position - (position % this.#budgets.pageLength);
+      this.end = this.#start + this.#minLength;
+    }
+  }
+
+  /**
+   * Moves the end as far as the limits allow.
+   *
+   * @param neededEnd the stream is slowed down unless the grant reaches this position.
+   * @param wantedEnd is worth having, if memory is left.
+   * @param maxLength the most by which the log may grow beyond its first window, bytes.
+   */
+  extend(neededEnd: number, wantedEnd: number, maxLength: number): void {
+    const extraLength = Math.min(this.length / 4, MAX_EXTRA_LENGTH);
+    const hasEarnedAll = !this.#canGiveBack || this.#minLength + maxLength >= this.#ringLength;
+    const earnedEnd = hasEarnedAll ? Number.POSITIVE_INFINITY : this.#start + this.#minLength + maxLength;
+    const bestEnd = Math.min(Math.max(neededEnd, wantedEnd) + extraLength, earnedEnd);
+    if (!this.#tryMove(bestEnd) && !this.#tryMove(Math.min(neededEnd, earnedEnd))) {
+      this.end = Math.max(this.end, this.#start + this.length);
+    }
+    const wasShort = this.isShort;
+    this.isShort = this.end < neededEnd;
+    if (this.isShort) {
+      this.onShort();
+      if (!wasShort) {
+        this.#budgets.memory.count();
+      }
+    }
+  }
+
+  /** Books what the log holds now. @param start the pages below it were given back. @param usedEnd may lie behind the grant. */
+  settle(start: number, usedEnd: number, canGiveBack: boolean): void {
+    if (this.end !== Number.POSITIVE_INFINITY) {
+      this.#start = start;
+      this.#canGiveBack = canGiveBack;
+      this.#book(this.#lengthTo(Math.max(this.end, usedEnd)));
+    }
+  }
+
+  close(): void {
+    if (!this.#isClosed) {
+      this.#isClosed = true;
+      this.#budgets.book(this.identity, -this.bookedLength, this.#isSparse);
+      this.#budgets.streams.release(this.identity);
+    }
+  }
+
+  #tryMove(position: number): boolean {
+    const end = this.#pageUp(position);
+    const length = this.#lengthTo(end);
+    if (length > this.length) {
+      if (!this.#budgets.mayGrow(this.identity, length - this.length, this.#canGiveBack)) {
+        return false;
+      }
+      this.#book(length);
+    }
+    this.end = Math.max(this.end, end);
+    return true;
+  }
+
+  #book(length: number): void {
+    this.#budgets.book(this.identity, length - this.length, this.#isSparse);
+    this.length = length;
+  }
+
+  #lengthTo(end: number): number {
+    return Math.max(this.#minLength, Math.min(end - this.#start, this.#ringLength));
+  }
+
+  #pageUp(position: number): number {
+    const { pageLength } = this.#budgets;
+    return Math.ceil(position / pageLength) * pageLength;
+  }
+}

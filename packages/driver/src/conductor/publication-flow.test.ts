@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { SeededRandom } from '@aeron/core/testing';
+import { FRAME, publicationFlowFixture, WINDOW } from '../testing/flow-fixtures.ts';
+import { type IpcLog, TERM_LENGTH } from '../testing/ipc-log.ts';
+
+/** Asked too often for `expect`. */
+function expectFrame(log: IpcLog, position: number, length: number): void {
+  const found = log.frameLengthAt(position);
+  if (found !== length) {
+    throw new Error(`unexpected frame: position=${position} length=${found} expected=${length}`);
+  }
+}
+
+describe('PublicationFlow', () => {
+  it('starts at the position of the log', () => {
+    const { flow, publisherPosition, publisherLimit, senderPosition } = publicationFlowFixture({
+      initialTermId: 5,
+      termId: 6,
+      termOffset: 96,
+    });
+    const start = TERM_LENGTH + 96;
+    senderPosition.set(start);
+    expect([publisherPosition.get(), publisherLimit.get(), flow.joinPosition()]).toEqual([start, start, start]);
+    expect(flow.update(true)).toBe(1);
+    expect(publisherLimit.get()).toBe(start + WINDOW);
+  });
+
+  it('does not zero the last term behind the slowest consumer', () => {
+    const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
+    let sent = 0;
+    while (sent < TERM_LENGTH + 4 * FRAME) {
+      flow.update(true);
+      log.publishToPosition(sent + FRAME);
+      sent += FRAME;
+      senderPosition.set(sent);
+    }
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(sent + WINDOW);
+    expect(log.isZero(0, 4 * FRAME)).toBe(true);
+    expect(log.frameLengthAt(4 * FRAME)).toBe(FRAME);
+  });
+
+  it('ignores a spy after its removal', () => {
+    const { log, flow, senderPosition, publisherLimit, state } = publicationFlowFixture();
+    const [slow, fast] = [log.newCounter(), log.newCounter()];
+    flow.addSubscriber(slow);
+    flow.addSubscriber(fast);
+    log.publishToPosition(8 * FRAME);
+    senderPosition.set(8 * FRAME);
+    fast.set(6 * FRAME);
+    slow.set(2 * FRAME);
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(2 * FRAME + WINDOW);
+    expect(state.maxSpyPosition).toBe(8 * FRAME);
+    expect(flow.haveSubscribersReached(2 * FRAME)).toBe(true);
+    expect(flow.haveSubscribersReached(3 * FRAME)).toBe(false);
+    flow.removeSubscriber(slow);
+    flow.removeSubscriber(slow); // ignored
+    expect(state.hasSpies).toBe(true);
+    flow.update(true);
+    expect(publisherLimit.get()).toBe(6 * FRAME + WINDOW);
+    flow.removeSubscriber(fast);
+    expect(state.hasSpies).toBe(false);
+  });
+
+  it('reduces the limit only if it is ahead of the sender', () => {
+    const { flow, senderPosition, publisherLimit } = publicationFlowFixture();
+    expect(flow.update(false)).toBe(0);
+    flow.update(true);
+    senderPosition.set(4 * FRAME);
+    expect(flow.update(false)).toBe(1);
+    expect(publisherLimit.get()).toBe(4 * FRAME);
+    expect(flow.update(false)).toBe(0);
+  });
+
+  it.each([1, 2, 3, 4])('never lets the publisher write to memory that is not zeroed (seed %d)', (seed) => {
+    const random = new SeededRandom(seed);
+    const { log, flow, senderPosition, publisherLimit } = publicationFlowFixture();
+    const spies = [log.newCounter(), log.newCounter()];
+    for (const spy of spies) {
+      flow.addSubscriber(spy);
+    }
+    let published = 0;
+    let sent = 0;
+    let isConnected = true;
+    for (let i = 0; i < 1500; i++) {
+      flow.update(isConnected);
+      const limit = publisherLimit.get();
+      for (let position = published; position < limit; position += FRAME) {
+        expectFrame(log, position, 0);
+      }
+      const target = Math.min(limit, published + random.nextInt(40) * FRAME);
+      if (target > published) {
+        log.publishToPosition(target);
+        published = target;
+      }
+      if (random.chance(0.7)) {
+        sent += random.nextInt((published - sent) / FRAME + 1) * FRAME;
+        senderPosition.set(sent);
+      }
+      for (const spy of spies) {
+        const behind = (published - spy.get()) / FRAME;
+        spy.set(spy.get() + (random.chance(0.8) ? random.nextInt(behind + 1) * FRAME : 0));
+      }
+      const kept = Math.max(0, sent - TERM_LENGTH);
+      expectFrame(log, kept, published > 0 ? FRAME : 0);
+      isConnected = random.chance(0.95);
+    }
+    expect(published).toBeGreaterThan(10 * TERM_LENGTH);
+  });
+});

@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The conductor's half of an image: its life cycle and its subscribers. The receiver's half is receiver/receiver-image.ts. They share
+ * the log, counters and one slot of state (shared/shared-image-state.ts). Conductor only.
+ *
+ *     INIT ──first packet──▶ ACTIVE ──end of stream, timeout or no subscribers──▶ DRAINING ──consumed──▶ LINGER ──timeout──▶ DONE
+ *       └──────────────────────────────────────────────────────────────────────▲
+ *
+ * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
+ */
+
+import { consumedStepLength, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
+import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import type { SubscriptionParams } from '../rules/subscription-params.ts';
+import type { ImageSetup } from '../shared/agent-commands.ts';
+import { NO_CHANGE, type SharedImageState } from '../shared/shared-image-state.ts';
+import { closeEach } from './all-or-nothing.ts';
+import type { ImageFlow } from './image-flow.ts';
+import type { LossTreatment } from './image-strategies.ts';
+import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
+import type { LogMemory } from './log-memory.ts';
+import type { LogGrant } from './peer-budgets.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
+import { StreamDuty, type TrackedStream } from './stream-job.ts';
+import { StreamSubscribers } from './stream-subscribers.ts';
+import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+
+interface ImageDependencies extends StreamDependencies {
+  readonly images: { readonly items: readonly PublicationImage[] };
+}
+
+export interface NewImageSpec extends LossTreatment {
+  readonly setup: ImageSetup;
+  readonly correlationId: number;
+  readonly endpoint: ReceiveEndpointRecord;
+  /** From the channel of the endpoint. */
+  readonly params: SubscriptionParams;
+  readonly isSparse: boolean;
+  readonly log: MappedLog;
+  /** Closed with the image. */
+  readonly grant: LogGrant;
+  /** Called when its subscriptions no longer poll it. */
+  readonly freePlace: () => void;
+  /** The matching subscriptions, at least one. */
+  readonly links: readonly SubscriptionLink[];
+}
+
+export type PublicationImageState = 'INIT' | 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
+
+const ALLOWED: Transitions<PublicationImageState> = {
+  INIT: ['ACTIVE', 'DRAINING'],
+  ACTIVE: ['DRAINING'],
+  DRAINING: ['LINGER'],
+  LINGER: ['DONE'],
+  DONE: [],
+};
+
+/** Number of status message intervals in which the end of the image is sent. Status messages can get lost. */
+const SM_EOS_MULTIPLE = 5;
+
+export interface PublicationImageFields extends NewImageSpec {
+  /** `host:port` of the sender. */
+  readonly sourceIdentity: string;
+  readonly state: SharedImageState;
+  readonly stateIndex: number;
+  readonly flow: ImageFlow;
+  /** One of `counters`. */
+  readonly logMemory: AtomicCounter;
+  /** Closed with the image. */
+  readonly counters: readonly AtomicCounter[];
+}
+
+/** @source aeron-driver/PublicationImage */
+export class PublicationImage implements TrackedStream, Subscribable {
+  readonly registrationId: number;
+  readonly endpoint: ReceiveEndpointRecord;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly sourceIdentity: string;
+  /** Whether the publisher requested a response. */
+  readonly isResponseRequested: boolean;
+  readonly log: MappedLog;
+  readonly stateIndex: number;
+  readonly #dependencies: ImageDependencies;
+  readonly #shared: SharedImageState;
+  readonly #flow: ImageFlow;
+  readonly #subscribers: StreamSubscribers;
+  readonly #counters: readonly AtomicCounter[];
+  readonly #state: StateMachine<PublicationImageState>;
+  readonly #duty: StreamDuty;
+  readonly #memory: LogMemory;
+  readonly #grant: LogGrant;
+  readonly #freePlace: () => void;
+  readonly #consumedStepLength: number;
+  #timeOfLastStateChangeNs: number;
+  #isRebuilding = true;
+  /** Change number of the shared state when the next two fields were read. */
+  #receiverChange = NO_CHANGE;
+  #isDeactivated = false;
+  #isEndOfStream = false;
+  #isReceiverReleased = false;
+
+  constructor(fields: PublicationImageFields, dependencies: ImageDependencies) {
+    this.registrationId = fields.correlationId;
+    this.endpoint = fields.endpoint;
+    this.streamId = fields.setup.streamId;
+    this.sessionId = fields.setup.sessionId;
+    this.sourceIdentity = fields.sourceIdentity;
+    this.isResponseRequested = (fields.setup.setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
+    this.log = fields.log;
+    this.stateIndex = fields.stateIndex;
+    this.#dependencies = dependencies;
+    this.#shared = fields.state;
+    this.#flow = fields.flow;
+    this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
+    this.#counters = fields.counters;
+    this.#duty = new StreamDuty(this, fields.stateIndex, fields.log.metadata, dependencies);
+    this.#consumedStepLength = consumedStepLength(fields.log.metadata);
+    this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
+    this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, grant } = fields;
+    this.#grant = grant;
+    this.#freePlace = fields.freePlace;
+    const discardAhead = (start: number, end: number): boolean => {
+      dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
+      return true;
+    };
+    const { logMemories, onError, clock } = dependencies;
+    this.#memory = logMemories.add({ log, use, isSparse, grant, counter, discardAhead, onError }, clock.nanoTime());
+  }
+
+  get state(): PublicationImageState {
+    return this.#state.current;
+  }
+
+  get hasMoved(): boolean {
+    return this.#isRebuilding && this.#flow.hasMoved;
+  }
+
+  get hasGap(): boolean {
+    return this.#isRebuilding && this.#flow.hasGap;
+  }
+
+  get joinPosition(): number {
+    this.#updateFlow(); // the receiver does not report each packet
+    return this.#flow.joinPosition();
+  }
+
+  get isAcceptingSubscriptions(): boolean {
+    if (this.#subscribers.isEmpty) {
+      return false;
+    }
+    const { state } = this;
+    return state === 'INIT' || state === 'ACTIVE' || (state === 'DRAINING' && !this.#flow.isDrained());
+  }
+
+  get hasReachedEndOfLife(): boolean {
+    return this.state === 'DONE' && this.#isReceiverReleased;
+  }
+
+  get needsPolling(): boolean {
+    return this.#isRebuilding && this.#flow.needsPolling(this.#consumedStepLength);
+  }
+
+  isWantedBy(link: SubscriptionLink): boolean {
+    return link.matchesImage(this.endpoint, this.streamId, this.sessionId);
+  }
+
+  addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
+    this.#subscribers.add(link, position);
+    this.#duty.wake();
+  }
+
+  removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
+    this.#subscribers.remove(link, position);
+    this.#duty.wake();
+    if (this.#subscribers.isEmpty) {
+      this.#isRebuilding = false;
+    }
+  }
+
+  /** The receiver no longer uses the log, the counters and the shared state. */
+  onReceiverReleased(): void {
+    this.#isReceiverReleased = true;
+    this.#duty.wake();
+  }
+
+  /** Updates flow control and follows the receiver. */
+  track(now: CycleTime): number {
+    const workCount = this.#updateFlow();
+    this.#followReceiver(now);
+    return workCount;
+  }
+
+  onTimeEvent(nowNs: number): void {
+    this.#updateFlow();
+    this.#duty.wake();
+    switch (this.state) {
+      case 'INIT':
+      case 'ACTIVE':
+        this.#subscribers.checkUntethered(nowNs);
+        break;
+      case 'DRAINING':
+        this.#onDrainingTick(nowNs);
+        break;
+      case 'LINGER':
+        this.#onLingerTick(nowNs);
+        break;
+      case 'DONE':
+        break;
+    }
+  }
+
+  close(): void {
+    this.#dependencies.logMemories.remove(this.#memory);
+    this.#grant.close();
+    this.#duty.close();
+    this.#subscribers.closeAll();
+    closeEach(this.#counters, this.#dependencies.onError);
+    this.#dependencies.stateSlots.free(this.stateIndex);
+    this.#dependencies.natives.free({ logKind: 'image', registrationId: this.registrationId }, this.log);
+  }
+
+  #updateFlow(): number {
+    return this.#isRebuilding ? this.#flow.update(this.#dependencies.schedule.now) : 0;
+  }
+
+  #followReceiver(now: CycleTime): void {
+    if (this.state === 'INIT' && this.#shared.lastPacketTimeNs > 0) {
+      this.#enter('ACTIVE', now.ns);
+    }
+    if (this.state !== 'INIT' && this.state !== 'ACTIVE') {
+      return;
+    }
+    this.#readReceiverState();
+    if (this.#isDeactivated || this.#isReceiverReleased || (this.#isEndOfStream && this.#flow.isComplete)) {
+      this.#drain(now.ns);
+    }
+  }
+
+  #readReceiverState(): void {
+    const shared = this.#shared;
+    const change = shared.receiverChange(this.#receiverChange);
+    if (change !== this.#receiverChange) {
+      this.#receiverChange = change;
+      this.#isDeactivated = shared.isRevoked || shared.isDeactivated;
+      this.#isEndOfStream = shared.isEndOfStream;
+    }
+  }
+
+  #drain(nowNs: number): void {
+    this.#isRebuilding = false;
+    this.#shared.isSendingEos = this.#shared.isRevoked || !this.#shared.isEndOfStream || this.#flow.isComplete;
+    this.#enter('DRAINING', nowNs);
+  }
+
+  #onDrainingTick(nowNs: number): void {
+    this.#subscribers.checkUntetheredDraining(nowNs);
+    const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
+    const isEndSent = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
+    if (this.#shared.isRevoked || (isEndSent && this.#flow.isDrained())) {
+      this.#shared.isClosing = true;
+      this.#enter('LINGER', nowNs);
+      this.#onLinger();
+    }
+  }
+
+  #onLingerTick(nowNs: number): void {
+    const { imageLivenessTimeoutNs } = this.#dependencies.config;
+    if (this.#subscribers.isEmpty || this.#timeOfLastStateChangeNs + imageLivenessTimeoutNs - nowNs < 0) {
+      this.#logCleanup();
+      unlinkSubscriptions(this, this.#dependencies);
+      this.#enter('DONE', nowNs);
+    }
+  }
+
+  #onLinger(): void {
+    const { endpoint, sessionId, streamId } = this;
+    const { receiver, receiveEndpoints } = this.#dependencies;
+    const links = linksOf(this, this.#dependencies);
+    for (const link of links) {
+      notifyUnavailable(this, link, this.#dependencies);
+    }
+    this.#freePlace();
+    const isRejoin = links.at(-1)?.isRejoin ?? true;
+    if (isRejoin && !this.#isReplaced()) {
+      receiver.send({ kind: 'remove-cool-down', endpointId: endpoint.endpointId, streamId, sessionId });
+    }
+    endpoint.removeImage();
+    receiveEndpoints.closeIfUnused(endpoint);
+  }
+
+  /** Whether the session has another image, which ends the cool-down when it lingers itself. */
+  #isReplaced(): boolean {
+    const { endpoint, sessionId, streamId } = this;
+    return this.#dependencies.images.items.some(
+      (other) =>
+        other !== this &&
+        other.endpoint === endpoint &&
+        other.streamId === streamId &&
+        other.sessionId === sessionId &&
+        other.state !== 'LINGER' &&
+        other.state !== 'DONE',
+    );
+  }
+
+  #logCleanup(): void {
+    const { events } = this.#dependencies;
+    if (events.isOn.REMOVE_IMAGE_CLEANUP) {
+      const { endpoint, sessionId, streamId, registrationId: correlationId } = this;
+      events.log('REMOVE_IMAGE_CLEANUP', { channel: endpoint.channel.uri, sessionId, streamId, correlationId });
+    }
+  }
+
+  #enter(state: PublicationImageState, nowNs: number): void {
+    this.#state.transition(state);
+    this.#timeOfLastStateChangeNs = nowNs;
+  }
+}

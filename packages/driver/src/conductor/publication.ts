@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What IPC and network publications have in common: the life cycle, the checks at timer ticks, and the publisher's limit. Conductor only.
+ *
+ *     ACTIVE ──last publisher closed──▶ DRAINING ──everything consumed──▶ LINGER ──▶ DONE
+ *        └──────────────── revoked, or corrupt log ─────────────────────────▲
+ */
+import {
+  activeTermCount,
+  isConnected,
+  isPublicationRevoked,
+  putEndOfStreamPosition,
+  putIsConnected,
+  putIsPublicationRevoked,
+  unblockAbandonedLog,
+  unblockLog,
+} from '@aeron/codecs/internal';
+import { type AtomicCounter, StateMachine, type Transitions, toError } from '@aeron/core/internal';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import type { PublicationParams } from '../rules/publication-params.ts';
+import type { StreamPosition } from '../rules/stream-position.ts';
+import { closeEach } from './all-or-nothing.ts';
+import { unlinkSubscriptions } from './link-subscriptions.ts';
+import type { LogMemory } from './log-memory.ts';
+import type { PublicationLogStream } from './log-parameters.ts';
+import type { LogGrant } from './peer-budgets.ts';
+import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
+import { StreamDuty, type TrackedStream } from './stream-job.ts';
+import { StreamSubscribers } from './stream-subscribers.ts';
+import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+
+export type PublicationState = 'ACTIVE' | 'DRAINING' | 'LINGER' | 'DONE';
+
+const ALLOWED: Transitions<PublicationState> = {
+  ACTIVE: ['DRAINING', 'LINGER'],
+  DRAINING: ['LINGER'],
+  LINGER: ['DONE'],
+  DONE: [],
+};
+
+export interface PublicationFields extends PublicationLogStream {
+  readonly channel: string;
+  readonly log: MappedLog;
+  /** Absent for IPC. */
+  readonly stateIndex?: number;
+  /** If a peer has asked for the publication. Closed with it. */
+  readonly grant?: LogGrant | undefined;
+  /** Closed with the publication. */
+  readonly counters: PublisherCounters;
+}
+
+export interface PublisherCounters {
+  readonly publisherPosition: AtomicCounter;
+  readonly publisherLimit: AtomicCounter;
+  readonly logMemory: AtomicCounter;
+}
+
+export function publisherFlowFields({ log, start, params, counters }: PublicationFields): PublisherFlowFields {
+  return { ...counters, log, initialTermId: start.initialTermId, windowLength: params.publicationWindowLength };
+}
+
+/** @source aeron-driver/IpcPublication, aeron-driver/NetworkPublication */
+export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> implements TrackedStream, Subscribable {
+  readonly registrationId: number;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly isExclusive: boolean;
+  readonly params: PublicationParams;
+  readonly start: StreamPosition;
+  readonly log: MappedLog;
+  readonly publisherLimitCounterId: number;
+  readonly sourceIdentity = 'aeron:ipc';
+  readonly stateIndex: number;
+  protected readonly dependencies: StreamDependencies;
+  protected readonly flow: Flow;
+  protected readonly subscribers: StreamSubscribers;
+  protected readonly blockedCheck: BlockedPublisherCheck;
+  /** The log contains nonsense, which clients can cause. The publication ends at the next tick. */
+  protected isCorrupt = false;
+  readonly #counters: readonly AtomicCounter[];
+  readonly #state: StateMachine<PublicationState>;
+  readonly #duty: StreamDuty;
+  readonly #memory: LogMemory;
+  readonly #grant: LogGrant | undefined;
+  #refCount = 0;
+  /** Publishers that do not signal their messages. */
+  #silentCount = 0;
+  #isConnected = false;
+
+  constructor(fields: PublicationFields, flow: Flow, dependencies: StreamDependencies) {
+    const { registrationId, params, log } = fields;
+    const { config, clock } = dependencies;
+    this.registrationId = registrationId;
+    this.channel = fields.channel;
+    this.streamId = fields.streamId;
+    this.sessionId = fields.sessionId;
+    this.isExclusive = fields.isExclusive;
+    this.params = params;
+    this.log = log;
+    this.publisherLimitCounterId = fields.counters.publisherLimit.id;
+    this.dependencies = dependencies;
+    this.flow = flow;
+    this.subscribers = new StreamSubscribers(this, flow, params.untethered, dependencies);
+    this.blockedCheck = new BlockedPublisherCheck(
+      log,
+      config.publicationUnblockTimeoutNs,
+      flow.consumerPosition,
+      clock.nanoTime(),
+    );
+    this.start = fields.start;
+    this.#grant = fields.grant;
+    this.stateIndex = fields.stateIndex ?? -1;
+    this.#duty = new StreamDuty(this, this.stateIndex, log.metadata, dependencies);
+    this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
+    this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
+    this.#memory = dependencies.logMemories.add(
+      {
+        log,
+        use: flow,
+        isSparse: params.isSparse,
+        grant: fields.grant,
+        counter: fields.counters.logMemory,
+        discardAhead: (start, end) => this.#discardAhead(start, end),
+        hold: (isHeld) => this.#hold(isHeld),
+        onError: (error) => {
+          if (!this.isCorrupt) {
+            this.#onCorrupt(error);
+          }
+        },
+      },
+      clock.nanoTime(),
+    );
+  }
+
+  abstract readonly channelStatusCounterId: number;
+  abstract readonly isAcceptingSubscriptions: boolean;
+  abstract readonly needsPolling: boolean;
+  abstract isWantedBy(link: SubscriptionLink): boolean;
+  /** Whether anybody gets what is published. */
+  protected abstract readonly hasConsumers: boolean;
+  protected abstract onDrainingTick(nowNs: number): void;
+  protected abstract isLingerOver(nowNs: number): boolean;
+  /** Ends the stream immediately: calls `linger`. */
+  protected abstract end(nowNs: number): void;
+  /** Releases what only this kind of publication holds. The log and the counters follow in `close`. */
+  protected abstract onDone(): void;
+
+  get state(): PublicationState {
+    return this.#state.current;
+  }
+
+  get isRevoked(): boolean {
+    return isPublicationRevoked(this.log.metadata);
+  }
+
+  get hasMoved(): boolean {
+    return this.flow.hasMoved;
+  }
+
+  get joinPosition(): number {
+    this.track(); // subscribers do not signal each message
+    return this.flow.joinPosition();
+  }
+
+  get hasReachedEndOfLife(): boolean {
+    return this.state === 'DONE';
+  }
+
+  /** A client publishes to it. */
+  incRef(isSignalling: boolean): void {
+    this.#countSilent(isSignalling ? 0 : 1);
+    this.#refCount++;
+  }
+
+  /** A client has closed its publication. The last one ends the stream. */
+  decRef(isSignalling: boolean): void {
+    this.#countSilent(isSignalling ? 0 : -1);
+    this.#refCount--;
+    if (this.#refCount > 0) {
+      return;
+    }
+    this.attempt(() => this.endStream());
+    if (this.state === 'ACTIVE' && !this.isRevoked) {
+      this.#state.transition('DRAINING');
+    }
+  }
+
+  /** Ends the stream at the next tick, for all clients, without waiting for subscribers. */
+  revoke(): void {
+    putIsPublicationRevoked(this.log.metadata, true);
+  }
+
+  addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
+    this.subscribers.add(link, position);
+    this.#duty.wake();
+    if (this.hasConsumers) {
+      this.setConnected(true);
+    }
+  }
+
+  removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
+    this.subscribers.remove(link, position);
+    this.#duty.wake();
+    if (!this.hasConsumers) {
+      this.setConnected(false);
+    }
+  }
+
+  /** Updates the publisher's position and limit. */
+  track(): number {
+    if (this.#state.current !== 'ACTIVE' || this.isCorrupt) {
+      return 0;
+    }
+    try {
+      const { hasConsumers } = this;
+      if (hasConsumers !== this.#isConnected) {
+        this.setConnected(hasConsumers);
+      }
+      const workCount = this.flow.update(hasConsumers);
+      if (workCount > 0) {
+        this.#duty.window.signal();
+      }
+      return workCount;
+    } catch (error) {
+      this.#onCorrupt(error);
+      return 0;
+    }
+  }
+
+  onTimeEvent(nowNs: number): void {
+    this.track();
+    this.#duty.wake();
+    switch (this.state) {
+      case 'ACTIVE':
+        this.attempt(() => this.onActiveTick(nowNs));
+        break;
+      case 'DRAINING':
+        this.attempt(() => {
+          this.subscribers.checkUntetheredDraining(nowNs);
+          this.onDrainingTick(nowNs);
+        });
+        break;
+      case 'LINGER':
+        if (this.#refCount <= 0 && this.isLingerOver(nowNs)) {
+          this.#finish();
+        }
+        break;
+      case 'DONE':
+        break;
+    }
+    if (this.isCorrupt && (this.state === 'ACTIVE' || this.state === 'DRAINING')) {
+      this.end(nowNs);
+    }
+  }
+
+  close(): void {
+    const { registrationId, log } = this;
+    this.dependencies.logMemories.remove(this.#memory);
+    this.#grant?.close();
+    this.#duty.close();
+    this.subscribers.closeAll();
+    closeEach(this.#counters, this.dependencies.onError);
+    this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
+  }
+
+  protected onActiveTick(nowNs: number): void {
+    if (this.isRevoked) {
+      this.#onRevoked(nowNs);
+      return;
+    }
+    this.subscribers.checkUntethered(nowNs);
+    this.setConnected(this.hasConsumers);
+    const published = this.flow.samplePublisherPosition();
+    // An exclusive publication has one publisher, which never leaves a claim behind that blocks others.
+    const mayUnblock = !this.isExclusive && !this.dependencies.isClientPaused(nowNs);
+    if (mayUnblock && this.blockedCheck.unblockIfStuck(published, this.flow.consumerPosition, nowNs)) {
+      this.onUnblocked();
+    }
+  }
+
+  protected onUnblocked(): void {
+    this.dependencies.increment('UNBLOCKED_PUBLICATIONS');
+    this.#duty.data.signal();
+  }
+
+  /** Nothing more will be published. */
+  protected endStream(): number {
+    const position = this.flow.closeLimit();
+    putEndOfStreamPosition(this.log.metadata, position);
+    this.#duty.data.signal();
+    return position;
+  }
+
+  protected linger(): void {
+    this.#state.transition('LINGER');
+  }
+
+  protected setConnected(value: boolean): void {
+    this.#isConnected = value;
+    if (isConnected(this.log.metadata) !== value) {
+      putIsConnected(this.log.metadata, value);
+      this.#duty.window.signal();
+      this.dependencies.clientProxy.wakeClients();
+    }
+  }
+
+  /** Runs something that reads the log. */
+  protected attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#onCorrupt(error);
+    }
+  }
+
+  #discardAhead(start: number, end: number): boolean {
+    const isDone = this.flow.discardAhead(this.log, start, end);
+    this.#duty.window.signal(); // a publisher may have found the window closed
+    return isDone;
+  }
+
+  #hold(isHeld: boolean): void {
+    this.flow.hold(isHeld);
+    this.#duty.window.signal();
+  }
+
+  #countSilent(change: number): void {
+    this.#silentCount += change;
+    this.#duty.data.isAnnounced = this.#silentCount === 0;
+  }
+
+  #onRevoked(nowNs: number): void {
+    const { channel, sessionId, streamId } = this;
+    const { events } = this.dependencies;
+    const revokedPos = this.endStream();
+    this.setConnected(false);
+    this.end(nowNs);
+    this.dependencies.increment('PUBLICATIONS_REVOKED');
+    if (events.isOn.PUBLICATION_REVOKE) {
+      events.log('PUBLICATION_REVOKE', { revokedPos, sessionId, streamId, channel });
+    }
+  }
+
+  #finish(): void {
+    this.#state.transition('DONE');
+    const { channel, sessionId, streamId, dependencies } = this;
+    if (dependencies.events.isOn.REMOVE_PUBLICATION_CLEANUP) {
+      dependencies.events.log('REMOVE_PUBLICATION_CLEANUP', { channel, sessionId, streamId });
+    }
+    unlinkSubscriptions(this, this.dependencies);
+    this.onDone();
+  }
+
+  #onCorrupt(error: unknown): void {
+    this.isCorrupt = true;
+    this.dependencies.onError(toError(error));
+  }
+}
+
+// A publisher that dies while it writes a message blocks its stream. This check finds such a message and turns it into padding. Conductor
+// only, at each timer tick.
+
+/** @source aeron-driver/IpcPublication (checkForBlockedPublisher) */
+class BlockedPublisherCheck {
+  readonly #log: MappedLog;
+  readonly #timeoutNs: number;
+  #lastPosition: number;
+  #timeOfLastMoveNs: number;
+
+  /** @param timeoutNs no living publisher takes as long to write a message (property aeron.publication.unblock.timeout). */
+  constructor(log: MappedLog, timeoutNs: number, consumerPosition: number, nowNs: number) {
+    this.#log = log;
+    this.#lastPosition = consumerPosition;
+    this.#timeoutNs = timeoutNs;
+    this.#timeOfLastMoveNs = nowNs;
+  }
+
+  /**
+   * @param consumerPosition of the fastest subscriber, which stops at an unfinished message.
+   * @returns whether a message was unblocked.
+   */
+  unblockIfStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
+    const { terms, metadata, termLength } = this.#log;
+    const isStuck = this.#isStuck(publisherPosition, consumerPosition, nowNs);
+    return isStuck && unblockLog(terms, metadata, consumerPosition, termLength);
+  }
+
+  /**
+   * As `unblockIfStuck`, but for a stream without publishers, which does not wait for the timeout. Exception: if only the tail has moved, a
+   * publisher that was closed while it published gets the timeout to finish.
+   */
+  unblockAbandoned(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
+    const { terms, metadata, termLength } = this.#log;
+    return this.#isStuck(publisherPosition, consumerPosition, nowNs)
+      ? unblockAbandonedLog(terms, metadata, consumerPosition, termLength)
+      : unblockLog(terms, metadata, consumerPosition, termLength);
+  }
+
+  #isStuck(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
+    if (consumerPosition !== this.#lastPosition || !this.#isPublisherAhead(publisherPosition, consumerPosition)) {
+      this.#timeOfLastMoveNs = nowNs;
+      this.#lastPosition = consumerPosition;
+      return false;
+    }
+    return this.#timeOfLastMoveNs + this.#timeoutNs - nowNs < 0;
+  }
+
+  #isPublisherAhead(publisherPosition: number, consumerPosition: number): boolean {
+    const { metadata, termLength } = this.#log;
+    // A publisher can die while it rotates the log to the next term. The position does not show that.
+    const expectedTermCount = Math.floor(consumerPosition / termLength) | 0;
+    return activeTermCount(metadata) !== expectedTermCount || publisherPosition > consumerPosition;
+  }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The publisher's side of flow control, for IPC and network publications: reads the publisher's position from the log, sets its limit, and
+ * zeroes consumed parts of the log before they are written again. Runs in every duty cycle of the conductor.
+ *
+ * @hot
+ */
+
+import { indexByPosition, ProducerPosition, scanTermBlock, TermCleaner } from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer, type AtomicCounter, Int64Cell } from '@aeron/core/internal';
+import type { MappedLog } from '../resources/mapped-log.ts';
+import type { LogUse } from './log-memory.ts';
+import { SubscribedFlow } from './subscribed-flow.ts';
+
+export interface PublisherFlowFields {
+  readonly log: Pick<MappedLog, 'terms' | 'metadata' | 'termLength'>;
+  readonly initialTermId: number;
+  /** How far the publisher may be ahead of the slowest consumer. */
+  readonly windowLength: number;
+  readonly publisherPosition: AtomicCounter;
+  readonly publisherLimit: AtomicCounter;
+}
+
+/** @source aeron-driver/NetworkPublication, aeron-driver/IpcPublication (updatePublisherPositionAndLimit) */
+export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
+  override readonly windowLength: number;
+  protected readonly termLength: number;
+  protected readonly producers: ProducerPosition;
+  protected readonly limit = new Int64Cell();
+  protected readonly cleaner: TermCleaner;
+  private readonly cell = new Int64Cell();
+  private readonly terms: readonly AtomicBuffer[];
+  private readonly publisherPosition: AtomicCounter;
+  private readonly publisherLimit: AtomicCounter;
+  private isHeld = false;
+
+  constructor({ log, initialTermId, windowLength, publisherPosition, publisherLimit }: PublisherFlowFields) {
+    super();
+    this.windowLength = windowLength;
+    this.termLength = log.termLength;
+    this.terms = log.terms;
+    this.producers = new ProducerPosition(log.metadata, log.termLength, initialTermId);
+    this.publisherPosition = publisherPosition;
+    this.publisherLimit = publisherLimit;
+    const start = this.producers.value;
+    this.limit.value = start;
+    this.cleaner = new TermCleaner('publication', log.terms, start);
+    publisherPosition.set(start);
+    publisherLimit.set(start);
+  }
+
+  /**
+   * @param hasConsumers without consumers the publisher gets no window.
+   * @returns 1 if the limit has moved, else 0.
+   */
+  abstract update(hasConsumers: boolean): number;
+
+  abstract neededPosition(): number;
+
+  writtenPosition(): number {
+    return this.samplePublisherPosition();
+  }
+
+  /** Any number of publishers can pass the limit at once, but none of them leaves its term. */
+  reachPosition(): number {
+    return (Math.floor(Math.max(this.limit.value, this.producers.value) / this.termLength) + 1) * this.termLength;
+  }
+
+  onDiscarded(start: number, end: number): void {
+    this.cleaner.skip(start, end);
+  }
+
+  /** @cold Back pressures the publishers whatever their window is, or ends that. */
+  hold(isHeld: boolean): void {
+    this.isHeld = isHeld;
+    this.publisherLimit.set(isHeld ? Math.min(this.limit.value, this.producers.value) : this.limit.value);
+    this.publisherLimit.getAndAdd(0); // a full barrier before the next sample
+  }
+
+  /**
+   * @cold Gives back pages in front of the publishers, which are back pressured meanwhile.
+   * @returns false if they have moved since the last sample. Then nothing was done.
+   * @throws AeronError LOG_BUFFER_CORRUPT if a message has got into the range all the same.
+   */
+  discardAhead(log: Pick<MappedLog, 'discard' | 'path'>, start: number, end: number): boolean {
+    const published = this.producers.value;
+    this.hold(true);
+    try {
+      if (this.samplePublisherPosition() !== published) {
+        return false;
+      }
+      if (log.discard(start, end) && this.samplePublisherPosition() > start) {
+        const facts = `path=${log.path} position=${this.producers.value} start=${start}`;
+        throw new AeronError(
+          'LOG_BUFFER_CORRUPT',
+          `a message was written while its pages were given back: ${facts}: add the publication again, or use sparse=false`,
+        );
+      }
+      return true;
+    } finally {
+      this.hold(false);
+    }
+  }
+
+  /** Returns the position of the publisher and updates its counter. */
+  samplePublisherPosition(): number {
+    this.samplePublisher();
+    return this.producers.value;
+  }
+
+  /** As `samplePublisherPosition`, which leaves the position in `producers`. @returns whether it has moved. */
+  protected samplePublisher(): boolean {
+    const hasMoved = this.producers.sample();
+    if (hasMoved) {
+      this.cell.value = this.producers.value;
+      this.publisherPosition.setFrom(this.cell);
+    }
+    return hasMoved;
+  }
+
+  /**
+   * Finds the end of the complete messages behind `position`, at most up to the end of the term. In place of subscribers that have all been
+   * left behind.
+   */
+  protected skipMessages(position: number): number {
+    const offset = position % this.termLength;
+    const term = this.terms[indexByPosition(position, this.termLength)] as AtomicBuffer;
+    return position - offset + scanTermBlock(term, offset, this.termLength);
+  }
+
+  /** Stops the publisher. @returns its position. */
+  closeLimit(): number {
+    this.limit.value = this.samplePublisherPosition();
+    this.publisherLimit.setFrom(this.limit);
+    return this.limit.value;
+  }
+
+  /** Sets the limit `length` bytes after the slowest consumer. */
+  protected setWindow(length: number): void {
+    this.limit.value = this.slowest + length;
+    if (!this.isHeld) {
+      this.publisherLimit.setFrom(this.limit);
+    }
+  }
+
+  /** Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit moves again. */
+  protected cleanBehind(length: number): void {
+    this.cleaner.clean(this.slowest - length - this.cleaner.position);
+  }
+}

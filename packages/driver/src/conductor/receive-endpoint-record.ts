@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The conductor's record of a receive channel endpoint: its subscriptions, images, destinations and counters. The receiver has the sockets:
+ * see ReceiveChannelEndpoint in receiver/receive-channel-endpoint.ts. Conductor only.
+ */
+import { AeronError, type AtomicCounter, assert, type SocketAddress } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { isTagMatch } from '../rules/channel-rules.ts';
+import { newChannelCounter, newLocalSocketAddress } from '../status/driver-counters.ts';
+import type { Keep } from './all-or-nothing.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+import { EndpointRecord } from './endpoint-record.ts';
+
+/** @source aeron-driver/ReceiveChannelEndpoint (reference counts, counters) */
+export class ReceiveEndpointRecord extends EndpointRecord {
+  /** Undefined if the destinations have the sockets. */
+  readonly localAddress: AtomicCounter | undefined;
+  readonly destinations: ReceiveDestination[] = [];
+  /** The current address of the `control` parameter. */
+  controlAddress: SocketAddress;
+  readonly #interests = new Map<string, number>();
+  #waitingResponseCount = 0;
+  #imageCount = 0;
+
+  /** Allocates the counters. */
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+    const { counters } = dependencies;
+    const status = keep(newChannelCounter(counters, 'RECEIVE_CHANNEL_STATUS', registrationId, channel.uri));
+    super(channel, status, dependencies);
+    this.controlAddress = channel.localControl;
+    this.localAddress = this.hasDestinationControl
+      ? undefined
+      : keep(newLocalSocketAddress(counters, 'RECEIVE_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
+  }
+
+  /** Whether clients can add destinations. */
+  get hasDestinationControl(): boolean {
+    return this.channel.controlMode === 'manual';
+  }
+
+  get isUnused(): boolean {
+    return this.#interests.size === 0 && this.#waitingResponseCount === 0 && this.#imageCount === 0;
+  }
+
+  matchesTag(channel: UdpChannel): boolean {
+    return isTagMatch(channel, this.channel, {
+      localData: this.controlAddress,
+      remoteData: this.channel.remoteData,
+    });
+  }
+
+  /** @param sessionId undefined for all sessions. @returns whether it is the first such subscription. */
+  addInterest(streamId: number, sessionId: number | undefined): boolean {
+    const key = interestKey(streamId, sessionId);
+    const count = (this.#interests.get(key) ?? 0) + 1;
+    this.#interests.set(key, count);
+    return count === 1;
+  }
+
+  /** @returns whether it was the last such subscription. */
+  removeInterest(streamId: number, sessionId: number | undefined): boolean {
+    const key = interestKey(streamId, sessionId);
+    const count = (this.#interests.get(key) ?? 0) - 1;
+    assert(count >= 0, `unknown interest: streamId=${streamId} sessionId=${sessionId} channel=${this.channel.uri}`);
+    if (count > 0) {
+      this.#interests.set(key, count);
+    } else {
+      this.#interests.delete(key);
+    }
+    return count === 0;
+  }
+
+  /** A response subscription keeps the endpoint open while it waits for its session. */
+  addWaitingResponse(): void {
+    this.#waitingResponseCount++;
+  }
+
+  removeWaitingResponse(): void {
+    this.#waitingResponseCount--;
+    assert(this.#waitingResponseCount >= 0, `no response subscription is waiting: channel=${this.channel.uri}`);
+  }
+
+  addImage(): void {
+    this.#imageCount++;
+  }
+
+  removeImage(): void {
+    this.#imageCount--;
+  }
+
+  close(): void {
+    this.status.close();
+    this.localAddress?.close();
+    for (const destination of this.destinations) {
+      destination.close();
+    }
+  }
+}
+
+function interestKey(streamId: number, sessionId: number | undefined): string {
+  return sessionId === undefined ? `${streamId}` : `${streamId}:${sessionId}`;
+}
+
+// The conductor's record of a destination of a multi-destination subscription. The receiver has the socket: see receiver/receive-transport.ts.
+// Conductor only.
+
+/** @source aeron-driver/ReceiveDestinationTransport */
+export class ReceiveDestination {
+  readonly destinationId: number;
+  readonly channel: UdpChannel;
+  readonly localAddress: AtomicCounter;
+  isClosed = false;
+  #isOpen = false;
+  #problem: string | undefined;
+
+  constructor(destinationId: number, channel: UdpChannel, localAddress: AtomicCounter) {
+    this.destinationId = destinationId;
+    this.channel = channel;
+    this.localAddress = localAddress;
+  }
+
+  /** @returns whether the socket is open. @throws AeronError CHANNEL_ENDPOINT if it can't be opened. */
+  poll(): boolean {
+    if (this.#problem !== undefined) {
+      throw new AeronError('CHANNEL_ENDPOINT', `channel error - ${this.#problem}: ${this.channel.uri}`);
+    }
+    return this.#isOpen;
+  }
+
+  onOpened(): void {
+    this.#isOpen = true;
+  }
+
+  onFailed(problem: string): void {
+    this.#problem = problem;
+  }
+
+  /** Frees the counter. A command that still waits for the socket fails. */
+  close(): void {
+    this.isClosed = true;
+    this.#problem ??= 'the destination was removed';
+    this.localAddress.close();
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells the receiver which streams of an endpoint have subscriptions. A response subscription counts from the time when it knows its session.
+ * Conductor only.
+ *
+ * @source aeron-driver/DriverConductor (addNetworkSubscriptionToReceiver, cleanupSubscriptionLink)
+ */
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+import type { SubscriptionLink } from './subscription-link.ts';
+
+export function addToReceiver(
+  link: SubscriptionLink,
+  endpoint: ReceiveEndpointRecord,
+  dependencies: ConductorDependencies,
+): void {
+  const { streamId, sessionId } = link;
+  if (isWaitingForResponse(link)) {
+    endpoint.addWaitingResponse();
+  } else if (endpoint.addInterest(streamId, sessionId)) {
+    dependencies.receiver.send({ kind: 'add-interest', endpointId: endpoint.endpointId, streamId, sessionId });
+  }
+}
+
+/** Gives a response subscription its first session, or that of a restarted responder. */
+export function bindResponseSession(
+  link: SubscriptionLink,
+  endpoint: ReceiveEndpointRecord,
+  sessionId: number,
+  dependencies: ConductorDependencies,
+): void {
+  removeFromReceiver(link, endpoint, dependencies);
+  link.bindSession(sessionId);
+  addToReceiver(link, endpoint, dependencies);
+}
+
+export function removeFromReceiver(
+  link: SubscriptionLink,
+  endpoint: ReceiveEndpointRecord,
+  { receiver }: ConductorDependencies,
+): void {
+  const { streamId, sessionId } = link;
+  if (isWaitingForResponse(link)) {
+    endpoint.removeWaitingResponse();
+  } else if (endpoint.removeInterest(streamId, sessionId)) {
+    receiver.send({ kind: 'remove-interest', endpointId: endpoint.endpointId, streamId, sessionId });
+  }
+}
+
+function isWaitingForResponse({ params, sessionId }: SubscriptionLink): boolean {
+  return params.isResponse && sessionId === undefined;
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The conductor's record of a send channel endpoint: its publications, counters and remote address. The sender has the sockets: see
+ * SendChannelEndpoint in sender/send-channel-endpoint.ts. Conductor only.
+ */
+
+import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';
+import { isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
+import { isTagMatch } from '../rules/channel-rules.ts';
+import { newChannelCounter, newLocalSocketAddress } from '../status/driver-counters.ts';
+import type { Keep } from './all-or-nothing.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+import { EndpointRecord } from './endpoint-record.ts';
+
+/** @source aeron-driver/SendChannelEndpoint (reference count, counters) */
+export class SendEndpointRecord extends EndpointRecord {
+  readonly localAddress: AtomicCounter;
+  /** The current address of the `endpoint` parameter. */
+  remoteAddress: SocketAddress;
+  /** Only for multi-destination channels. */
+  readonly destinationCount: AtomicCounter | undefined;
+  /** Undefined until the socket is open. */
+  boundPort: number | undefined;
+  #refCount = 0;
+
+  /** Allocates the counters. */
+  constructor(channel: UdpChannel, registrationId: number, dependencies: BaseDependencies, keep: Keep) {
+    const { counters } = dependencies;
+    const status = keep(newChannelCounter(counters, 'SEND_CHANNEL_STATUS', registrationId, channel.uri));
+    super(channel, status, dependencies);
+    this.remoteAddress = channel.remoteData;
+    this.localAddress = keep(newLocalSocketAddress(counters, 'SEND_LOCAL_SOCKET_ADDRESS', registrationId, status.id));
+    this.destinationCount = isMultiDestination(channel)
+      ? keep(newChannelCounter(counters, 'MDC_DESTINATIONS', registrationId, channel.uri))
+      : undefined;
+  }
+
+  get isUnused(): boolean {
+    return this.#refCount === 0;
+  }
+
+  incRef(): void {
+    this.#refCount++;
+  }
+
+  decRef(): void {
+    this.#refCount--;
+  }
+
+  /** Whether a spy with this channel means this endpoint. It may name the control port that the system has chosen. */
+  isNamedBy(spied: UdpChannel): boolean {
+    const { canonicalForm, hasExplicitControl, localControl, remoteData, security } = this.channel;
+    if (security === 'clients' && spied.security !== 'clients') {
+      return false; // a client may have named these addresses, to write into a spy or a recording of the members
+    }
+    const namesChosenPort =
+      hasExplicitControl &&
+      localControl.port === 0 &&
+      spied.localControl.port === this.boundPort &&
+      spied.localControl.address === localControl.address &&
+      spied.remoteData.port === remoteData.port &&
+      spied.remoteData.address === remoteData.address;
+    return namesChosenPort || spied.canonicalForm === canonicalForm;
+  }
+
+  matchesTag(channel: UdpChannel): boolean {
+    return isTagMatch(channel, this.channel, {
+      localData: this.channel.localData,
+      remoteData: this.remoteAddress,
+    });
+  }
+
+  close(): void {
+    this.status.close();
+    this.localAddress.close();
+    this.destinationCount?.close();
+  }
+}

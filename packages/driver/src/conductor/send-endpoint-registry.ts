@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only. */
+
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import { securityOf } from '../rules/channel-security.ts';
+import { type ConductorCommand, NO_COUNTER, type SenderCommand } from '../shared/agent-commands.ts';
+import { formatSocketAddress, showBoundAddress } from '../status/driver-counters.ts';
+import { allOrNothing } from './all-or-nothing.ts';
+import type { BaseDependencies } from './base-dependencies.ts';
+import { EndpointRegistry } from './endpoint-registry.ts';
+import { SendEndpointRecord } from './send-endpoint-record.ts';
+import type { Steps } from './steps.ts';
+
+type Opened = Extract<ConductorCommand, { readonly kind: 'endpoint-opened' }>;
+
+/** @source aeron-driver/DriverConductor (getOrCreateSendChannelEndpoint) */
+export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
+  #unansweredChanges = 0;
+
+  constructor(dependencies: BaseDependencies) {
+    super(dependencies, 'SendChannelEndpoint');
+  }
+
+  /** @throws AeronError INVALID_URI if the channel consists of a tag that no endpoint has. */
+  override find(channel: UdpChannel): SendEndpointRecord | undefined {
+    const { tag, hasExplicitControl, hasExplicitEndpoint, controlMode } = channel;
+    const hasOnlyTag = tag !== undefined && !hasExplicitControl && !hasExplicitEndpoint && controlMode !== 'manual';
+    if (hasOnlyTag && this.byTag(channel) === undefined) {
+      refuseChannel(channel.uri, 'URI must have explicit control, endpoint, or be manual control-mode when original');
+    }
+    return super.find(channel);
+  }
+
+  /**
+   * Asks the sender to open the sockets. Poll the status of the endpoint until they are open.
+   *
+   * @param registrationId of the first publication.
+   * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
+   */
+  open(channel: UdpChannel, registrationId: number): SendEndpointRecord {
+    const { sender } = this.dependencies;
+    this.checkExposure(channel);
+    const endpoint = allOrNothing((keep) => new SendEndpointRecord(channel, registrationId, this.dependencies, keep));
+    const { endpointId, bufferLengths } = endpoint;
+    const destinationsCounterId = endpoint.destinationCount?.id ?? NO_COUNTER;
+    this.log('SEND_CHANNEL_CREATION', channel);
+    this.add(endpoint);
+    sender.send({ kind: 'open-send-endpoint', endpointId, channel, destinationsCounterId, ...bufferLengths });
+    return endpoint;
+  }
+
+  onOpened({ endpointId, localAddress }: Opened): void {
+    const endpoint = this.byId(endpointId);
+    if (endpoint?.status.state === 'OPENING') {
+      const boundAddress = formatSocketAddress(localAddress);
+      showBoundAddress(this.dependencies.counters, endpoint.localAddress, boundAddress);
+      endpoint.boundPort = localAddress.port;
+      endpoint.status.onOpened(boundAddress);
+      this.warnOfExposure(endpoint.channel);
+    }
+  }
+
+  /** Waits until the sender has made the change. Otherwise a message that the client offers next could overtake it. */
+  *changeDestinations(command: SenderCommand): Steps {
+    this.#unansweredChanges++;
+    this.dependencies.sender.send(command);
+    while (this.#unansweredChanges > 0) {
+      yield;
+    }
+  }
+
+  onDestinationsChanged(): void {
+    this.#unansweredChanges--;
+  }
+
+  /** A client can name any address for its replies. That must not keep the members from publishing to it, or from answering another client there. */
+  protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
+    const { config } = this.dependencies;
+    return (
+      securityOf(channel, config) !== securityOf(existing, config) || channel.ownerKeyName !== existing.ownerKeyName
+    );
+  }
+
+  protected override listeningAddress({ hasExplicitControl, localControl }: UdpChannel): string | undefined {
+    return hasExplicitControl ? localControl.address : undefined;
+  }
+
+  protected override closeSockets({ endpointId, channel }: SendEndpointRecord): void {
+    this.log('SEND_CHANNEL_CLOSE', channel);
+    this.dependencies.sender.send({ kind: 'close-send-endpoint', endpointId });
+  }
+}

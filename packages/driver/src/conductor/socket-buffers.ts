@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks the lengths of socket buffers: an MTU must fit into the send buffer, a receiver window into the receive buffer. Pure. */
+
+import { AeronError } from '@aeron/core/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { SocketBufferLengths } from '../shared/agent-commands.ts';
+
+/** Defaults of the operating system, bytes; 0 if unknown, which disables the checks. */
+export interface DefaultSocketBuffers {
+  readonly defaultSend: number;
+  readonly defaultReceive: number;
+}
+
+export interface ChannelPair {
+  readonly channel: UdpChannel;
+  /** The channel of the existing endpoint, if there is one. */
+  readonly existing: UdpChannel | undefined;
+}
+
+/**
+ * @throws AeronError AERON if a datagram does not fit into the send buffer.
+ * @source aeron-driver/PublicationParams (validateMtuForSndbuf)
+ */
+export function checkMtuFitsSendBuffer(
+  mtuLength: number,
+  { socketSendBufferLength }: SocketBufferLengths,
+  { defaultSend }: DefaultSocketBuffers,
+  channels: ChannelPair,
+): void {
+  const limit = socketSendBufferLength || defaultSend;
+  if (limit > 0 && mtuLength > limit) {
+    const note = socketSendBufferLength === 0 ? ' (OS default)' : '';
+    throwConflict(
+      `MTU greater than SO_SNDBUF for channel: mtu=${mtuLength} so-sndbuf=${limit}${note}`,
+      'reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf) and the limit of the system (net.core.wmem_max)',
+      channels,
+    );
+  }
+}
+
+/**
+ * @throws AeronError AERON if a receiver window does not fit into the receive buffer.
+ * @source aeron-driver/SubscriptionParams (validateInitialWindowForRcvBuf)
+ */
+export function checkWindowFitsReceiveBuffer(
+  windowLength: number,
+  { socketReceiveBufferLength }: SocketBufferLengths,
+  { defaultReceive }: DefaultSocketBuffers,
+  channels: ChannelPair,
+): void {
+  const limit = socketReceiveBufferLength || defaultReceive;
+  if (limit > 0 && windowLength > limit) {
+    const note = socketReceiveBufferLength === 0 ? ' (OS default)' : '';
+    throwConflict(
+      `Initial window greater than SO_RCVBUF for channel: rcv-wnd=${windowLength} so-rcvbuf=${limit}${note}`,
+      'reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf) and the limit of the system (net.core.rmem_max)',
+      channels,
+    );
+  }
+}
+
+/**
+ * A channel that shares an existing endpoint must not require other buffer lengths.
+ *
+ * @throws AeronError INVALID_URI.
+ */
+export function checkSameSocketBuffers(channel: UdpChannel, existing: UdpChannel, lengths: SocketBufferLengths): void {
+  const asked: readonly [name: string, asked: number, existing: number][] = [
+    ['so-rcvbuf', channel.socketReceiveBufferLength, lengths.socketReceiveBufferLength],
+    ['so-sndbuf', channel.socketSendBufferLength, lengths.socketSendBufferLength],
+  ];
+  const clash = asked.find(([, wants, has]) => wants !== 0 && wants !== has);
+  if (clash !== undefined) {
+    const [name, wants, has] = clash;
+    refuseChannel(
+      channel.uri,
+      `${name}=${wants} does not match existing value of ${has === 0 ? 'OS default' : has}: existingChannel=${existing.uri}`,
+    );
+  }
+}
+
+function throwConflict(problem: string, advice: string, { channel, existing }: ChannelPair): never {
+  const existingText = existing === undefined ? '' : ` existingChannel=${existing.uri}`;
+  throw new AeronError('AERON', `${problem}${existingText} channel=${channel.uri}: ${advice}`);
+}

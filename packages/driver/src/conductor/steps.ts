@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Work of the conductor that waits for other agents, written as a generator function. `yield` ends the duty cycle; the function continues
+ * in the next one. `finally` blocks release what it holds, also when it is abandoned.
+ *
+ *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
+ *       const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
+ *       …
+ *     }
+ */
+import type { NativeRequest } from '../resources/native-resource-proxy.ts';
+
+export type Steps<Result = void> = Generator<void, Result, void>;
+
+/** Waits for the native-resource agent. @throws ControlProtocolError if the request fails. */
+export function* resultOf<Result>(request: NativeRequest<Result>): Steps<Result> {
+  try {
+    for (;;) {
+      const result = request.poll();
+      if (result !== undefined) {
+        return result;
+      }
+      yield;
+    }
+  } finally {
+    request.cancel();
+  }
+}
+
+/** Waits until the sockets of an endpoint are open. @throws AeronError CHANNEL_ENDPOINT if they can't be opened. */
+export function* whenOpen(endpoint: { poll(): boolean }): Steps {
+  while (!endpoint.poll()) {
+    yield;
+  }
+}
+
+/** The fields of those client commands that take several duty cycles, copied out of the ring buffer. */
+
+export interface AddPublicationRequest extends AddSubscriptionRequest {
+  readonly isExclusive: boolean;
+}
+
+export interface AddSubscriptionRequest {
+  readonly clientId: number;
+  readonly correlationId: number;
+  readonly streamId: number;
+  readonly channel: string;
+}
+
+/** A destination of an existing publication or subscription. */
+export interface DestinationRequest {
+  readonly correlationId: number;
+  /** Of the publication or subscription. */
+  readonly registrationId: number;
+  readonly channel: string;
+}

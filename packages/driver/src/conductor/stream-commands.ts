@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Client commands on existing publications, subscriptions and images of any medium. */
+import {
+  ErrorCode,
+  NO_CHANNEL_STATUS_ID,
+  type RejectImageFlyweight,
+  type RemovePublicationFlyweight,
+  type RemoveSubscriptionFlyweight,
+} from '@aeron/codecs/internal';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
+import { parseChannel } from '../channels/parse-channel.ts';
+import { subscriptionParams } from '../rules/subscription-params.ts';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import { linkStreams, notifyUnavailable } from './link-subscriptions.ts';
+import { findMultiDestinationSubscription } from './multi-destination-subscription.ts';
+import { type AddSubscriptionRequest, type DestinationRequest, resultOf, type Steps } from './steps.ts';
+import { SubscriptionLink, type SubscriptionLinkFields } from './subscription-link.ts';
+
+const REASON_MAX_LENGTH = 1023;
+const NOTHING_TO_REMOVE =
+  'a client removes a publication with this registration id, which was refused or is already removed. ' +
+  'That is normal if it has given up waiting, as when a connect times out, and needs no action';
+
+/** @source aeron-driver/DriverConductor (onRemovePublication) */
+export function removePublication(
+  message: RemovePublicationFlyweight,
+  { clientProxy, publicationLinks }: ConductorDependencies,
+  length: number,
+): void {
+  const { correlationId, registrationId } = message;
+  const link = publicationLinks.take((candidate) => candidate.registrationId === registrationId);
+  if (link === undefined) {
+    throw new ControlProtocolError(
+      ErrorCode.UNKNOWN_PUBLICATION,
+      `unknown publication: ${registrationId}: ${NOTHING_TO_REMOVE}`,
+    );
+  }
+  if (message.hasFlags(length) && message.revokeFlag) {
+    link.publication.revoke();
+  }
+  link.close();
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+}
+
+/** Removes all its destinations, too. The client closes the images by itself. @source aeron-driver/DriverConductor (onRemoveSubscription) */
+export function removeSubscription(
+  { correlationId, registrationId }: RemoveSubscriptionFlyweight,
+  { clientProxy, subscriptionLinks }: ConductorDependencies,
+): void {
+  const next = () => subscriptionLinks.take((candidate) => candidate.registrationId === registrationId);
+  let link = next();
+  if (link === undefined) {
+    throw unknownSubscription(registrationId);
+  }
+  for (; link !== undefined; link = next()) {
+    link.close();
+  }
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+}
+
+/**
+ * Removes an IPC or spy destination of a subscription, which loses the images of that destination.
+ *
+ * @source aeron-driver/DriverConductor (onRemoveRcvIpcOrSpyDestination)
+ */
+export function removeLocalDestination(
+  { correlationId, registrationId, channel }: DestinationRequest,
+  dependencies: ConductorDependencies,
+): undefined {
+  const { clientProxy, subscriptionLinks } = dependencies;
+  const link = subscriptionLinks.take(
+    (candidate) => candidate.registrationId === registrationId && candidate.channel === channel,
+  );
+  if (link === undefined) {
+    throw unknownSubscription(registrationId);
+  }
+  const streams = link.linked;
+  link.close();
+  clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  for (const stream of streams) {
+    notifyUnavailable(stream, link, dependencies);
+  }
+}
+
+/** Ends the stream for this image. The position is ignored. @source aeron-driver/DriverConductor (onRejectImage) */
+export function rejectImage(
+  { correlationId, imageCorrelationId, reason }: RejectImageFlyweight,
+  dependencies: ConductorDependencies,
+): void {
+  if (reason.length > REASON_MAX_LENGTH) {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      `Invalidation reason must be ${REASON_MAX_LENGTH} bytes or less: length=${reason.length}`,
+    );
+  }
+  const ipcPublication = dependencies.ipcPublications.byId(imageCorrelationId);
+  if (ipcPublication !== undefined) {
+    ipcPublication.reject(reason, dependencies.clock.nanoTime());
+  } else if (dependencies.images.byId(imageCorrelationId) !== undefined) {
+    dependencies.receiver.send({ kind: 'reject-image', correlationId: imageCorrelationId, reason });
+  } else {
+    throw new ControlProtocolError(
+      ErrorCode.GENERIC_ERROR,
+      `Unable to resolve image for correlationId=${imageCorrelationId}`,
+    );
+  }
+  dependencies.increment('IMAGES_REJECTED');
+  dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+}
+
+function unknownSubscription(registrationId: number): ControlProtocolError {
+  return new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown subscription: ${registrationId}`);
+}
+
+// ADD_SUBSCRIPTION and ADD_RCV_DESTINATION for IPC channels and spies, which read publications of this driver. Conductor only.
+
+/** A new subscription, or a destination of an existing one. */
+type Request = AddSubscriptionRequest | DestinationRequest;
+
+/** @source aeron-driver/DriverConductor (onAddIpcSubscription, onAddRcvIpcDestination) */
+export function addIpcLink(request: Request, dependencies: ConductorDependencies): undefined {
+  linkStreams(addLink(request, { kind: 'ipc' }, dependencies), dependencies.ipcPublications.items, dependencies);
+}
+
+/** @source aeron-driver/DriverConductor (AddSpySubscriptionCommand, AddRcvSpyDestinationCommand) */
+export function* addSpyLink(request: Request, dependencies: ConductorDependencies): Steps {
+  const spiedChannel = yield* resultOf(dependencies.natives.resolveChannel(request.channel, false));
+  linkStreams(
+    addLink(request, { kind: 'spy', spiedChannel }, dependencies),
+    dependencies.networkPublications.items,
+    dependencies,
+  );
+}
+
+/** Also answers the command, because the client must know the subscription before its images. */
+function addLink(
+  request: Request,
+  medium: Pick<SubscriptionLinkFields, 'kind' | 'spiedChannel'>,
+  dependencies: ConductorDependencies,
+): SubscriptionLink {
+  const { correlationId, channel } = request;
+  const { clients, clientProxy, config, events, subscriptionLinks } = dependencies;
+  const params = subscriptionParams(parseChannel(channel, medium.kind === 'ipc' ? 'ipc' : 'udp'), config);
+  const isDestination = 'registrationId' in request;
+  const registrationId = isDestination ? request.registrationId : correlationId;
+  const { streamId, client } = isDestination
+    ? findMultiDestinationSubscription(registrationId, dependencies)
+    : { streamId: request.streamId, client: clients.getOrAdd(request.clientId) };
+  const link = new SubscriptionLink({ ...medium, registrationId, streamId, channel, client, params }, events);
+  subscriptionLinks.add(link);
+  if (isDestination) {
+    clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
+  } else {
+    clientProxy.send('ON_SUBSCRIPTION_READY', { correlationId, channelStatusCounterId: NO_CHANNEL_STATUS_ID });
+  }
+  return link;
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The subscribers of one stream with the counters of their positions, and the untethered ones among them, which the stream may leave behind.
+ * Conductor only.
+ */
+import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
+import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
+import { closeEach } from './all-or-nothing.ts';
+import { notifyAvailable, notifyUnavailable } from './link-subscriptions.ts';
+import type { StreamDependencies } from './stream-dependencies.ts';
+import type { SubscribedFlow } from './subscribed-flow.ts';
+import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
+
+/** @source aeron-driver/Subscribable */
+export class StreamSubscribers {
+  readonly #stream: Subscribable;
+  readonly #flow: SubscribedFlow;
+  readonly #dependencies: StreamDependencies;
+  readonly #timeouts: UntetheredTimeouts;
+  readonly #untethered: UntetheredSubscriptions<SubscriptionLink, AtomicCounter>;
+  /** Includes resting subscribers, which flow control ignores. */
+  readonly #positions = new Set<AtomicCounter>();
+
+  /** @param timeouts apply to untethered subscriptions whose URI does not set them. */
+  constructor(
+    stream: Subscribable,
+    flow: SubscribedFlow,
+    timeouts: UntetheredTimeouts,
+    dependencies: StreamDependencies,
+  ) {
+    this.#stream = stream;
+    this.#flow = flow;
+    this.#dependencies = dependencies;
+    this.#timeouts = timeouts;
+    this.#untethered = new UntetheredSubscriptions({
+      notifyUnavailable: (link) => notifyUnavailable(stream, link, dependencies),
+      stopFlowControl: (position) => flow.removeSubscriber(position),
+      release: (link, position) => this.#release(link, position),
+      rejoin: (link, position) => this.#rejoin(link, position),
+      onStateChange: ({ registrationId: subscriptionId }, oldState, newState) => {
+        const { events } = dependencies;
+        const { streamId, sessionId } = stream;
+        if (events.isOn.UNTETHERED_SUBSCRIPTION_STATE_CHANGE) {
+          const values = { oldState, newState, subscriptionId, streamId, sessionId };
+          events.log('UNTETHERED_SUBSCRIPTION_STATE_CHANGE', values);
+        }
+      },
+    });
+  }
+
+  /** Whether there are no subscribers, not even resting ones. */
+  get isEmpty(): boolean {
+    return this.#positions.size === 0;
+  }
+
+  add(link: SubscriptionLink, position: AtomicCounter): void {
+    this.#positions.add(position);
+    this.#flow.addSubscriber(position);
+    const timeouts = combinedTimeouts(link.params.ownUntethered, this.#timeouts);
+    this.#untethered.add(link, position, timeouts, this.#dependencies.clock.nanoTime());
+    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
+  }
+
+  /** Frees the counter of the position. */
+  remove(link: SubscriptionLink, position: AtomicCounter): void {
+    this.#untethered.remove(link);
+    this.#close(position);
+  }
+
+  /**
+   * Untethered subscribers that stay in the last quarter of the window are left behind. The window ends at the fastest subscriber. If all
+   * of them are untethered, it ends where the stream does, so that they can't block it together. Call it at each tick.
+   */
+  checkUntethered(nowNs: number): void {
+    if (this.#untethered.count === 0) {
+      return;
+    }
+    const { windowLength, consumerPosition, endPosition } = this.#flow;
+    const windowEnd = this.#untethered.count === this.#positions.size ? endPosition : consumerPosition;
+    this.#untethered.check(windowEnd - windowLength + Math.floor(windowLength / 4), nowNs);
+    this.#dependencies.tickWithin(this.#untethered.checkIntervalNs);
+  }
+
+  /** Replaces `checkUntethered` while the stream drains. */
+  checkUntetheredDraining(nowNs: number): void {
+    this.#untethered.checkDraining(nowNs);
+  }
+
+  /** Removes all subscribers and frees their counters. */
+  closeAll(): void {
+    this.#untethered.clear();
+    for (const position of [...this.#positions]) {
+      this.#close(position);
+    }
+  }
+
+  #release(link: SubscriptionLink, position: AtomicCounter): void {
+    link.unlink(this.#stream);
+    this.#close(position);
+  }
+
+  #rejoin(link: SubscriptionLink, position: AtomicCounter): void {
+    position.set(this.#flow.joinPosition());
+    this.#flow.addSubscriber(position);
+    notifyAvailable(position, this.#stream, link, this.#dependencies);
+  }
+
+  #close(position: AtomicCounter): void {
+    this.#flow.removeSubscriber(position);
+    this.#positions.delete(position);
+    closeEach([position], this.#dependencies.onError);
+  }
+}
+
+// Untethered subscriptions (`tether=false`) of one stream. If such a subscription is too slow it loses its image, so that it does not block
+// the stream. Conductor only, at each timer tick.
+//
+//     ACTIVE ──windowLimit timeout──▶ LINGER ──linger timeout──▶ RESTING ──resting timeout──▶ ACTIVE
+//                              image unavailable   │        no flow control            image available
+//                                                  └─rejoin=false─▶ removed
+//
+// @source aeron-driver/UntetheredSubscription
+
+export type UntetheredState = 'ACTIVE' | 'LINGER' | 'RESTING';
+
+const ALLOWED: Transitions<UntetheredState> = { ACTIVE: ['LINGER'], LINGER: ['RESTING'], RESTING: ['ACTIVE'] };
+
+const TIMEOUT_OF = { ACTIVE: 'windowLimitNs', LINGER: 'lingerNs', RESTING: 'restingNs' } as const;
+
+export interface UntetheredLink {
+  readonly isTether: boolean;
+  readonly isRejoin: boolean;
+}
+
+export interface UntetheredPosition {
+  get(): number;
+}
+
+export interface UntetheredStream<L extends UntetheredLink, P extends UntetheredPosition> {
+  notifyUnavailable(link: L): void;
+  /** Flow control ignores the position from now on. */
+  stopFlowControl(position: P): void;
+  /** The subscription loses the stream for good. */
+  release(link: L, position: P): void;
+  /** The stream sets a new position, and the client gets the image again. */
+  rejoin(link: L, position: P): void;
+  onStateChange?(link: L, from: UntetheredState, to: UntetheredState): void;
+}
+
+interface Untethered<L, P> {
+  readonly link: L;
+  readonly position: P;
+  readonly state: StateMachine<UntetheredState>;
+  readonly timeouts: UntetheredTimeouts;
+  timeOfLastUpdateNs: number;
+}
+
+/** Checks per timeout. A subscription leaves a state at the first check after the timeout. */
+const CHECKS_PER_TIMEOUT = 4;
+
+export class UntetheredSubscriptions<L extends UntetheredLink, P extends UntetheredPosition> {
+  readonly #stream: UntetheredStream<L, P>;
+  #subscriptions: Untethered<L, P>[] = [];
+
+  constructor(stream: UntetheredStream<L, P>) {
+    this.#stream = stream;
+  }
+
+  get count(): number {
+    return this.#subscriptions.length;
+  }
+
+  /** Interval of `check` at which the timeouts are kept, in ns. Infinity without subscriptions. */
+  get checkIntervalNs(): number {
+    let shortestNs = Number.POSITIVE_INFINITY;
+    for (const { state, timeouts } of this.#subscriptions) {
+      shortestNs = Math.min(shortestNs, timeouts[TIMEOUT_OF[state.current]]);
+    }
+    return shortestNs / CHECKS_PER_TIMEOUT;
+  }
+
+  /** Ignores tethered links. */
+  add(link: L, position: P, timeouts: UntetheredTimeouts, nowNs: number): void {
+    if (!link.isTether) {
+      const state = new StateMachine<UntetheredState>('untethered-subscription', ALLOWED, 'ACTIVE', (from, to) =>
+        this.#stream.onStateChange?.(link, from, to),
+      );
+      this.#subscriptions.push({ link, position, state, timeouts, timeOfLastUpdateNs: nowNs });
+    }
+  }
+
+  remove(link: L): void {
+    this.#subscriptions = this.#subscriptions.filter((untethered) => untethered.link !== link);
+  }
+
+  stateOf(link: L): UntetheredState | undefined {
+    return this.#subscriptions.find((untethered) => untethered.link === link)?.state.current;
+  }
+
+  /** @param windowLimitPosition subscribers up to this position are too slow. */
+  check(windowLimitPosition: number, nowNs: number): void {
+    for (const untethered of [...this.#subscriptions]) {
+      switch (untethered.state.current) {
+        case 'ACTIVE':
+          this.#checkActive(untethered, windowLimitPosition, nowNs);
+          break;
+        case 'LINGER':
+          this.#checkLinger(untethered, nowNs);
+          break;
+        case 'RESTING':
+          this.#checkResting(untethered, nowNs);
+          break;
+      }
+    }
+  }
+
+  /**
+   * Replaces `check` while the stream drains. No subscription loses its image or gets it back. Those that have lost it will not read the rest,
+   * so the stream must not wait for them.
+   */
+  checkDraining(nowNs: number): void {
+    for (const untethered of [...this.#subscriptions]) {
+      if (untethered.state.current === 'LINGER') {
+        this.#checkLinger(untethered, nowNs);
+      }
+    }
+  }
+
+  /** Does not close the positions. */
+  clear(): void {
+    this.#subscriptions = [];
+  }
+
+  #checkActive(untethered: Untethered<L, P>, windowLimitPosition: number, nowNs: number): void {
+    if (untethered.position.get() > windowLimitPosition) {
+      untethered.timeOfLastUpdateNs = nowNs;
+    } else if (hasPassed(untethered, nowNs)) {
+      this.#stream.notifyUnavailable(untethered.link);
+      this.#enter(untethered, 'LINGER', nowNs);
+    }
+  }
+
+  #checkLinger(untethered: Untethered<L, P>, nowNs: number): void {
+    if (!hasPassed(untethered, nowNs)) {
+      return;
+    }
+    this.#stream.stopFlowControl(untethered.position);
+    if (untethered.link.isRejoin) {
+      this.#enter(untethered, 'RESTING', nowNs);
+    } else {
+      this.remove(untethered.link);
+      this.#stream.release(untethered.link, untethered.position);
+    }
+  }
+
+  #checkResting(untethered: Untethered<L, P>, nowNs: number): void {
+    if (hasPassed(untethered, nowNs)) {
+      this.#stream.rejoin(untethered.link, untethered.position);
+      this.#enter(untethered, 'ACTIVE', nowNs);
+    }
+  }
+
+  #enter(untethered: Untethered<L, P>, state: UntetheredState, nowNs: number): void {
+    untethered.state.transition(state);
+    untethered.timeOfLastUpdateNs = nowNs;
+  }
+}
+
+/** Whether the timeout of the current state is over. */
+function hasPassed({ state, timeouts, timeOfLastUpdateNs }: Untethered<unknown, unknown>, nowNs: number): boolean {
+  return timeOfLastUpdateNs + timeouts[TIMEOUT_OF[state.current]] - nowNs <= 0;
+}

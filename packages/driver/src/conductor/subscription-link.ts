@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A subscription of a client, the streams that it reads, and its position in each of them. A subscription with IPC or spy destinations has
+ * one link for each of them, all with the same registration id. Conductor only.
+ */
+
+import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { SubscriptionParams } from '../rules/subscription-params.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import type { AeronClient } from './aeron-client.ts';
+import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
+import type { SendEndpointRecord } from './send-endpoint-record.ts';
+
+/** A stream that subscriptions read: an IPC publication, a network publication (read by spies), or an image. */
+export interface Subscribable {
+  /** Clients see it as the correlation id of the image. */
+  readonly registrationId: number;
+  readonly sessionId: number;
+  readonly streamId: number;
+  /** Address of the publisher as clients see it. */
+  readonly sourceIdentity: string;
+  readonly log: { readonly path: string };
+  /** Where a new subscriber starts. */
+  readonly joinPosition: number;
+  readonly isAcceptingSubscriptions: boolean;
+  /** Whether the subscription matches the channel, the stream id and the session id. */
+  isWantedBy(link: SubscriptionLink): boolean;
+  addSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
+  /** Frees the counter of the position. */
+  removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void;
+}
+
+export type SubscriptionKind = 'ipc' | 'spy' | 'network';
+
+export interface SubscriptionLinkFields {
+  readonly kind: SubscriptionKind;
+  readonly registrationId: number;
+  readonly streamId: number;
+  readonly channel: string;
+  readonly client: AeronClient;
+  readonly params: SubscriptionParams;
+  /** Only for network subscriptions. */
+  readonly endpoint?: ReceiveEndpointRecord;
+  /** Only for spies: the channel of the publications that it reads. */
+  readonly spiedChannel?: UdpChannel;
+  /** Called once, after the link was removed from its streams. */
+  readonly onRemoved?: (link: SubscriptionLink) => void;
+}
+
+/** @source aeron-driver/SubscriptionLink, aeron-driver/IpcSubscriptionLink */
+export class SubscriptionLink implements ManagedResource {
+  readonly kind: SubscriptionKind;
+  readonly registrationId: number;
+  readonly streamId: number;
+  readonly channel: string;
+  readonly client: AeronClient;
+  readonly params: SubscriptionParams;
+  readonly endpoint: ReceiveEndpointRecord | undefined;
+  readonly spiedChannel: UdpChannel | undefined;
+  readonly #onRemoved: ((link: SubscriptionLink) => void) | undefined;
+  readonly #events: DriverEvents;
+  readonly #positions = new Map<Subscribable, AtomicCounter>();
+  /** Undefined: any session. For a response subscription: none yet. */
+  #sessionId: number | undefined;
+
+  constructor(fields: SubscriptionLinkFields, events: DriverEvents) {
+    this.#events = events;
+    this.kind = fields.kind;
+    this.registrationId = fields.registrationId;
+    this.streamId = fields.streamId;
+    this.channel = fields.channel;
+    this.client = fields.client;
+    this.params = fields.params;
+    this.endpoint = fields.endpoint;
+    this.spiedChannel = fields.spiedChannel;
+    this.#onRemoved = fields.onRemoved;
+    this.#sessionId = fields.params.sessionId;
+  }
+
+  get isTether(): boolean {
+    return this.params.isTether;
+  }
+
+  get isRejoin(): boolean {
+    return this.params.isRejoin;
+  }
+
+  get sessionId(): number | undefined {
+    return this.#sessionId;
+  }
+
+  /** Limits a response subscription to the session of its response publication. */
+  bindSession(sessionId: number): void {
+    this.#sessionId = sessionId;
+  }
+
+  /** Whether it reads this session. A response subscription reads none until it is bound. */
+  wantsSession(sessionId: number): boolean {
+    return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
+  }
+
+  matchesImage(endpoint: ReceiveEndpointRecord, streamId: number, sessionId: number): boolean {
+    return this.endpoint === endpoint && this.streamId === streamId && this.wantsSession(sessionId);
+  }
+
+  /** For spies. */
+  matchesPublication(endpoint: SendEndpointRecord, streamId: number, sessionId: number): boolean {
+    const spied = this.spiedChannel;
+    if (spied === undefined || this.streamId !== streamId) {
+      return false;
+    }
+    const isSameTag = spied.tag !== undefined && spied.tag === endpoint.channel.tag;
+    return isSameTag || (this.wantsSession(sessionId) && endpoint.isNamedBy(spied));
+  }
+
+  /** Its client is checked before it in the same tick. */
+  get hasReachedEndOfLife(): boolean {
+    return this.client.hasTimedOut;
+  }
+
+  get linked(): readonly Subscribable[] {
+    return [...this.#positions.keys()];
+  }
+
+  isLinked(subscribable: Subscribable): boolean {
+    return this.#positions.has(subscribable);
+  }
+
+  link(subscribable: Subscribable, position: AtomicCounter): void {
+    this.#positions.set(subscribable, position);
+  }
+
+  /** The stream closes the position. */
+  unlink(subscribable: Subscribable): void {
+    this.#positions.delete(subscribable);
+  }
+
+  close(): void {
+    if (this.#events.isOn.REMOVE_SUBSCRIPTION_CLEANUP) {
+      const { channel, streamId, registrationId: subscriptionId } = this;
+      this.#events.log('REMOVE_SUBSCRIPTION_CLEANUP', { channel, streamId, subscriptionId });
+    }
+    const positions = [...this.#positions];
+    this.#positions.clear();
+    for (const [subscribable, position] of positions) {
+      subscribable.removeSubscriber(this, position);
+    }
+    this.#onRemoved?.(this);
+  }
+}

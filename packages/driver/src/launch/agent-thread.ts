@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The threads of sender, receiver and native resources: which agents run in which thread, and how a thread starts them. They map the
+ * files that the conductor's thread has created. Everything else arrives through queues in shared memory.
+ *
+ * @source aeron-driver/MediaDriver
+ */
+import { CncFile, cncFilePath, SystemCounterId } from '@aeron/codecs/internal';
+import {
+  type Agent,
+  AtomicCounter,
+  CompositeAgent,
+  CountersManager,
+  type Platform,
+  type RunningAgent,
+  runAgent,
+  type ThreadPlan,
+  threadPlatform,
+  WakeFile,
+} from '@aeron/core/internal';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { type DriverThread, threadIdleStrategy } from '../config/thread-settings.ts';
+import type { ResolverCounterIds } from '../naming/resolver-counters.ts';
+import type { SharedSecurity } from '../security/shared-keys.ts';
+import { type DriverQueueMemory, threadQueues } from '../shared/driver-queues.ts';
+import type { AgentResources } from '../shared/driver-resources.ts';
+import type { DriverSuppliers } from '../shared/driver-suppliers.ts';
+import { findDriverEvents } from '../status/driver-events.ts';
+import { type AgentRole, createAgent } from './assembled-driver.ts';
+import { agentThreadModule } from './driver-thread-module.ts';
+
+/** What all agent threads of a driver share. */
+export interface SharedThreadData {
+  readonly config: DriverConfig;
+  readonly queues: DriverQueueMemory;
+  readonly stateMemory: SharedArrayBuffer;
+  readonly resolverCounterIds: ResolverCounterIds;
+  readonly security?: SharedSecurity | undefined;
+}
+
+/** The data that one thread is started with. */
+export interface AgentThreadData extends SharedThreadData {
+  readonly thread: DriverThread;
+  /** In the order of their duty cycles. */
+  readonly roles: readonly AgentRole[];
+}
+
+interface ThreadRow {
+  readonly thread: DriverThread;
+  readonly roles: readonly AgentRole[];
+  readonly classicName: string;
+  readonly newName: string;
+}
+
+const NATIVE: ThreadRow = {
+  thread: 'native',
+  roles: ['native'],
+  classicName: 'aeron-md-nra',
+  newName: 'aeron-md-nra',
+};
+
+/** In the order in which the threads are closed. */
+const THREADS: Readonly<Record<'DEDICATED' | 'SHARED_NETWORK', readonly ThreadRow[]>> = {
+  DEDICATED: [
+    { thread: 'sender', roles: ['sender'], classicName: 'sender', newName: 'aeron-md-snd' },
+    { thread: 'receiver', roles: ['receiver'], classicName: 'receiver', newName: 'aeron-md-rcv' },
+    NATIVE,
+  ],
+  SHARED_NETWORK: [
+    {
+      thread: 'network',
+      roles: ['sender', 'receiver'],
+      classicName: '[sender, receiver]',
+      newName: 'aeron-md-net',
+    },
+    NATIVE,
+  ],
+};
+
+/** The agent threads for the threading mode DEDICATED or SHARED_NETWORK. */
+export function agentThreadPlans(shared: SharedThreadData): readonly ThreadPlan[] {
+  const { threadingMode, threadNaming } = shared.config;
+  const rows = threadingMode === 'DEDICATED' ? THREADS.DEDICATED : THREADS.SHARED_NETWORK;
+  return rows.map(({ thread, roles, classicName, newName }) => {
+    const data: AgentThreadData = { ...shared, thread, roles };
+    return { name: threadNaming === 'new' ? newName : classicName, module: agentThreadModule(), data };
+  });
+}
+
+/**
+ * Starts the agents of the calling thread.
+ *
+ * @throws AeronError if a file can't be mapped or an agent can't start.
+ */
+export function startThreadAgents(
+  data: AgentThreadData,
+  ownPlatform: Platform,
+  suppliers: DriverSuppliers,
+  { onError, notice }: Pick<AgentResources, 'onError' | 'notice'>,
+): RunningAgent {
+  const { config, thread, roles, stateMemory, resolverCounterIds } = data;
+  const platform = threadPlatform(ownPlatform);
+  const cnc = new CncFile(platform.mapper.map(cncFilePath(config.aeronDirectoryName), { access: 'read-write' }));
+  const counters = new CountersManager(cnc.countersMetadata, cnc.countersValues, {
+    epochClock: platform.clock,
+    labelCharset: 'ascii',
+  });
+  const resources: AgentResources = {
+    config,
+    platform,
+    suppliers,
+    counters,
+    resolverCounterIds,
+    security: data.security,
+    stateMemory,
+    onError,
+    notice,
+    wakeFile: WakeFile.open(platform, config.aeronDirectoryName),
+    events: findDriverEvents(platform),
+  };
+  const queues = threadQueues(data.queues, resources);
+  const agent = asOne(
+    roles.map((role) => createAgent(role, resources, queues)),
+    config.threadNaming === 'new' ? 'aeron-md-net' : undefined,
+    platform,
+  );
+  const status = new AtomicCounter(cnc.countersValues, SystemCounterId.CONTROLLABLE_IDLE_STRATEGY);
+  const running = runAgent(
+    {
+      agent,
+      idleStrategy: threadIdleStrategy(thread, config, status),
+      countsBytes: true,
+      errorHandler: onError,
+    },
+    platform,
+    'owner',
+  );
+  // A mapping outlives its thread, and would keep the shared memory in use until the process ends.
+  const unmap = (): void => {
+    resources.wakeFile?.close();
+    cnc.close();
+  };
+  running.closed.then(unmap, unmap);
+  return running;
+}
+
+function asOne(agents: readonly Agent[], name: string | undefined, platform: Platform): Agent {
+  const [first] = agents;
+  return first !== undefined && agents.length === 1 ? first : new CompositeAgent(agents, name, platform);
+}

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Creates a driver in the calling thread: files, counters, error handling, and the agents of this thread. launch/start-driver.ts decides
+ * which thread that is, and runs the agents.
+ *
+ * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat shows the end of the driver
+ * only after all agents have closed.
+ *
+ * @source aeron-driver/MediaDriver
+ */
+import { type CncFile, ServedDirectory } from '@aeron/codecs/internal';
+import {
+  type Agent,
+  BroadcastTransmitter,
+  CompositeAgent,
+  CountedErrorHandler,
+  CountersManager,
+  DistinctErrorLog,
+  DutyCycleTracker,
+  type IdleStrategy,
+  isRemoved,
+  ManyToOneRingBuffer,
+  type MappedFile,
+  NS_PER_MS,
+  type OpenFile,
+  type Platform,
+  type SocketBufferLimits,
+  ThreadLocalQueues,
+  threadWatches,
+  WakeFile,
+} from '@aeron/core/internal';
+import { DriverConductor } from '../conductor/driver-conductor.ts';
+import { receiverConfig, senderConfig } from '../config/agent-configs.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { receiveEndpointLoss, sendEndpointLoss } from '../config/loss-settings.ts';
+import { hasAgentThreads, threadIdleStrategy } from '../config/thread-settings.ts';
+import { allocateResolverCounters } from '../naming/resolver-counters.ts';
+import { Receiver } from '../receiver/receiver.ts';
+import { createNativeResourceAgent } from '../resources/create-native-resource-agent.ts';
+import { createAgentSecurity, createSharedSecurity } from '../resources/driver-security.ts';
+import { Sender } from '../sender/sender.ts';
+import { createCncFile, signalReady, signalShutdown } from '../shared/create-cnc-file.ts';
+import type { DriverQueues, QueueContents } from '../shared/driver-queues.ts';
+import type { AgentResources, DriverResources } from '../shared/driver-resources.ts';
+import type { DriverHooks, DriverSuppliers } from '../shared/driver-suppliers.ts';
+import { createStateMemory } from '../shared/state-table.ts';
+import { findDriverEvents, logStart } from '../status/driver-events.ts';
+import { createLossReportFile, LossReport } from '../status/loss-report.ts';
+import { allocateDatagramTransportCounter, allocateLimitCounters, SystemCounters } from '../status/system-counters.ts';
+
+const SHARED_THREAD_NAME = 'aeron-md-shd';
+
+/** Parameters of a driver. */
+export interface DriverSetup {
+  readonly platform: Platform;
+  readonly config: DriverConfig;
+  readonly hooks: DriverHooks;
+  readonly socketBufferLimits: SocketBufferLimits;
+  readonly suppliers: DriverSuppliers;
+}
+
+export class AssembledDriver {
+  /** The agent of this thread: the conductor, or a CompositeAgent of all agents. */
+  readonly agent: Agent;
+  readonly resources: DriverResources;
+  readonly #files: DriverFiles;
+  readonly #errorHandler: CountedErrorHandler;
+  readonly #servedDirectory: ServedDirectory;
+  #endPauseRequest: (() => void) | undefined;
+  #isClosed = false;
+
+  /**
+   * Clients wait until `open`. The directory must exist and be empty: see prepare-directory.ts.
+   *
+   * @param createAgent creates the agent of this thread.
+   * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING.
+   */
+  constructor(
+    { platform, config, hooks, socketBufferLimits, suppliers }: DriverSetup,
+    createAgent: (resources: DriverResources) => Agent = createSharedAgent,
+  ) {
+    const files = createDriverFiles(platform, config);
+    try {
+      const { cnc, lossReport } = files;
+      const counters = newCountersManager(cnc, platform, config);
+      const systemCounters = new SystemCounters(counters, config);
+      systemCounters.get('BYTES_CURRENTLY_MAPPED').set(cnc.length + lossReport.length);
+      allocateDatagramTransportCounter(counters, platform.datagrams.name);
+      const limitCounters = allocateLimitCounters(counters);
+      this.#files = files;
+      this.#servedDirectory = new ServedDirectory(platform);
+      const target = config.fallbackLogger;
+      this.#errorHandler = new CountedErrorHandler({
+        errorLog: new DistinctErrorLog(cnc.errorLog, platform.clock),
+        errorCounter: systemCounters.get('ERRORS'),
+        delegate: hooks.onError,
+        print: target === 'no_op' ? () => undefined : (text) => hooks.notice(target, text),
+      });
+      this.resources = Object.freeze({
+        config,
+        platform,
+        suppliers,
+        toDriver: new ManyToOneRingBuffer(cnc.toDriver),
+        toClients: new BroadcastTransmitter(cnc.toClients),
+        counters,
+        systemCounters,
+        limitCounters,
+        resolverCounterIds: allocateResolverCounters(counters, config),
+        security: createSharedSecurity(platform, config, counters),
+        wakeFile: files.wakeFile,
+        stateMemory: createStateMemory(),
+        lossReport: new LossReport(lossReport),
+        socketBufferLimits,
+        events: findDriverEvents(platform),
+        onError: this.#errorHandler.onError,
+        notice: (text: string) => hooks.notice('stderr', text),
+        conductorDutyCycle: newConductorDutyCycle(systemCounters, config),
+        isDirectoryRemoved: () => isRemoved(platform.files, files.openCnc),
+        validateTermination: suppliers.validateTermination ?? hooks.validateTermination,
+        onTerminationRequested: hooks.onTerminationRequested,
+      });
+      this.agent = createAgent(this.resources);
+    } catch (error) {
+      closeDriverFiles(files);
+      throw error;
+    }
+  }
+
+  /** Opens the driver to clients. Call it when all agents exist. */
+  open(): void {
+    const { config, events, toDriver, platform } = this.resources;
+    signalReady(this.#files.cnc, toDriver, platform.clock);
+    this.#servedDirectory.open(config.aeronDirectoryName);
+    this.#endPauseRequest = platform.clock.leaveOutPauses?.();
+    logStart(events);
+  }
+
+  /** The idle strategy of this thread. */
+  idleStrategy(): IdleStrategy {
+    const { config, systemCounters } = this.resources;
+    const thread = hasAgentThreads(config) ? 'conductor' : 'shared';
+    return threadIdleStrategy(thread, config, systemCounters.get('CONTROLLABLE_IDLE_STRATEGY'));
+  }
+
+  /** Releases the files. Replaces `open` if an agent could not be started. */
+  discard(): void {
+    this.#isClosed = true;
+    this.#errorHandler.close();
+    closeDriverFiles(this.#files);
+  }
+
+  /** Tells clients that the driver has ended, and releases the files. Call it after all agents have closed. Idempotent. */
+  close(): void {
+    if (this.#isClosed) {
+      return;
+    }
+    this.#isClosed = true;
+    const { toDriver, config, platform } = this.resources;
+    this.#servedDirectory.close();
+    this.#errorHandler.close();
+    this.#endPauseRequest?.();
+    if (!config.dirDeleteOnShutdown) {
+      this.#files.cnc.discardEmptyPages(platform.host.pageSize);
+    }
+    signalShutdown(this.#files.cnc, toDriver, this.resources.isDirectoryRemoved?.());
+    closeDriverFiles(this.#files);
+  }
+}
+
+function createSharedAgent(resources: DriverResources): Agent {
+  const name = resources.config.threadNaming === 'new' ? SHARED_THREAD_NAME : undefined;
+  return new CompositeAgent(createDriverAgents(resources), name, resources.platform);
+}
+
+interface DriverFiles {
+  readonly cnc: CncFile;
+  /** Tells whether the file still has its name. */
+  readonly openCnc: OpenFile;
+  readonly lossReport: MappedFile;
+  readonly wakeFile: WakeFile | undefined;
+}
+
+function createDriverFiles(platform: Platform, config: DriverConfig): DriverFiles {
+  let cnc: CncFile | undefined;
+  let openCnc: OpenFile | undefined;
+  let lossReport: MappedFile | undefined;
+  try {
+    cnc = createCncFile(platform, config);
+    openCnc = platform.files.open(cnc.path, 'read');
+    lossReport = createLossReportFile(platform.mapper, config);
+    return { cnc, openCnc, lossReport, wakeFile: WakeFile.create(platform, config.aeronDirectoryName) };
+  } catch (error) {
+    closeDriverFiles({ cnc, openCnc, lossReport });
+    throw error;
+  }
+}
+
+type DiscardedFiles = { readonly [Name in keyof DriverFiles]?: DriverFiles[Name] | undefined };
+
+function closeDriverFiles(files: DiscardedFiles): void {
+  files.lossReport?.unmap();
+  files.cnc?.close();
+  files.openCnc?.close();
+  files.wakeFile?.close();
+}
+
+function newCountersManager(cnc: CncFile, { clock }: Platform, config: DriverConfig): CountersManager {
+  return new CountersManager(cnc.countersMetadata, cnc.countersValues, {
+    epochClock: clock,
+    freeToReuseTimeoutMs: Math.ceil(config.counterFreeToReuseTimeoutNs / NS_PER_MS),
+    labelCharset: 'ascii',
+  });
+}
+
+function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverConfig): DutyCycleTracker {
+  return new DutyCycleTracker({
+    maxCycleTime: systemCounters.get('CONDUCTOR_MAX_CYCLE_TIME'),
+    cycleTimeThresholdExceededCount: systemCounters.get('CONDUCTOR_CYCLE_TIME_THRESHOLD_EXCEEDED'),
+    cycleTimeThresholdNs: config.conductorCycleThresholdNs,
+  });
+}
+
+// Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run their duty cycles, and
+// close, in the order given here.
+
+/** The agents beside the conductor. */
+export type AgentRole = 'sender' | 'receiver' | 'native';
+
+/** Agents that share one thread with the conductor. @source aeron-driver/MediaDriver */
+function createDriverAgents(resources: DriverResources): readonly Agent[] {
+  const queues = new ThreadLocalQueues<QueueContents>();
+  return [
+    createAgent('sender', resources, queues),
+    createAgent('receiver', resources, queues),
+    createAgent('native', resources, queues),
+    new DriverConductor(resources, queues),
+  ];
+}
+
+export function createAgent(role: AgentRole, resources: AgentResources, queues: DriverQueues): Agent {
+  switch (role) {
+    case 'sender':
+      return createSender(resources, queues);
+    case 'receiver':
+      return createReceiver(resources, queues);
+    case 'native':
+      return createNativeResourceAgent(resources, queues);
+  }
+}
+
+function createSender(resources: AgentResources, queues: DriverQueues): Sender {
+  const { config, platform, suppliers } = resources;
+  return new Sender(
+    {
+      ...networkPorts(resources),
+      endpointLoss: suppliers.sendEndpointLoss ?? sendEndpointLoss(config, () => platform.host.randomInt32()),
+      security: createAgentSecurity(resources),
+      flowControlSupplier: suppliers.flowControl,
+      inbox: queues.inbox('to-sender'),
+      conductor: queues.proxy('from-sender'),
+      config: senderConfig(config),
+    },
+    config.threadNaming === 'new' ? 'aeron-md-snd' : 'sender',
+  );
+}
+
+function createReceiver(resources: AgentResources, queues: DriverQueues): Receiver {
+  const { config, platform, suppliers } = resources;
+  return new Receiver(
+    {
+      ...networkPorts(resources),
+      endpointLoss: suppliers.receiveEndpointLoss ?? receiveEndpointLoss(config, () => platform.host.randomInt32()),
+      security: createAgentSecurity(resources),
+      inbox: queues.inbox('to-receiver'),
+      conductor: queues.proxy('from-receiver'),
+      config: receiverConfig(config),
+    },
+    config.threadNaming === 'new' ? 'aeron-md-rcv' : 'receiver',
+  );
+}
+
+function networkPorts({ platform, counters, stateMemory, events, wakeFile }: AgentResources) {
+  const { clock, datagrams, mapper } = platform;
+  const waking = { wakeFile, watches: threadWatches(platform), doorbells: platform.doorbells };
+  return { clock, datagrams, mapper, counterValues: counters.valuesBuffer, stateMemory, events, ...waking };
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What a driver waits for before an orderly close: that its receivers have what was published, and that its own subscribers have
+ * read it. It looks at the driver's files from outside, so it works in every threading mode. See ADR 176.
+ */
+import {
+  cncFilePath,
+  DRIVER_COUNTERS,
+  initialTermId,
+  isPublicationRevoked,
+  LOG_METADATA_CORRELATION_ID_OFFSET,
+  LogBuffers,
+  logTopic,
+  mapCncFile,
+  PUBLICATIONS_DIRECTORY,
+  producerPosition,
+  putEndOfStreamPosition,
+  Receipts,
+} from '@aeron/codecs/internal';
+import { AeronError, CountersReader, NS_PER_MS, NULL_COUNTER_ID, type Platform, WakeFile } from '@aeron/core/internal';
+import type { DriverConfig } from '../config/driver-config.ts';
+
+const POLL_INTERVAL_MS = 2;
+
+interface Stream {
+  readonly log: LogBuffers;
+  readonly receipts: Receipts;
+  readonly registrationId: number;
+  readonly position: number;
+}
+
+/** @param hasEnded whether the driver has ended meanwhile. @returns an error for each stream that was not delivered in time. */
+export async function deliverAtClose(
+  platform: Platform,
+  config: DriverConfig,
+  hasEnded: () => boolean,
+): Promise<Error[]> {
+  const { clock, scheduler, files } = platform;
+  if (files.kind(cncFilePath(config.aeronDirectoryName)) === 'none') {
+    return []; // without its directory, the driver has no clients
+  }
+  const deadlineNs = clock.nanoTime() + config.closeTimeoutNs;
+  const cnc = mapCncFile(platform, cncFilePath(config.aeronDirectoryName));
+  const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+  const wakeFile = WakeFile.open(platform, config.aeronDirectoryName);
+  const streams = openStreams(platform, `${config.aeronDirectoryName}/${PUBLICATIONS_DIRECTORY}`);
+  try {
+    for (const { log, receipts } of streams) {
+      receipts.request();
+      logTopic(wakeFile, log.metadata, 'data').signal();
+    }
+    let late = lateStreams(streams, counters);
+    while (late.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
+      await new Promise<void>((resolve) => scheduler.after(POLL_INTERVAL_MS, resolve, true));
+      late = lateStreams(streams, counters);
+    }
+    for (const { log, position } of streams.filter((stream) => !late.has(stream))) {
+      if (position === positionOf(log)) {
+        putEndOfStreamPosition(log.metadata, position);
+        logTopic(wakeFile, log.metadata, 'data').signal();
+      }
+    }
+    return Array.from(late, ([{ registrationId, position }, problem]) => {
+      const facts = `registrationId=${registrationId} position=${position} closeTimeoutMs=${config.closeTimeoutNs / NS_PER_MS}`;
+      return new AeronError(
+        'NOT_DELIVERED',
+        `the driver closes although ${problem}: ${facts}. Raise closeTimeoutNs to wait longer`,
+      );
+    });
+  } finally {
+    for (const { log } of streams) {
+      log.close();
+    }
+    wakeFile?.close();
+    cnc.close();
+  }
+}
+
+function openStreams({ files, mapper }: Platform, directory: string): Stream[] {
+  const streams: Stream[] = [];
+  for (const name of files.list(directory)) {
+    let log: LogBuffers;
+    try {
+      log = LogBuffers.map(mapper, `${directory}/${name}`);
+    } catch {
+      continue; // the driver is creating or deleting it, so it has nothing to deliver
+    }
+    const receipts = new Receipts(log.metadata);
+    if (receipts.isDeliveredAtClose && !isPublicationRevoked(log.metadata)) {
+      const registrationId = log.metadata.getInt64(LOG_METADATA_CORRELATION_ID_OFFSET);
+      streams.push({ log, receipts, registrationId, position: positionOf(log) });
+    } else {
+      log.close();
+    }
+  }
+  return streams;
+}
+
+function positionOf({ metadata, termLength }: LogBuffers): number {
+  return producerPosition(metadata, termLength, initialTermId(metadata));
+}
+
+/** @returns the streams that are not delivered yet, each with the reason. */
+function lateStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
+  const slowest = new Map<number, number>();
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+    if (counters.getCounterTypeId(id) === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId) {
+      const registrationId = counters.getCounterReferenceId(id);
+      slowest.set(
+        registrationId,
+        Math.min(counters.getCounterValue(id), slowest.get(registrationId) ?? Number.POSITIVE_INFINITY),
+      );
+    }
+  }
+  const late = new Map<Stream, string>();
+  for (const stream of streams) {
+    const { receipts, registrationId, position } = stream;
+    const unreadLength = position - (slowest.get(registrationId) ?? position);
+    if (unreadLength > 0) {
+      late.set(stream, `a subscriber has not read the last ${unreadLength} bytes of a stream`);
+    } else if (receipts.isSupported && receipts.isDeliveredAtClose && receipts.stateAt(position) !== 'delivered') {
+      // A stream can end during the wait. The sender then clears `isDeliveredAtClose`, and answers no request.
+      late.set(stream, 'a receiver has not confirmed the end of a stream');
+    }
+  }
+  return late;
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of `MediaDriver.launch`: the settings, and the options that are code. */
+import {
+  ConfigurationError,
+  type ErrorHandler,
+  isAeronError,
+  isModulePresent,
+  nodePlatform,
+  type Platform,
+  splitOptions,
+  type ThreadUse,
+} from '@aeron/core/internal';
+import { adjustSettings } from '../config/adjusted-settings.ts';
+import {
+  type DriverConfig,
+  type DriverOptions,
+  guestPlatformOptions,
+  platformOptions,
+  resolveDriverConfig,
+  smallSpaceWarnings,
+} from '../config/driver-config.ts';
+import { isTerminationAllowed } from '../config/termination.ts';
+import { hasAgentThreads } from '../config/thread-settings.ts';
+import type { DriverHooks, DriverSuppliers, NoticeStream, TerminationValidator } from '../shared/driver-suppliers.ts';
+import type { DriverDiagnostics } from '../status/driver-diagnostics.ts';
+import { driverThreadModule } from './driver-thread-module.ts';
+
+/** The options that are code, not data. */
+export interface DriverDependencies {
+  /** Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. By default, only those about keys are printed. */
+  readonly errorHandler?: ErrorHandler;
+  /** Called when a client has requested termination and is allowed to. By default the driver closes. */
+  readonly onTerminationRequested?: () => void;
+  /** Decides who may request termination. Replaces the setting `terminationValidator`. Needs `callingThread` or INVOKER mode. */
+  readonly validateTermination?: TerminationValidator;
+  /** Code that replaces parts of the driver. Needs SHARED mode with `callingThread`, or INVOKER mode. Otherwise use `suppliersModule`. */
+  readonly suppliers?: DriverSuppliers;
+  /** Receives texts for users. By default they are written to standard output and standard error. */
+  readonly notice?: (stream: NoticeStream, text: string) => void;
+  /**
+   * Runs the driver in the calling thread instead of a new one, or only its conductor if the other agents have their own threads. A `guest`
+   * never blocks the event loop. An `owner` blocks it for some milliseconds at a time, and uses less CPU when idle. For processes that do
+   * little else.
+   */
+  readonly callingThread?: ThreadUse;
+  /** Settings from a properties file. Options and the environment have priority. */
+  readonly properties?: Readonly<Record<string, string | undefined>>;
+  /** Replaces the environment of the process. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** Cancels the launch, which then rejects with the signal's reason. No effect on a running driver. */
+  readonly signal?: AbortSignal;
+  /** Access to the operating system; by default through Node. Needs SHARED mode with `callingThread`, or INVOKER mode. */
+  readonly platform?: Platform;
+}
+
+const DEPENDENCY_KEYS = [
+  'errorHandler',
+  'onTerminationRequested',
+  'validateTermination',
+  'suppliers',
+  'notice',
+  'callingThread',
+  'properties',
+  'environment',
+  'signal',
+  'platform',
+] as const satisfies readonly (keyof DriverDependencies)[];
+
+/** All options of a driver. */
+export type MediaDriverOptions = DriverOptions & DriverDependencies;
+
+/** The resolved options. */
+export interface LaunchPlan {
+  readonly config: DriverConfig;
+  /** Settings that were adjusted or skipped. */
+  readonly warnings: readonly string[];
+  readonly platform: Platform;
+  readonly dependencies: DriverDependencies;
+}
+
+/** @throws ConfigurationError, which names all invalid settings. */
+export function planLaunch(options: MediaDriverOptions): LaunchPlan {
+  const { settings, dependencies: given } = splitOptions(options, DEPENDENCY_KEYS);
+  const platform = given.platform ?? nodePlatform();
+  const sources = {
+    options: settings,
+    environment: given.environment ?? platform.host.environment,
+    properties: given.properties ?? {},
+  };
+  const { config, warnings } = adjustSettings(resolveDriverConfig(sources, platform));
+  refuseUnfit(config, given);
+  const isGuest = mustBeGuest(config, given);
+  const dependencies: DriverDependencies = isGuest ? { ...given, callingThread: 'guest' } : given;
+  return {
+    config,
+    warnings: [
+      ...warnings,
+      ...smallSpaceWarnings(config, platform.files.totalSpace(config.aeronDirectoryName)),
+      ...(isGuest ? [`the driver runs in this event loop, because ${BUNDLED}`] : []),
+    ],
+    platform: dependencies.platform ?? ownPlatform(config, dependencies),
+    dependencies,
+  };
+}
+
+const BUNDLED = 'a bundle lacks the modules of its threads: mark @aeron/driver as external to get them';
+
+/** @throws ConfigurationError if the settings ask for several threads, and there can't be any. */
+function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies): boolean {
+  const needsThread = hasAgentThreads(config) || (config.threadingMode === 'SHARED' && callingThread === undefined);
+  if (!needsThread || isModulePresent(driverThreadModule())) {
+    return false;
+  }
+  if (hasAgentThreads(config)) {
+    throw new ConfigurationError(`the driver can't have threadingMode=${config.threadingMode}, because ${BUNDLED}`);
+  }
+  return true;
+}
+
+/** The platform of the calling thread. */
+function ownPlatform(config: DriverConfig, { callingThread }: DriverDependencies): Platform {
+  const isHost = config.threadingMode === 'SHARED' && callingThread !== 'owner';
+  return nodePlatform(isHost ? guestPlatformOptions(config) : platformOptions(config));
+}
+
+/** Refuses options that are code if they are for another thread, because code can't be sent there. */
+function refuseUnfit(config: DriverConfig, dependencies: DriverDependencies): void {
+  const { threadingMode } = config;
+  const hasOwnThread = threadingMode !== 'INVOKER' && dependencies.callingThread === undefined;
+  const unfit = [
+    ...(hasOwnThread ? (['platform', 'validateTermination', 'suppliers'] as const) : []),
+    ...(hasAgentThreads(config) ? (['platform', 'suppliers'] as const) : []),
+  ].find((name) => name in dependencies);
+  if (unfit !== undefined) {
+    const advice = 'set callingThread and threadingMode=SHARED, or threadingMode=INVOKER';
+    throw new ConfigurationError(
+      `${unfit} can't be handed to the threads of threadingMode=${threadingMode}: ${advice}`,
+    );
+  }
+}
+
+/** @param close closes the driver: the default for termination requests. */
+export function hooksOf(
+  { config, dependencies }: LaunchPlan,
+  diagnostics: DriverDiagnostics,
+  close: () => void,
+): DriverHooks {
+  const { notice = printNotice, onTerminationRequested = close } = dependencies;
+  // Nobody reads the error log before something fails. A revocation that has no effect never shows in that way.
+  const { errorHandler = (error) => isAeronError(error, 'SECURITY') && notice('stderr', error.message) } = dependencies;
+  return {
+    onError: (error) => {
+      diagnostics.publish('aeron:driver:error', error);
+      errorHandler(error);
+    },
+    notice,
+    onTerminationRequested: () => {
+      diagnostics.publish('aeron:driver:termination');
+      onTerminationRequested();
+    },
+    validateTermination: dependencies.validateTermination ?? (() => isTerminationAllowed(config)),
+  };
+}
+
+function printNotice(stream: NoticeStream, text: string): void {
+  if (stream === 'stdout') {
+    console.log(text);
+  } else {
+    console.error(text);
+  }
+}

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The media driver as an application uses it: launch and close. The settings decide which threads run the agents: see
+ * launch/start-driver.ts. The agents and their files are created in assembled-driver.ts.
+ *
+ *     SHARED          launch ──spawn──▶ worker thread that runs all agents
+ *     SHARED          launch ─────────▶ all agents in the calling thread      (callingThread)
+ *     SHARED_NETWORK  launch ──spawn──▶ conductor's thread; sender and receiver, native resources
+ *     DEDICATED       launch ──spawn──▶ conductor's thread; sender, receiver, native resources
+ *     INVOKER         launch ─────────▶ nothing runs until the application calls driver.invoker.invoke()
+ *
+ * @source aeron-driver/MediaDriver
+ */
+import { defaultAeronDirectory, randomAeronDirectory } from '@aeron/codecs/internal';
+import { type AgentInvoker, ConfigurationError, describeSettings, type ThreadUse, toError } from '@aeron/core/internal';
+import { type DriverConfig, driverSettings } from '../config/driver-config.ts';
+import { probeSocketBuffers } from '../config/socket-buffer-limits.ts';
+import { checkKeyFiles } from '../resources/driver-security.ts';
+import { loadSuppliers } from '../shared/driver-suppliers.ts';
+import type { OwnedDirectory } from '../shared/owned-directory.ts';
+import { prepareDirectory } from '../shared/prepare-directory.ts';
+import { DriverDiagnostics } from '../status/driver-diagnostics.ts';
+import type { DriverSetup } from './assembled-driver.ts';
+import { deliverAtClose } from './deliver-at-close.ts';
+import { hooksOf, type MediaDriverOptions, planLaunch } from './media-driver-options.ts';
+import { type RunningDriver, startDriver } from './start-driver.ts';
+
+/** A media driver that this process has launched. */
+export class MediaDriver implements AsyncDisposable {
+  /** The resolved settings. */
+  readonly config: DriverConfig;
+  /**
+   * Resolves when the driver has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler, because the error also
+   * goes to `errorHandler`.
+   */
+  readonly closed: Promise<void>;
+  readonly #running: RunningDriver;
+  readonly #setup: DriverSetup;
+  #delivering: Promise<void> | undefined;
+  #isClosed = false;
+
+  private constructor(setup: DriverSetup, running: RunningDriver) {
+    this.config = setup.config;
+    this.#setup = setup;
+    this.closed = running.server.closed;
+    this.#running = running;
+    const onEnd = (): void => {
+      this.#isClosed = true;
+    };
+    this.closed.then(onEnd, onEnd);
+  }
+
+  /**
+   * Launches a driver. It serves clients when the promise resolves.
+   *
+   * @param options `signal` cancels the launch.
+   * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_DRIVER if another driver uses the directory; STORAGE_SPACE,
+   * FILE_ACCESS, CNC_CORRUPT, CNC_VERSION or DRIVER_TIMEOUT if the directory can't be prepared; the signal's reason.
+   */
+  static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
+    const plan = planLaunch(options);
+    const { signal } = plan.dependencies;
+    signal?.throwIfAborted();
+    let driver: MediaDriver | undefined;
+    let isCloseRequested = false;
+    const diagnostics = new DriverDiagnostics(plan.platform.diagnostics, plan.platform.host.pid, plan.config);
+    const hooks = hooksOf(plan, diagnostics, () => {
+      isCloseRequested = true;
+      void driver?.close();
+    });
+    const warn = (text: string) => hooks.notice('stderr', text);
+    for (const warning of plan.warnings) {
+      warn(`WARNING: ${warning}`);
+    }
+    checkKeyFiles(plan.platform.files, plan.config);
+    const socketBufferLimits = await probeSocketBuffers(plan.config, { ...plan.platform, warn });
+    const suppliers = { ...(await loadSuppliers(plan.config)), ...plan.dependencies.suppliers };
+    // Only after all settings were checked: invalid settings must neither delete a directory nor create one.
+    const directory = await prepareDirectory(plan.platform, plan.config, { notice: warn, signal });
+    const { platform, config } = plan;
+    const setup = { platform, config, hooks, socketBufferLimits, suppliers };
+    driver = new MediaDriver(setup, await startIn(directory, setup, plan.dependencies.callingThread));
+    await closeIfAborted(driver, signal);
+    diagnostics.onLaunch(driver.closed);
+    if (plan.config.printConfiguration) {
+      hooks.notice('stdout', describeSettings(driverSettings, plan.config));
+      hooks.notice('stdout', `datagram transport in use: ${driver.datagramTransport}`);
+    }
+    if (isCloseRequested) {
+      void driver.close();
+    }
+    return driver;
+  }
+
+  /**
+   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes or the program exits,
+   * unless options, environment or properties set a directory. After a signal, the next driver that starts deletes it.
+   *
+   * @throws AeronError as `launch`.
+   */
+  static async launchEmbedded(options: MediaDriverOptions = {}): Promise<MediaDriver> {
+    const { config, platform } = planLaunch(options);
+    if (config.aeronDirectoryName !== platform.files.canonical(defaultAeronDirectory(platform.host))) {
+      return MediaDriver.launch(options);
+    }
+    const aeronDirectoryName = randomAeronDirectory(platform.host);
+    return MediaDriver.launch({ dirDeleteOnShutdown: true, ...options, aeronDirectoryName });
+  }
+
+  /** Whether the driver has closed. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** The directory that clients connect to: `Aeron.connect({ aeronDirectoryName })`. */
+  get aeronDirectoryName(): string {
+    return this.config.aeronDirectoryName;
+  }
+
+  /** How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting `datagramTransport`. */
+  get datagramTransport(): string {
+    return this.#running.datagramTransport;
+  }
+
+  /**
+   * In INVOKER mode, runs the driver's duty cycles when the application calls `invoke()`.
+   *
+   * @throws ConfigurationError in other modes.
+   */
+  get invoker(): AgentInvoker {
+    const { invoker } = this.#running;
+    if (invoker === undefined) {
+      const { threadingMode } = this.config;
+      throw new ConfigurationError(`only threadingMode=INVOKER has an invoker: threadingMode=${threadingMode}`);
+    }
+    return invoker;
+  }
+
+  /** Makes the open driver keep the process alive, which is the default. No effect in INVOKER mode. */
+  ref(): this {
+    this.#running.server.holdProcess(true);
+    return this;
+  }
+
+  /** Lets the process exit while the driver is open. The driver then ends with it. */
+  unref(): this {
+    this.#running.server.holdProcess(false);
+    return this;
+  }
+
+  /** Text for logs: directory, threading mode and state. */
+  toString(): string {
+    const { aeronDirectoryName, threadingMode } = this.config;
+    return `MediaDriver{aeronDirectory=${aeronDirectoryName} threadingMode=${threadingMode} isClosed=${this.isClosed}}`;
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+
+  /**
+   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so. Idempotent.
+   *
+   * First it waits up to `closeTimeoutNs` until receivers have, and its own subscribers have read, what was published. The error
+   * handler gets NOT_DELIVERED for each stream that is left.
+   */
+  close(): Promise<void> {
+    const { server, invoker } = this.#running;
+    return invoker === undefined ? this.deliver().then(() => server.close()) : server.close();
+  }
+
+  /** @internal The wait of `close`. It happens once, and never rejects. */
+  deliver(): Promise<void> {
+    const { platform, config, hooks } = this.#setup;
+    if (this.#isClosed || this.#running.invoker !== undefined || config.closeTimeoutNs === 0) {
+      return Promise.resolve();
+    }
+    this.#delivering ??= deliverAtClose(platform, config, () => this.#isClosed)
+      .catch((error) => [toError(error)])
+      .then((errors) => {
+        for (const error of errors) {
+          hooks.notice('stderr', `WARNING: ${error.message}`);
+          hooks.onError(error);
+        }
+      });
+    return this.#delivering;
+  }
+
+  /**
+   * Closes the driver because of an error outside of it. As `close`, but the driver also records the error in its error log.
+   *
+   * @returns a promise that rejects with the error, as `closed` does.
+   */
+  fail(error: Error): Promise<void> {
+    return this.#running.server.fail(error);
+  }
+
+  /** As `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** Starts a driver that releases its directory when it has closed, or when this thread exits. */
+async function startIn(
+  directory: OwnedDirectory,
+  setup: DriverSetup,
+  callingThread: ThreadUse | undefined,
+): Promise<RunningDriver> {
+  const release = (hasStarted: boolean): void => {
+    try {
+      cancelOnExit();
+      directory.release(hasStarted);
+    } catch (error) {
+      // Windows keeps a file while a client maps it. The driver has ended all the same.
+      const facts = `aeron.dir=${setup.config.aeronDirectoryName}`;
+      setup.hooks.notice('stderr', `WARNING: can't delete: ${facts}: ${toError(error).message}`);
+    }
+  };
+  const cancelOnExit = setup.platform.host.onExit(() => release(true));
+  try {
+    const running = await startDriver(setup, callingThread);
+    // The first reaction to `closed`, so it runs before those of the application.
+    const onEnd = (): void => release(true);
+    running.server.closed.then(onEnd, onEnd);
+    return running;
+  } catch (error) {
+    release(false);
+    throw error;
+  }
+}
+
+/** @throws the signal's reason, after the driver has closed. */
+async function closeIfAborted(driver: MediaDriver, signal: AbortSignal | undefined): Promise<void> {
+  if (signal?.aborted) {
+    await driver.close();
+    throw signal.reason;
+  }
+}

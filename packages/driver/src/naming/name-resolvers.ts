@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The name resolvers that need no other driver. */
+import { type AtomicCounter, ConfigurationError, type NameLookup, type Platform } from '@aeron/core/internal';
+import {
+  type NameParameter,
+  type NameResolution,
+  type NameResolver,
+  type ResolvedAddress,
+  settledResolution,
+} from '../channels/name-resolver.ts';
+
+// Resolves names with the operating system. IPv4 addresses have precedence.
+
+/** Longer than the usual timeout of the operating system. */
+export const NAME_LOOKUP_TIMEOUT_NS = 30_000_000_000;
+
+type ResolverPlatform = Pick<Platform, 'names' | 'clock'>;
+
+const LOOPBACK: ResolvedAddress = { family: 'IPv4', address: '127.0.0.1' };
+
+/** @source aeron-driver/DefaultNameResolver */
+export class DefaultNameResolver implements NameResolver {
+  readonly name = 'default';
+  readonly #platform: ResolverPlatform;
+
+  constructor(platform: ResolverPlatform) {
+    this.#platform = platform;
+  }
+
+  lookup(name: string): string {
+    return name;
+  }
+
+  /** As in the reference, an empty host is the loopback address. */
+  resolve(host: string): NameResolution {
+    return host === '' ? settledResolution(LOOPBACK) : new SystemResolution(this.#platform, host);
+  }
+}
+
+class SystemResolution implements NameResolution {
+  readonly #lookup: NameLookup;
+  readonly #clock: ResolverPlatform['clock'];
+  readonly #deadlineNs: number;
+  #result: 'pending' | ResolvedAddress | undefined = 'pending';
+
+  constructor({ names, clock }: ResolverPlatform, host: string) {
+    this.#lookup = names.lookup(host);
+    this.#clock = clock;
+    this.#deadlineNs = clock.nanoTime() + NAME_LOOKUP_TIMEOUT_NS;
+  }
+
+  poll(): 'pending' | ResolvedAddress | undefined {
+    if (this.#result === 'pending') {
+      this.#result = this.#next();
+    }
+    return this.#result;
+  }
+
+  #next(): 'pending' | ResolvedAddress | undefined {
+    switch (this.#lookup.state) {
+      case 'pending':
+        return this.#clock.nanoTime() < this.#deadlineNs ? 'pending' : undefined;
+      case 'resolved':
+        return preferredAddress(this.#lookup.addresses);
+      case 'failed':
+        return undefined;
+    }
+  }
+}
+
+export function preferredAddress(addresses: readonly ResolvedAddress[]): ResolvedAddress | undefined {
+  const found = addresses.find(({ family }) => family === 'IPv4') ?? addresses[0];
+  return found === undefined ? undefined : { family: found.family, address: found.address };
+}
+
+// Resolves names with a table, for tests. Each row has a name, two hosts, and a counter. Writing to the counter switches between the hosts or
+// makes the name unknown. Format: `name,host,hostOnReResolution|…`. Native-resource agent.
+
+export const MAX_CSV_ROWS = 1024;
+
+/** Values of the counters. */
+export const CsvToggle = { DISABLED: -1, INITIAL_HOST: 0, RE_RESOLUTION_HOST: 1 } as const;
+
+export interface CsvRow {
+  readonly name: string;
+  readonly initialHost: string;
+  readonly reResolutionHost: string;
+}
+
+const COLUMN_COUNT = 3;
+
+/** @throws ConfigurationError for a malformed row, or too many rows. */
+export function parseCsvTable(text: string): readonly CsvRow[] {
+  const rows = text.split('|').filter((row) => row !== '');
+  if (rows.length > MAX_CSV_ROWS) {
+    throw new ConfigurationError(`the name table has ${rows.length} rows, must have at most ${MAX_CSV_ROWS}`);
+  }
+  return rows.map((row) => {
+    const columns = row.split(',').map((column) => column.trim());
+    const [name = '', initialHost = '', reResolutionHost = ''] = columns;
+    if (columns.length !== COLUMN_COUNT || columns.includes('')) {
+      throw new ConfigurationError(
+        `a row of the name table must have the format name,host,hostOnReResolution: row=${row}`,
+      );
+    }
+    return { name, initialHost, reResolutionHost };
+  });
+}
+
+export interface SwitchedCsvRow extends CsvRow {
+  readonly toggle: Pick<AtomicCounter, 'get'>;
+}
+
+/** @source aeron-driver/aeron_csv_table_name_resolver */
+export class CsvNameResolver implements NameResolver {
+  readonly name = 'csv';
+  readonly #rows: ReadonlyMap<string, SwitchedCsvRow>;
+  readonly #delegate: NameResolver;
+
+  /** @param delegate resolves the hosts in the table, and names that are not in it. */
+  constructor(rows: readonly SwitchedCsvRow[], delegate: NameResolver) {
+    this.#rows = new Map(rows.map((row) => [row.name, row]));
+    this.#delegate = delegate;
+  }
+
+  lookup(name: string, parameter: NameParameter, isReLookup: boolean): string {
+    return this.#delegate.lookup(name, parameter, isReLookup);
+  }
+
+  resolve(host: string, parameter: NameParameter, isReResolution: boolean): NameResolution {
+    const row = this.#rows.get(host);
+    if (row === undefined) {
+      return this.#delegate.resolve(host, parameter, isReResolution);
+    }
+    switch (row.toggle.get()) {
+      case CsvToggle.DISABLED:
+        return settledResolution(undefined);
+      case CsvToggle.RE_RESOLUTION_HOST:
+        return this.#delegate.resolve(row.reResolutionHost, parameter, isReResolution);
+      default:
+        return this.#delegate.resolve(row.initialHost, parameter, isReResolution);
+    }
+  }
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** The state of a driver at one moment, with the archives and cluster members that use it. Plain data, which survives JSON. */
+
+export interface Reading {
+  readonly value: number;
+  /** Growth per second since the sample before. */
+  readonly rate: number;
+}
+
+export interface Count extends Reading {
+  /** Growth since the count last stood still for 30 s. */
+  readonly recent: number;
+}
+
+export interface ClientState {
+  readonly id: number;
+  readonly name: string;
+  /** Clients of the reference do not publish it. */
+  readonly pid: number | null;
+}
+
+export interface SubscriberState {
+  readonly id: number;
+  readonly client: ClientState;
+  readonly isTethered: boolean;
+  readonly consumed: Reading;
+  readonly backlogBytes: number;
+  /** For how long it has had data to read, and read none. */
+  readonly stalledMs: number;
+}
+
+/** What publications and images have in common. */
+export interface StreamState {
+  /** Registration id. */
+  readonly id: number;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly channel: string;
+  /** Published, or received without gaps. */
+  readonly position: Reading;
+  readonly naks: Count;
+  /** Memory that its log holds. Null if the driver does not tell, as those of the reference. */
+  readonly memoryBytes: number | null;
+  readonly subscribers: readonly SubscriberState[];
+}
+
+export interface PublicationState extends StreamState {
+  readonly client: ClientState;
+  readonly limit: number;
+  /** Null for IPC. */
+  readonly sender: { readonly sent: Reading; readonly limit: number; readonly backPressure: Count } | null;
+  /** For how long its window has been full in every sample. */
+  readonly backPressuredMs: number;
+  readonly unconnectedMs: number;
+}
+
+export interface ImageState extends StreamState {
+  readonly highWaterMark: number;
+  /** For how long the same gap has been open. */
+  readonly gapMs: number;
+  readonly lostBytes: Count;
+}
+
+export interface AgentState {
+  readonly name: string;
+  readonly maxCycleNs: number;
+  /** Duty cycles that exceeded the agent's threshold. */
+  readonly slowCycles: Count;
+}
+
+export interface LoggedError {
+  readonly source: string;
+  readonly count: number;
+  /** Time since it last happened. */
+  readonly ageMs: number;
+  readonly text: string;
+  readonly advice: string;
+}
+
+export interface RecordingState {
+  readonly id: number;
+  readonly streamId: number;
+  readonly channel: string;
+  /** Null without the catalog. */
+  readonly bytes: number | null;
+  /** Null once it has stopped. */
+  readonly recorded: Reading | null;
+}
+
+export interface ArchiveState {
+  readonly id: string;
+  /** Null, like the two sizes, if its mark file was not found. */
+  readonly directory: string | null;
+  readonly freeBytes: number | null;
+  readonly recordedBytes: number | null;
+  readonly written: Reading;
+  readonly read: Reading;
+  readonly sessionCount: number;
+  /** The active ones, then the latest of the others. */
+  readonly recordings: readonly RecordingState[];
+  /** Ids of the publications that carry replays. */
+  readonly replayIds: readonly number[];
+}
+
+export interface MemberState {
+  readonly clusterId: number;
+  readonly memberId: number | null;
+  readonly role: string;
+  readonly moduleState: string;
+  /** `CLOSED` outside of elections. */
+  readonly electionState: string;
+  readonly electionMs: number;
+  readonly elections: Count;
+  readonly termId: number;
+  readonly commit: Reading;
+  /** Null while the member records no log. */
+  readonly appendPosition: number | null;
+  /** For how long appended entries have waited at the same commit position. */
+  readonly uncommittedMs: number;
+  /** Why the member says that it is not ready. */
+  readonly problems: readonly string[];
+  readonly snapshotCount: number;
+  readonly sessions: readonly { readonly id: number; readonly description: string }[];
+}
+
+export interface DriverState {
+  /** Unique among the drivers that are shown together. Tells nothing about the machine. */
+  readonly id: string;
+  /** Empty for this machine. */
+  readonly machine: string;
+  readonly directory: string;
+  readonly status: 'running' | 'stopped' | 'unreadable';
+  /** Why it is unreadable. */
+  readonly problem: string;
+  readonly pid: number;
+  readonly version: string;
+  /** On the file system of its directory. */
+  readonly freeBytes: number | null;
+  /** System counters, by the names of their table. */
+  readonly counters: Readonly<Record<string, Count>>;
+  readonly publications: readonly PublicationState[];
+  readonly images: readonly ImageState[];
+  readonly agents: readonly AgentState[];
+  readonly errors: readonly LoggedError[];
+  readonly archives: readonly ArchiveState[];
+  readonly members: readonly MemberState[];
+}
+
+// A problem in plain words.
+
+/** The most urgent comes first. */
+export const SEVERITIES = ['critical', 'warning', 'notice'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** A condition must last this long. Shorter ones are part of normal operation. */
+export const LASTING_MS = 2000;
+/** An event is reported for this long. */
+export const RECENT_MS = 30_000;
+
+export interface Diagnosis {
+  /** Stable, for programs. */
+  readonly code: string;
+  readonly severity: Severity;
+  readonly text: string;
+  readonly advice: string;
+}
+
+export interface Finding extends Diagnosis {
+  readonly driverId: string;
+  /** Present if it is about one stream. */
+  readonly flowKey?: string;
+}

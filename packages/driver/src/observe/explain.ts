@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The table "What each symptom means" of docs/guides/operating.md, as rules. */
+import {
+  type ArchiveState,
+  type Diagnosis,
+  type DriverState,
+  type Finding,
+  LASTING_MS,
+  type MemberState,
+  RECENT_MS,
+  SEVERITIES,
+} from './driver-state.ts';
+import { backlogOf, bottleneckOf, type Flow, type FlowReader, flowsOf } from './flows.ts';
+import { bytesText, clientText, countText, driverText, durationText, memberText } from './wording.ts';
+
+/** @returns the most urgent finding first. */
+export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
+  return [
+    ...flows.flatMap((flow) =>
+      [...diagnoseFlow(flow)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
+    ),
+    ...drivers.flatMap((driver) => [...diagnoseDriver(driver)].map((found) => ({ ...found, driverId: driver.id }))),
+  ].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+}
+
+// What is wrong with a driver, or with an archive or a cluster member that uses it.
+
+/** The log of one IPC publication with the default term length. */
+const LOW_MEMORY_BYTES = 3 * 64 * 1024 ** 2;
+const LOW_DISK_BYTES = 1024 ** 3;
+const DISK_FULL_SOON_MS = 600_000;
+const LONG_ELECTION_MS = 30_000;
+const HEADLINE_LENGTH = 300;
+const ERROR_CLASSES = /^([\w.]+(Error|Exception|Event)( \[\w+\])?: )+/;
+
+/** System counters that should not grow. The name of the counter is the code of the finding. */
+const SYMPTOMS: Readonly<Record<string, { readonly text: (count: number) => string; readonly advice: string }>> = {
+  SHORT_SENDS: {
+    text: (count) => `Sockets have refused ${countText(count, 'datagram')}.`,
+    advice:
+      'Check that the receiving drivers run and are reachable. If they are, raise so-sndbuf and net.core.wmem_max.',
+  },
+  CLIENT_TIMEOUTS: {
+    text: (count) => `The driver has dropped ${countText(count, 'client')} that ended or sent no heartbeat.`,
+    advice: 'If the program still runs, it blocks its event loop or the machine swaps. Split long work into pieces.',
+  },
+  LOSS_GAP_FILLS: {
+    text: (count) => `Unreliable streams have skipped ${countText(count, 'gap')}.`,
+    advice: 'Subscribers never get this data. Raise so-rcvbuf, or remove reliable=false.',
+  },
+  UNBLOCKED_PUBLICATIONS: {
+    text: (count) => `The driver has skipped ${countText(count, 'unfinished message')}.`,
+    advice: 'A publisher died while it wrote, or did not commit or abort a claim.',
+  },
+  INVALID_PACKETS: {
+    text: (count) => `The driver has received ${countText(count, 'invalid packet')}.`,
+    advice: 'Find the program that sends something other than Aeron frames to its ports.',
+  },
+};
+
+function* diagnoseDriver(driver: DriverState): Generator<Diagnosis> {
+  if (driver.status === 'unreadable') {
+    yield {
+      code: 'UNREADABLE',
+      severity: 'warning',
+      text: `Can't read ${driverText(driver)}: ${driver.problem}`,
+      advice: 'Check that it exists, and that this user may read it.',
+    };
+  } else if (driver.status === 'stopped') {
+    const losses = driver.members.map((member) => `${memberText(member)} of cluster ${member.clusterId} is down. `);
+    yield {
+      code: 'DRIVER_STOPPED',
+      severity: 'critical',
+      text: `${losses.join('')}The driver in process ${driver.pid} has ended or hangs.`,
+      advice: 'Its clients get DRIVER_TIMEOUT. Read its error log, and start it again.',
+    };
+  } else {
+    yield* driver.archives.flatMap(diagnoseArchive);
+    for (const member of driver.members) {
+      yield* diagnoseMember(member);
+    }
+    yield* diagnoseRunning(driver);
+  }
+}
+
+function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState): Generator<Diagnosis> {
+  for (const [code, { text, advice }] of Object.entries(SYMPTOMS)) {
+    const count = counters[code]?.recent ?? 0;
+    if (count > 0) {
+      yield { code, severity: 'warning', text: text(count), advice };
+    }
+  }
+  for (const { name, slowCycles, maxCycleNs } of agents.filter((agent) => agent.slowCycles.recent > 0)) {
+    yield {
+      code: 'SLOW_CYCLE',
+      severity: maxCycleNs >= 1e9 ? 'warning' : 'notice',
+      text: `The ${name} had ${countText(slowCycles.recent, 'slow duty cycle')}. Its longest so far took ${durationText(maxCycleNs / 1e6)}.`,
+      advice: 'This causes latency peaks. Run fewer spinning threads, or give it a core of its own.',
+    };
+  }
+  for (const { source, text, advice } of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
+    const headline = text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '');
+    yield { code: 'ERROR_LOGGED', severity: 'warning', text: `The ${source} has logged: ${headline}`, advice };
+  }
+  if (freeBytes !== null && freeBytes < LOW_MEMORY_BYTES) {
+    yield {
+      code: 'MEMORY_LOW',
+      severity: 'warning',
+      text: `The driver's directory has only ${bytesText(freeBytes)} free.`,
+      advice: 'Publishers crash if it fills up. Close unused publications, use smaller terms, or enlarge /dev/shm.',
+    };
+  }
+}
+
+function diagnoseArchive({ id, freeBytes, written }: ArchiveState): Diagnosis[] {
+  if (freeBytes === null || freeBytes >= Math.max(LOW_DISK_BYTES, (written.rate * DISK_FULL_SOON_MS) / 1000)) {
+    return [];
+  }
+  const outlook =
+    written.rate > 0 ? ` At this rate it is full in ${durationText((1000 * freeBytes) / written.rate)}.` : '';
+  const text = `The disk of archive ${id} has ${bytesText(freeBytes)} free.${outlook}`;
+  return [{ code: 'DISK_LOW', severity: 'warning', text, advice: 'Purge old recordings, or add disk space.' }];
+}
+
+function* diagnoseMember(member: MemberState): Generator<Diagnosis> {
+  const subject = `${memberText(member)} of cluster ${member.clusterId}`;
+  for (const problem of member.problems) {
+    const text = `${subject} is not ready, because ${problem}.`;
+    yield {
+      code: 'NOT_READY',
+      severity: 'critical',
+      text,
+      advice: 'Read the output of the member. Keep the others running.',
+    };
+  }
+  const advice = 'A majority of the members must run and reach each other.';
+  if (member.electionState !== 'CLOSED') {
+    const since =
+      member.electionMs === 0 ? 'is in an election' : `has been in an election for ${durationText(member.electionMs)}`;
+    const severity = member.electionMs >= LONG_ELECTION_MS ? 'critical' : 'warning';
+    yield { code: 'ELECTION', severity, text: `${subject} ${since}, in state ${member.electionState}.`, advice };
+  } else if (member.uncommittedMs >= LASTING_MS) {
+    const text = `${subject} has new entries, but has committed none for ${durationText(member.uncommittedMs)}.`;
+    yield { code: 'COMMIT_STALLED', severity: 'critical', text, advice };
+  }
+}
+
+// What is wrong with one stream.
+
+/** Programs often leave a few replies unread until they need them. */
+const SMALL_BACKLOG_BYTES = 16 * 1024;
+const POLL_ADVICE =
+  'Check that it still polls, or subscribe with tether=false. If it polls, a publisher has not committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
+
+function* diagnoseFlow(flow: Flow): Generator<Diagnosis> {
+  const { publication, source } = flow;
+  const isBackPressured = (publication?.backPressuredMs ?? 0) >= LASTING_MS;
+  const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
+  if (isBackPressured) {
+    yield bottleneck === undefined ? heldByFlowControl(flow) : heldBySubscriber(flow, bottleneck);
+  }
+  for (const reader of flow.readers) {
+    const { stalledMs, backlogBytes } = reader.subscriber;
+    if (reader !== bottleneck && stalledMs >= LASTING_MS) {
+      yield {
+        code: 'SUBSCRIBER_STALLED',
+        severity: backlogBytes < SMALL_BACKLOG_BYTES ? 'notice' : 'warning',
+        text: `${subscriberText(flow, reader)} has not read for ${durationText(stalledMs)}, with ${bytesText(backlogBytes)} waiting.`,
+        advice: POLL_ADVICE,
+      };
+    }
+  }
+  if (publication !== undefined && publication.unconnectedMs >= LASTING_MS) {
+    yield {
+      code: 'NOT_CONNECTED',
+      severity: 'notice',
+      text: `The publisher of stream ${source.streamId} in ${clientText(publication.client)} has no subscriber.`,
+      advice:
+        'Its offers return NOT_CONNECTED. Compare channel and stream id on both sides. Over UDP, check the firewall.',
+    };
+  }
+  yield* diagnoseLoss(flow);
+}
+
+function heldBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
+  const { stalledMs, consumed } = reader.subscriber;
+  const subject = subscriberText(flow, reader);
+  if (stalledMs >= LASTING_MS) {
+    return {
+      code: 'SUBSCRIBER_BLOCKS',
+      severity: 'critical',
+      text: `${subject} has not read for ${durationText(stalledMs)} and is blocking its publisher.`,
+      advice: POLL_ADVICE,
+    };
+  }
+  return {
+    code: 'SUBSCRIBER_SLOW',
+    severity: 'warning',
+    text: `${subject} reads ${bytesText(consumed.rate)}/s and is slowing its publisher down.`,
+    advice: 'Read faster, subscribe with tether=false, or drop messages.',
+  };
+}
+
+function heldByFlowControl(flow: Flow): Diagnosis {
+  const { streamId } = flow.source;
+  const rate = flow.publication?.sender?.sent.rate ?? 0;
+  if (rate === 0) {
+    return {
+      code: 'SENDER_BLOCKED',
+      severity: 'critical',
+      text: `Stream ${streamId} is not being sent, and its publisher is blocked with ${bytesText(backlogOf(flow))} waiting.`,
+      advice: 'Look at the receiving driver. A subscriber there may have stopped reading.',
+    };
+  }
+  return {
+    code: 'SENDER_LIMITED',
+    severity: 'warning',
+    text: `Stream ${streamId} is sent at ${bytesText(rate)}/s, which is less than its publisher offers.`,
+    advice: 'If the subscribers keep up and the driver has CPU time left, raise rcv-wnd and so-rcvbuf.',
+  };
+}
+
+function* diagnoseLoss({ source, images }: Flow): Generator<Diagnosis> {
+  const gapMs = images.reduce((longest, image) => Math.max(longest, image.gapMs), 0);
+  const lostBytes = images.reduce((sum, image) => sum + image.lostBytes.recent, 0);
+  const naks = images.reduce((most, image) => Math.max(most, image.naks.recent), source.naks.recent);
+  if (gapMs >= LASTING_MS) {
+    yield {
+      code: 'GAP_OPEN',
+      severity: 'critical',
+      text: `Stream ${source.streamId} has waited ${durationText(gapMs)} for lost data.`,
+      advice: 'Check that NAKs reach the sender, and that the mtu of the channel fits the network.',
+    };
+  } else if (naks > 0 || lostBytes > 0) {
+    const amount =
+      lostBytes > 0
+        ? `${bytesText(lostBytes)} did not arrive at first`
+        : `its receivers sent ${countText(naks, 'NAK')}`;
+    yield {
+      code: 'LOSS',
+      severity: 'warning',
+      text: `Stream ${source.streamId} is losing packets: ${amount}.`,
+      advice:
+        'Retransmitted messages arrive late. Usually a socket buffer is full: raise so-rcvbuf, or use a smaller window.',
+    };
+  }
+}
+
+function subscriberText({ source }: Flow, { driver, subscriber }: FlowReader): string {
+  const where = driver.machine === '' ? '' : ` on ${driver.machine}`;
+  return `The subscriber of stream ${source.streamId} in ${clientText(subscriber.client)}${where}`;
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Connects transport security to a driver: its settings, counters and agents. */
+import { SECURITY_COUNTER_TYPE_ID, SECURITY_COUNTERS } from '@aeron/codecs/internal';
+import { AtomicCounter, type CountersManager, type Files, NS_PER_MS, type Platform } from '@aeron/core/internal';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { KeyFileWatch, type KeyPaths, type Keys, readKeys } from '../security/key-files.ts';
+import { KEY_FILE_CHECK_MS } from '../security/limits.ts';
+import type { SecurityCounters } from '../security/secure-socket-dependencies.ts';
+import type { CounterName, SharedSecurity } from '../security/shared-keys.ts';
+import { SharedKeys } from '../security/shared-keys.ts';
+import { TransportSecurity } from '../security/transport-security.ts';
+import type { AgentResources } from '../shared/driver-resources.ts';
+import { NO_OWNER } from '../status/system-counters.ts';
+
+/** @returns undefined for a driver without keys. */
+export function keyPaths({ securityKeyFile, securityPeersFile }: DriverConfig): KeyPaths | undefined {
+  return securityKeyFile === undefined || securityPeersFile === undefined
+    ? undefined
+    : { securityKeyFile, securityPeersFile };
+}
+
+/** @throws ConfigurationError if the driver has keys, and their files can't be used. */
+export function checkKeyFiles(files: Files, config: DriverConfig): void {
+  const paths = keyPaths(config);
+  if (paths !== undefined) {
+    readKeys(files, paths);
+  }
+}
+
+/** @throws ConfigurationError as `checkKeyFiles`. */
+export function createSharedSecurity(
+  { files, cryptography }: Platform,
+  config: DriverConfig,
+  counters: CountersManager,
+): SharedSecurity | undefined {
+  const paths = keyPaths(config);
+  if (paths === undefined) {
+    return undefined;
+  }
+  const sharedKeys = new SharedKeys();
+  sharedKeys.write(readKeys(files, paths));
+  const aead = config.securityAead === 'auto' && cryptography.hasFastAead ? 'fast' : 'portable';
+  const counterIds = eachCounter((name) => {
+    const label = SECURITY_COUNTERS[name].label + (name === 'trustedKeys' ? `, aead=${aead}` : '');
+    const { id } = counters.newCounter(label, SECURITY_COUNTER_TYPE_ID);
+    counters.setCounterOwnerId(id, NO_OWNER);
+    return id;
+  });
+  return { paths, keyMemory: sharedKeys.memory, counterIds };
+}
+
+/** Must run in the thread of the agent. */
+export function createAgentSecurity(resources: AgentResources): TransportSecurity | undefined {
+  const { security, platform, config, onError, notice } = resources;
+  if (security === undefined) {
+    return undefined;
+  }
+  const values = resources.counters.valuesBuffer;
+  const counters: SecurityCounters = eachCounter((name) => new AtomicCounter(values, security.counterIds[name]));
+  const sharedKeys = new SharedKeys(security.keyMemory);
+  const isPortable = config.securityAead === 'portable';
+  const publishedPorts = config.securityPublishedPorts;
+  return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, publishedPorts });
+}
+
+/** @returns a function for each duty cycle of the native-resource agent. It passes changes of the key files on to all agents. */
+export function keyReloader({ platform, onError, notice }: AgentResources, security: SharedSecurity): () => void {
+  const sharedKeys = new SharedKeys(security.keyMemory);
+  let watch: KeyFileWatch | undefined;
+  let unwritten: Keys | undefined;
+  let nextCheckNs = 0;
+  return () => {
+    const nowNs = platform.clock.nanoTime();
+    if (watch === undefined) {
+      const keys = sharedKeys.readChanged();
+      watch = keys && new KeyFileWatch(platform, security.paths, keys, { onError, notice });
+    } else if (nowNs >= nextCheckNs) {
+      nextCheckNs = nowNs + KEY_FILE_CHECK_MS * NS_PER_MS;
+      unwritten = watch.check() ?? unwritten;
+    }
+    if (unwritten !== undefined && sharedKeys.write(unwritten)) {
+      unwritten = undefined;
+    }
+  };
+}
+
+export function eachCounter<T>(create: (name: CounterName) => T): Record<CounterName, T> {
+  const names = Object.keys(SECURITY_COUNTERS) as CounterName[];
+  return Object.fromEntries(names.map((name) => [name, create(name)])) as Record<CounterName, T>;
+}

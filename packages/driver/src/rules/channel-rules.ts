@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Rules for the destinations and the tags of channels. Pure. */
+import type { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, type SocketAddress } from '@aeron/core/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { isSameSocketAddress, isWildcardAddress } from '../channels/ip-addresses.ts';
+import { parseChannel } from '../channels/parse-channel.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+
+// Requirements for destinations of publications and subscriptions. Pure.
+
+/** These parameters apply to the whole channel, not to a destination. */
+const CHANNEL_ONLY_PARAMETERS = ['mtu', 'rcv-wnd', 'so-rcvbuf', 'so-sndbuf', 'response-correlation-id'] as const;
+
+/**
+ * Checks a destination of a publication or a subscription.
+ *
+ * @throws AeronError INVALID_URI.
+ * @source aeron-driver/DriverConductor (validateDestinationUri)
+ */
+export function checkDestinationUri(uri: ChannelUri): void {
+  const misplaced = CHANNEL_ONLY_PARAMETERS.find((name) => uri.get(name) !== undefined);
+  if (misplaced !== undefined) {
+    refuseChannel(uri, `destinations must not contain the key: ${misplaced}, set it on the channel`);
+  }
+  if (uri.get('control-mode') === 'response') {
+    refuseChannel(uri, 'destinations may not specify control-mode=response');
+  }
+}
+
+/**
+ * Checks a destination of a publication.
+ *
+ * @returns its endpoint, `host:port`.
+ * @throws AeronError INVALID_URI.
+ * @source aeron-driver/DriverConductor (validateSendDestinationUri)
+ */
+export function sendDestinationEndpoint(text: string): string {
+  const uri = parseChannel(text, 'udp');
+  if (uri.isSpy) {
+    refuseChannel(uri, 'Aeron spies are invalid as send destinations');
+  }
+  checkDestinationUri(uri);
+  const endpoint = uri.get('endpoint') ?? '';
+  if (endpoint === '') {
+    refuseChannel(uri, 'a send destination must specify an endpoint');
+  }
+  if (/:0+$/.test(endpoint)) {
+    refuseChannel(uri, 'endpoint has port=0 for send destination, must be the port of the receiver');
+  }
+  return endpoint;
+}
+
+/** @throws AeronError INVALID_URI unless clients can add destinations to the channel. */
+export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 'controlMode' | 'uri'>): void {
+  if (controlMode !== 'manual') {
+    refuseChannel(uri, 'channel does not allow manual control, destinations need control-mode=manual');
+  }
+}
+
+// Decides by tag whether a channel belongs to an existing endpoint. Pure.
+
+/** The current addresses of an endpoint. They can differ from those of its channel, because names are resolved again. */
+export interface CurrentAddresses {
+  readonly localData: SocketAddress;
+  readonly remoteData: SocketAddress;
+}
+
+/**
+ * @throws AeronError INVALID_ARGUMENT if the tags are equal, but not the control modes or the addresses.
+ * @source aeron-driver/UdpChannel (matchesTag)
+ */
+export function isTagMatch(requested: UdpChannel, existing: UdpChannel, current: CurrentAddresses): boolean {
+  if (requested.tag === undefined || requested.tag !== existing.tag) {
+    return false;
+  }
+  const channels = `${requested.uri} <> ${existing.uri}`;
+  if (requested.controlMode !== 'none' && requested.controlMode !== existing.controlMode) {
+    throw new AeronError('INVALID_ARGUMENT', `matching tag=${requested.tag} has mismatched control-mode: ${channels}`);
+  }
+  if (!isWildcard(requested) && !hasAddresses(requested, current)) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `matching tag=${requested.tag} has mismatched endpoint or control: ${channels}`,
+    );
+  }
+  return true;
+}
+
+function isWildcard({ remoteData, localData }: UdpChannel): boolean {
+  return [remoteData, localData].every(({ address, port }) => isWildcardAddress(address) && port === 0);
+}
+
+function hasAddresses({ remoteData, localData }: UdpChannel, current: CurrentAddresses): boolean {
+  return isSameSocketAddress(remoteData, current.remoteData) && isSameSocketAddress(localData, current.localData);
+}

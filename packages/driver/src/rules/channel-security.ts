@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What transport security requires of channels. Pure. */
+import { FRAME_ALIGNMENT, MAX_UDP_PAYLOAD_LENGTH, uriParameter } from '@aeron/codecs/internal';
+import type { SocketAddress } from '@aeron/core/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { isMulticastAddress } from '../channels/ip-addresses.ts';
+import { parseChannel } from '../channels/parse-channel.ts';
+import type { ChannelSecurity, UdpChannel } from '../channels/udp-channel.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { MULTICAST_PROBLEM } from '../security/transport-security.ts';
+import { SECURITY_OVERHEAD } from '../security/wire.ts';
+
+type Config = Pick<DriverConfig, 'securityKeyFile'>;
+
+/** What applies to a socket that is opened for the channel. */
+export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: Config): ChannelSecurity {
+  return config.securityKeyFile === undefined ? 'off' : (security ?? 'members');
+}
+
+/** Where session ids must differ. A client can name the id for its replies, and must not take one that the members need. */
+export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
+  return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
+}
+
+/** The longest frame that is not longer than `mtuLength` when it is encrypted. */
+export function securedMtuLength(mtuLength: number): number {
+  return Math.max(2 * FRAME_ALIGNMENT, mtuLength - SECURITY_OVERHEAD);
+}
+
+/** @throws AeronError INVALID_URI if the encrypted frames would not fit into a datagram. */
+export function checkSecuredMtu(channel: UdpChannel, mtuLength: number, config: Config): void {
+  const limit = securedMtuLength(MAX_UDP_PAYLOAD_LENGTH);
+  if (mtuLength > limit && securityOf(channel, config) !== 'off') {
+    refuseChannel(channel.uri, `mtu=${mtuLength} must be at most ${limit} with transport security`);
+  }
+}
+
+/** @throws AeronError INVALID_URI if the channel needs another security than the socket that it would share. */
+export function checkSameSecurity(channel: UdpChannel, existing: UdpChannel, config: Config): void {
+  const hasOnlyTag = channel.tag !== undefined && !channel.hasExplicitEndpoint && !channel.hasExplicitControl;
+  const wanted = securityOf(channel, config);
+  const actual = securityOf(existing, config);
+  if (wanted !== actual && !(hasOnlyTag && channel.security === undefined)) {
+    refuseChannel(channel.uri, `security=${wanted} does not match security=${actual} of channel=${existing.uri}`);
+  }
+}
+
+/** The destinations of a publication share its socket. @throws AeronError INVALID_URI. */
+export function checkDestinationSecurity(
+  { uri, address }: { readonly uri: string; readonly address: SocketAddress | undefined },
+  channel: UdpChannel,
+  config: Config,
+): void {
+  const actual = securityOf(channel, config);
+  const wanted = uriParameter(parseChannel(uri, 'udp'), 'security') ?? actual;
+  if (wanted !== actual) {
+    refuseChannel(uri, `security=${wanted} does not match security=${actual} of the publication`);
+  }
+  if (actual !== 'off' && address !== undefined && isMulticastAddress(address.address)) {
+    refuseChannel(uri, MULTICAST_PROBLEM);
+  }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Requirements for UDP channels of publications, also with regard to existing streams. Pure. */
+import { type ChannelUri, computeMaxMessageLength, TERM_MIN_LENGTH } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import { hasGroupSemantics, isMultiDestination, type UdpChannel } from '../channels/udp-channel.ts';
+import { parseFlowControl } from '../strategies/create-flow-control.ts';
+import {
+  NO_RESPONSE_CORRELATION_ID,
+  PROTOTYPE_RESPONSE_CORRELATION_ID,
+  type PublicationParams,
+} from './publication-params.ts';
+
+/**
+ * Checks `endpoint` and `control`.
+ *
+ * @throws AeronError INVALID_ARGUMENT.
+ * @source aeron-driver/DriverConductor (validateEndpointForPublication, validateControlForPublication)
+ */
+export function checkPublicationChannel(channel: UdpChannel): void {
+  if (!isMultiDestination(channel) && channel.hasExplicitEndpoint && channel.remoteData.port === 0) {
+    refuse(`endpoint has port=0 for publication, must be the port of the receiver: channel=${channel.uri}`);
+  }
+  if (channel.controlMode === 'dynamic' && !channel.hasExplicitControl) {
+    refuse(`'control-mode=dynamic' requires that 'control' parameter is set, channel=${channel.uri}`);
+  }
+  if (channel.hasExplicitControl && !channel.hasExplicitEndpoint && channel.controlMode === 'none') {
+    refuse(
+      `'control' parameter requires that either 'endpoint' or 'control-mode' is specified, channel=${channel.uri}`,
+    );
+  }
+}
+
+/**
+ * Checks the `fc` parameter, which is only allowed if there can be several receivers.
+ *
+ * @returns the parameter.
+ * @throws AeronError INVALID_ARGUMENT.
+ * @source aeron-driver/DefaultUnicastFlowControlSupplier
+ */
+export function flowControlParameter(uri: ChannelUri, channel: UdpChannel): string | undefined {
+  const text = uri.get('fc');
+  if (text !== undefined) {
+    if (!hasGroupSemantics(channel)) {
+      refuse(
+        `unsupported unicast flow control strategy: fc=${text}, use it with multicast or control: channel=${channel.uri}`,
+      );
+    }
+    parseFlowControl(text);
+  }
+  return text;
+}
+
+/**
+ * A publication that shares an existing endpoint must have the same `channel-snd-ts-offset`.
+ *
+ * @throws AeronError INVALID_URI.
+ * @source aeron-driver/DriverConductor (validateChannelSendTimestampOffset)
+ */
+export function checkSendTimestampOffset(channel: UdpChannel, existing: UdpChannel): void {
+  if (channel.sendTimestampOffset !== existing.sendTimestampOffset) {
+    const offset = channel.sendTimestampOffset ?? -1;
+    refuseChannel(
+      channel.uri,
+      `option conflicts with existing publication: channel-snd-ts-offset=${offset} existingChannel=${existing.uri}`,
+    );
+  }
+}
+
+type SpiesOption = Pick<PublicationParams, 'spiesSimulateConnection'>;
+
+/**
+ * A shared publication must have the same `ssc`, also if the URI does not contain it.
+ *
+ * @throws AeronError AERON.
+ * @source aeron-driver/PublicationParams (validateSpiesSimulateConnection)
+ */
+export function checkSpiesSimulateConnection(
+  channel: string,
+  { spiesSimulateConnection: requested }: SpiesOption,
+  { params, channel: existingChannel }: { readonly params: SpiesOption; readonly channel: string },
+): void {
+  if (requested !== params.spiesSimulateConnection) {
+    throw new AeronError(
+      'AERON',
+      `existing publication has different spiesSimulateConnection: existing=${params.spiesSimulateConnection} ` +
+        `requested=${requested} existingChannel=${existingChannel} channel=${channel}`,
+    );
+  }
+}
+
+type ResponseParams = Pick<PublicationParams, 'isResponse' | 'responseCorrelationId'>;
+
+/**
+ * A publication that sends requests has the id of the subscription that gets the responses.
+ *
+ * @throws AeronError INVALID_ARGUMENT if it does not exist.
+ * @source aeron-driver/DriverConductor (validateResponseSubscription)
+ */
+export function checkResponseSubscription(
+  { isResponse, responseCorrelationId }: ResponseParams,
+  findSubscription: (registrationId: number) => object | undefined,
+): void {
+  const isRequest = !isResponse && responseCorrelationId !== NO_RESPONSE_CORRELATION_ID;
+  if (isRequest && findSubscription(responseCorrelationId) === undefined) {
+    refuse(`unable to find response subscription for response-correlation-id=${responseCorrelationId}`);
+  }
+}
+
+/**
+ * A publication that sends responses has the id of the image that contains the requests.
+ *
+ * @returns the image; undefined for other publications and for prototypes.
+ * @throws AeronError INVALID_ARGUMENT if the id is missing, or the image does not exist or did not request a response.
+ * @source aeron-driver/DriverConductor (findResponsePublicationImage)
+ */
+export function responseImage<Image extends { readonly isResponseRequested: boolean }>(
+  { isResponse, responseCorrelationId }: ResponseParams,
+  findImage: (correlationId: number) => Image | undefined,
+): Image | undefined {
+  if (!isResponse || responseCorrelationId === PROTOTYPE_RESPONSE_CORRELATION_ID) {
+    return undefined;
+  }
+  if (responseCorrelationId === NO_RESPONSE_CORRELATION_ID) {
+    refuse(
+      'control-mode=response was specified, but no response-correlation-id set: use the correlation id of the image',
+    );
+  }
+  const image = findImage(responseCorrelationId) ?? refuse(`image.correlationId=${responseCorrelationId} not found`);
+  return image.isResponseRequested
+    ? image
+    : refuse(`image.correlationId=${responseCorrelationId} did not request a response channel`);
+}
+
+/** A prototype only keeps the endpoint of a response channel open. It never contains data, so it gets the smallest log. */
+export function newPublicationParams(params: PublicationParams): PublicationParams {
+  const isPrototype = params.isResponse && params.responseCorrelationId === PROTOTYPE_RESPONSE_CORRELATION_ID;
+  return isPrototype
+    ? {
+        ...params,
+        termLength: TERM_MIN_LENGTH,
+        mtuLength: Math.min(params.mtuLength, computeMaxMessageLength(TERM_MIN_LENGTH)),
+        publicationWindowLength: Math.min(params.publicationWindowLength, TERM_MIN_LENGTH / 2),
+      }
+    : params;
+}
+
+function refuse(problem: string): never {
+  throw new AeronError('INVALID_ARGUMENT', problem);
+}

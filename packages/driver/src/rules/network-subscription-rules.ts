@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Requirements for UDP channels of subscriptions, also with regard to existing streams. Pure. */
+import type { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { SubscriptionParams } from './subscription-params.ts';
+
+/**
+ * @throws AeronError INVALID_ARGUMENT if the port of `control` is 0; AeronError INVALID_URI for `media-rcv-ts-offset`, which is not supported.
+ * @source aeron-driver/DriverConductor (validateControlForSubscription, validateTimestampConfiguration)
+ */
+export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): void {
+  if (channel.hasExplicitControl && channel.localControl.port === 0) {
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `control has port=0 for subscription, must be the port of the publication: channel=${channel.uri}`,
+    );
+  }
+  if (uri.get('media-rcv-ts-offset') !== undefined) {
+    refuseChannel(
+      uri,
+      "Media timestamps 'media-rcv-ts-offset' are not supported by this driver, use channel-rcv-ts-offset",
+    );
+  }
+}
+
+export type CongestionControlName = 'static' | 'cubic';
+
+/**
+ * The strategy of the `cc` parameter. A strategy in the settings has precedence.
+ *
+ * @param supplier setting `congestionControlSupplier`.
+ * @throws AeronError INVALID_ARGUMENT for an unknown strategy.
+ * @source aeron-driver/DefaultCongestionControlSupplier
+ */
+export function congestionControlName(
+  uri: ChannelUri,
+  supplier: 'default' | CongestionControlName,
+): CongestionControlName {
+  if (supplier !== 'default') {
+    return supplier;
+  }
+  const text = uri.get('cc') ?? 'static';
+  if (text === 'static' || text === 'cubic') {
+    return text;
+  }
+  throw new AeronError(
+    'INVALID_ARGUMENT',
+    `unsupported congestion control: cc=${text}, must be static or cubic: channel=${uri.toString()}`,
+  );
+}
+
+/**
+ * A subscription that shares an existing endpoint must have the same `channel-rcv-ts-offset`.
+ *
+ * @throws AeronError INVALID_URI.
+ * @source aeron-driver/DriverConductor (validateReceiveTimestampOffset)
+ */
+export function checkReceiveTimestampOffset(channel: UdpChannel, existing: UdpChannel): void {
+  if (channel.receiveTimestampOffset !== existing.receiveTimestampOffset) {
+    const offset = channel.receiveTimestampOffset ?? -1;
+    refuseChannel(
+      channel.uri,
+      `option conflicts with existing subscription: channel-rcv-ts-offset=${offset} existingChannel=${existing.uri}`,
+    );
+  }
+}
+
+type StreamOptions = Pick<SubscriptionParams, 'isReliable' | 'isRejoin' | 'isResponse'>;
+
+/**
+ * Subscriptions that share images must have the same options.
+ *
+ * @param channel URI of the new subscription.
+ * @throws AeronError INVALID_URI naming the option that differs.
+ * @source aeron-driver/DriverConductor (checkForClashingSubscription)
+ */
+export function checkSubscriptionOptions(
+  channel: string,
+  requested: StreamOptions,
+  existing: StreamOptions & { readonly channel: string },
+): void {
+  const options: readonly [name: string, requested: boolean, existing: boolean][] = [
+    ['reliable', requested.isReliable, existing.isReliable],
+    ['rejoin', requested.isRejoin, existing.isRejoin],
+    ['isResponse', requested.isResponse, existing.isResponse],
+  ];
+  const clash = options.find(([, wants, has]) => wants !== has);
+  if (clash !== undefined) {
+    refuseChannel(
+      channel,
+      `option conflicts with existing subscription: ${clash[0]}=${clash[1]} existingChannel=${existing.channel}`,
+    );
+  }
+}

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Parameters of a new publication: what its URI sets, else the driver's settings. Pure. The caller chooses session id and start
+ * position if they are undefined. The sender gets the whole record.
+ *
+ * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, a field here, and use it.
+ */
+import { type ChannelUri, computeMaxMessageLength, uriFlag, uriParameter, uriTag } from '@aeron/codecs/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { type StreamPosition, streamPosition } from './stream-position.ts';
+import { type UntetheredSettings, type UntetheredTimeouts, untetheredTimeouts } from './untethered-timeouts.ts';
+
+export interface SharedPublication {
+  readonly channel: string;
+  readonly sessionId: number;
+  readonly params: Pick<PublicationParams, 'mtuLength' | 'termLength'>;
+  /** The start of the stream, not its current position. */
+  readonly start: StreamPosition;
+}
+
+/** A publication without entity tag. */
+export const NO_ENTITY_TAG = -1n;
+/** A publication without response channel. */
+export const NO_RESPONSE_CORRELATION_ID = -1;
+/** `response-correlation-id=prototype`: an endpoint that exists before the first request. */
+export const PROTOTYPE_RESPONSE_CORRELATION_ID = -2;
+
+/** Plain data. @source aeron-driver/PublicationParams */
+export interface PublicationParams {
+  readonly termLength: number;
+  readonly mtuLength: number;
+  readonly publicationWindowLength: number;
+  /** Undefined: any free session id. */
+  readonly sessionId: number | undefined;
+  readonly entityTag: bigint;
+  /** Undefined: the start of a random term. */
+  readonly position: StreamPosition | undefined;
+  readonly lingerTimeoutNs: number;
+  readonly untethered: UntetheredTimeouts;
+  readonly maxResend: number;
+  readonly signalEos: boolean;
+  readonly isSparse: boolean;
+  /** Identity of the peer that has asked for the publication. */
+  readonly owner?: string | undefined;
+  readonly spiesSimulateConnection: boolean;
+  readonly isResponse: boolean;
+  readonly responseCorrelationId: number;
+}
+
+/** The settings that apply if the URI does not contain the parameter. */
+export type PublicationSettings = UntetheredSettings &
+  Pick<
+    DriverConfig,
+    | 'ipcTermBufferLength'
+    | 'ipcMtuLength'
+    | 'ipcPublicationTermWindowLength'
+    | 'publicationTermBufferLength'
+    | 'mtuLength'
+    | 'publicationTermWindowLength'
+    | 'publicationLingerTimeoutNs'
+    | 'maxResend'
+    | 'termBufferSparseFile'
+    | 'peerSparseFile'
+    | 'spiesSimulateConnection'
+  >;
+
+/** An existing publication that a URI refers to by tag. */
+export type TaggedPublication = Omit<SharedPublication, 'start'>;
+
+/** Existing state that the parameters are checked against. */
+export interface PublicationFacts {
+  readonly streamId: number;
+  /** Searches the publications of all media. */
+  findByTag(entityTag: bigint): TaggedPublication | undefined;
+  /** Searches only publications of the medium of this URI. */
+  findByTagInMedium(entityTag: bigint): TaggedPublication | undefined;
+}
+
+/** @throws AeronError INVALID_URI naming the parameter. */
+export function publicationParams(
+  uri: ChannelUri,
+  settings: PublicationSettings,
+  facts: PublicationFacts,
+): PublicationParams {
+  const isIpc = uri.media === 'ipc';
+  checkStreamId(uri, facts.streamId);
+  const entityTag = newEntityTag(uri, facts);
+  const sessionId = uriParameter(uri, 'sessionId');
+  const tagged = typeof sessionId === 'string' ? taggedPublication(uri, sessionId, facts) : undefined;
+  const termLength =
+    sharedLength(uri, 'termLength', tagged?.params.termLength) ??
+    (isIpc ? settings.ipcTermBufferLength : settings.publicationTermBufferLength);
+  const mtuLength =
+    sharedLength(uri, 'mtu', tagged?.params.mtuLength) ?? (isIpc ? settings.ipcMtuLength : settings.mtuLength);
+  checkMtu(uri, mtuLength, termLength);
+  const owner = remoteOwner(uri);
+  const isSparseByDefault = owner === undefined || isIpc ? undefined : settings.peerSparseFile;
+  const defaultWindowLength = isIpc ? settings.ipcPublicationTermWindowLength : settings.publicationTermWindowLength;
+  return {
+    termLength,
+    mtuLength,
+    publicationWindowLength: windowLength(uri, defaultWindowLength, termLength, mtuLength),
+    sessionId: typeof sessionId === 'string' ? tagged?.sessionId : sessionId,
+    entityTag,
+    position: streamPosition(uri, termLength),
+    lingerTimeoutNs: uriParameter(uri, 'linger') ?? settings.publicationLingerTimeoutNs,
+    untethered: untetheredTimeouts(uri, settings),
+    maxResend: uriParameter(uri, 'maxResend') ?? settings.maxResend,
+    signalEos: uriFlag(uri, 'eos', true),
+    isSparse: uriFlag(uri, 'sparse', isSparseByDefault ?? settings.termBufferSparseFile),
+    owner,
+    spiesSimulateConnection: uriFlag(uri, 'spiesSimulateConnection', settings.spiesSimulateConnection),
+    isResponse: uri.hasControlModeResponse,
+    responseCorrelationId: responseCorrelationId(uri),
+  };
+}
+
+/** A local client spends its own memory. */
+function remoteOwner(uri: ChannelUri): string | undefined {
+  const owner = uriParameter(uri, 'owner');
+  return owner?.startsWith('local:') ? undefined : owner;
+}
+
+function checkStreamId(uri: ChannelUri, streamId: number): void {
+  const stated = uriParameter(uri, 'streamId');
+  if (stated !== undefined && stated !== streamId) {
+    refuseChannel(uri, `stream-id=${stated} does not match provided streamId=${streamId}`);
+  }
+}
+
+function newEntityTag(uri: ChannelUri, facts: PublicationFacts): bigint {
+  const tag = uriTag(uri, 'entity');
+  if (tag === undefined) {
+    return NO_ENTITY_TAG;
+  }
+  if (tag === NO_ENTITY_TAG) {
+    refuseChannel(uri, `${NO_ENTITY_TAG} tag is reserved`);
+  }
+  const existing = facts.findByTag(tag);
+  return existing === undefined
+    ? tag
+    : refuseChannel(uri, `${tag} entityTag already in use: existingChannel=${existing.channel}`);
+}
+
+const TAG_PREFIX = 'tag:';
+
+function taggedPublication(uri: ChannelUri, sessionId: string, facts: PublicationFacts): TaggedPublication {
+  const tag = BigInt(sessionId.slice(TAG_PREFIX.length));
+  const existing = tag === NO_ENTITY_TAG ? undefined : facts.findByTagInMedium(tag);
+  return (
+    existing ??
+    refuseChannel(uri, `no publication has the tag of session-id=${sessionId}, it must exist and have the same medium`)
+  );
+}
+
+/** @param taggedLength length of the publication whose session is reused; the URI must not set another one. */
+function sharedLength(
+  uri: ChannelUri,
+  key: 'termLength' | 'mtu',
+  taggedLength: number | undefined,
+): number | undefined {
+  const length = uriParameter(uri, key);
+  if (length !== undefined && taggedLength !== undefined && length !== taggedLength) {
+    const name = key === 'mtu' ? 'mtu' : 'term-length';
+    refuseChannel(uri, `${name}=${length} does not match session-id tag value of ${taggedLength}`);
+  }
+  return length ?? taggedLength;
+}
+
+function checkMtu(uri: ChannelUri, mtuLength: number, termLength: number): void {
+  const limit = computeMaxMessageLength(termLength);
+  if (mtuLength > limit) {
+    refuseChannel(
+      uri,
+      `MTU greater than max message length for term length: mtu=${mtuLength} maxMessageLength=${limit} termLength=${termLength}, use a larger term-length`,
+    );
+  }
+}
+
+/** @param configuredLength 0: half a term. */
+function windowLength(uri: ChannelUri, configuredLength: number, termLength: number, mtuLength: number): number {
+  const length = uriParameter(uri, 'publicationWindowLength');
+  if (length === undefined) {
+    return configuredLength === 0 ? termLength / 2 : Math.min(configuredLength, termLength / 2);
+  }
+  if (length < mtuLength) {
+    refuseChannel(uri, `pub-wnd=${length} cannot be less than the mtu=${mtuLength}`);
+  }
+  if (length > termLength / 2) {
+    refuseChannel(uri, `pub-wnd=${length} must not exceed half the term-length=${termLength}`);
+  }
+  return length;
+}
+
+function responseCorrelationId(uri: ChannelUri): number {
+  const id = uriParameter(uri, 'responseCorrelationId') ?? NO_RESPONSE_CORRELATION_ID;
+  return id === 'prototype' ? PROTOTYPE_RESPONSE_CORRELATION_ID : id;
+}
+
+// Decides whether a client can share an existing publication: the parameters in its URI must agree. Pure.
+
+/**
+ * @returns an error message for the first parameter in the URI that differs, or undefined.
+ * @source aeron-driver/PublicationParams
+ */
+export function sharedPublicationMismatch(
+  uri: ChannelUri,
+  requested: PublicationParams,
+  existing: SharedPublication,
+): string | undefined {
+  const candidates: readonly [name: string, existing: number, requested: number | undefined][] = [
+    ['mtu', existing.params.mtuLength, requested.mtuLength],
+    ['term-length', existing.params.termLength, requested.termLength],
+    ['session-id', existing.sessionId, requested.sessionId],
+    ['init-term-id', existing.start.initialTermId, requested.position?.initialTermId],
+    ['term-id', existing.start.termId, requested.position?.termId],
+    ['term-offset', existing.start.termOffset, requested.position?.termOffset],
+  ];
+  const mismatch = candidates.find(([name, has, wants]) => uri.get(name) !== undefined && has !== wants);
+  return mismatch === undefined
+    ? undefined
+    : `existing publication has different '${mismatch[0]}': existing=${mismatch[1]} requested=${mismatch[2]} ` +
+        `existingChannel=${existing.channel} channel=${uri.toString()}`;
+}

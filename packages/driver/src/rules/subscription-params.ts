@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Parameters of a new subscription: what its URI sets, else the driver's settings. Pure. */
+import { type ChannelUri, uriFlag, uriParameter } from '@aeron/codecs/internal';
+import { refuseChannel } from '../channels/control-protocol-error.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { type StreamPosition, streamPosition } from './stream-position.ts';
+import {
+  type OwnUntetheredTimeouts,
+  ownUntetheredTimeouts,
+  type UntetheredSettings,
+  type UntetheredTimeouts,
+  untetheredTimeouts,
+} from './untethered-timeouts.ts';
+
+/** Whether other receivers may lose the same data; `infer` decides by the channel. */
+export type GroupConsideration = DriverConfig['receiverGroupConsideration'];
+
+/** @source aeron-driver/SubscriptionParams */
+export interface SubscriptionParams {
+  /** Undefined: any session. */
+  readonly sessionId: number | undefined;
+  readonly joinPosition: StreamPosition | undefined;
+  readonly isReliable: boolean;
+  readonly isRejoin: boolean;
+  readonly isSparse: boolean;
+  readonly isTether: boolean;
+  readonly isResponse: boolean;
+  readonly group: GroupConsideration;
+  readonly receiverWindowLength: number;
+  /** Undefined: a peer may have any number of images. */
+  readonly peerImages: number | undefined;
+  readonly untethered: UntetheredTimeouts;
+  /** The part of `untethered` that the URI sets. */
+  readonly ownUntethered: OwnUntetheredTimeouts;
+}
+
+/** The settings that apply if the URI does not contain the parameter. */
+export type SubscriptionSettings = UntetheredSettings &
+  Pick<
+    DriverConfig,
+    | 'ipcTermBufferLength'
+    | 'publicationTermBufferLength'
+    | 'initialWindowLength'
+    | 'reliableStream'
+    | 'rejoinStream'
+    | 'tetherSubscriptions'
+    | 'termBufferSparseFile'
+    | 'peerSparseFile'
+    | 'receiverGroupConsideration'
+  >;
+
+/**
+ * @param termLength bytes, if the publisher is known.
+ * @throws AeronError INVALID_URI naming the parameter.
+ */
+export function subscriptionParams(
+  uri: ChannelUri,
+  settings: SubscriptionSettings,
+  termLength = uri.media === 'ipc' ? settings.ipcTermBufferLength : settings.publicationTermBufferLength,
+): SubscriptionParams {
+  const windowLength = uriParameter(uri, 'receiverWindowLength') || settings.initialWindowLength;
+  return {
+    sessionId: sessionId(uri),
+    joinPosition: streamPosition(uri, undefined),
+    isReliable: uriFlag(uri, 'reliable', settings.reliableStream),
+    isRejoin: uriFlag(uri, 'rejoin', settings.rejoinStream),
+    isSparse: uriFlag(uri, 'sparse', settings.peerSparseFile ?? settings.termBufferSparseFile),
+    isTether: uriFlag(uri, 'tether', settings.tetherSubscriptions),
+    isResponse: uri.hasControlModeResponse,
+    group: group(uri, settings.receiverGroupConsideration),
+    receiverWindowLength: receiverWindowLength(termLength, windowLength),
+    peerImages: uriParameter(uri, 'peerImages'),
+    untethered: untetheredTimeouts(uri, settings),
+    ownUntethered: ownUntetheredTimeouts(uri),
+  };
+}
+
+/** A window is at most half a term. */
+export function receiverWindowLength(termLength: number, configuredLength: number): number {
+  return Math.min(configuredLength, termLength / 2);
+}
+
+function sessionId(uri: ChannelUri): number | undefined {
+  const value = uriParameter(uri, 'sessionId');
+  return typeof value === 'string' ? refuseChannel(uri, `invalid session-id=${value}, must be a 32-bit number`) : value;
+}
+
+/** As in the reference, any text but `true` and `infer` is false. */
+function group(uri: ChannelUri, defaultValue: GroupConsideration): GroupConsideration {
+  const text = uri.get('group');
+  if (text === undefined) {
+    return defaultValue;
+  }
+  return text === 'true' || text === 'infer' ? text : 'false';
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Timeouts of untethered subscriptions: how long one may block its stream, and how long it stays out. Pure. */
+import { type ChannelUri, uriParameter } from '@aeron/codecs/internal';
+import type { DriverConfig } from '../config/driver-config.ts';
+
+export interface UntetheredTimeouts {
+  /** Time at the end of the window until the subscriber loses its image. */
+  readonly windowLimitNs: number;
+  /** Time after that until it no longer blocks the stream. */
+  readonly lingerNs: number;
+  /** Time after that until it may rejoin. */
+  readonly restingNs: number;
+}
+
+/** What the URI of a subscription sets. It takes precedence over the timeouts of the stream. */
+export type OwnUntetheredTimeouts = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
+
+/** The settings that apply if the URI does not contain the parameter. The linger timeout defaults to the window limit timeout. */
+export type UntetheredSettings = Pick<
+  DriverConfig,
+  'untetheredWindowLimitTimeoutNs' | 'untetheredLingerTimeoutNs' | 'untetheredRestingTimeoutNs'
+>;
+
+export function ownUntetheredTimeouts(uri: ChannelUri): OwnUntetheredTimeouts {
+  return {
+    windowLimitNs: uriParameter(uri, 'untetheredWindowLimitTimeout'),
+    lingerNs: uriParameter(uri, 'untetheredLingerTimeout'),
+    restingNs: uriParameter(uri, 'untetheredRestingTimeout'),
+  };
+}
+
+/** The timeouts of one subscription to a stream. */
+export function combinedTimeouts(own: OwnUntetheredTimeouts, stream: UntetheredTimeouts): UntetheredTimeouts {
+  return {
+    windowLimitNs: own.windowLimitNs ?? stream.windowLimitNs,
+    lingerNs: own.lingerNs ?? own.windowLimitNs ?? stream.lingerNs,
+    restingNs: own.restingNs ?? stream.restingNs,
+  };
+}
+
+/** @source aeron-driver/PublicationParams */
+export function untetheredTimeouts(uri: ChannelUri, settings: UntetheredSettings): UntetheredTimeouts {
+  const windowLimitNs = uriParameter(uri, 'untetheredWindowLimitTimeout') ?? settings.untetheredWindowLimitTimeoutNs;
+  return {
+    windowLimitNs,
+    lingerNs: uriParameter(uri, 'untetheredLingerTimeout') ?? settings.untetheredLingerTimeoutNs ?? windowLimitNs,
+    restingNs: uriParameter(uri, 'untetheredRestingTimeout') ?? settings.untetheredRestingTimeoutNs,
+  };
+}

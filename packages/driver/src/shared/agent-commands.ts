@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The commands between the driver's agents. They are plain data, because agents can run in different threads. State that changes often is in
+ * counters, logs and shared-state/ instead.
+ *
+ * `endpointId`, `destinationId` and `registrationId` are unique in the driver.
+ */
+import type { Identity } from '@aeron/codecs/internal';
+import type { ErrorData, SocketAddress } from '@aeron/core/internal';
+import type { AddressRequest } from '../channels/address-resolution.ts';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { PublicationParams } from '../rules/publication-params.ts';
+
+/** Id of a counter that does not exist. */
+export const NO_COUNTER = -1;
+/** `destinationId` for the endpoint itself instead of one of its destinations. */
+export const ENDPOINT_ITSELF = -1;
+/** Commands that an agent handles in one pass, so that its other work is not delayed. */
+export const COMMAND_DRAIN_LIMIT = 1;
+
+/** Lengths of socket buffers, bytes; 0 for the default of the operating system. */
+export interface SocketBufferLengths {
+  readonly socketSendBufferLength: number;
+  readonly socketReceiveBufferLength: number;
+}
+
+/** A channel endpoint for the sender or the receiver. */
+interface EndpointSpec extends SocketBufferLengths {
+  readonly endpointId: number;
+  readonly channel: UdpChannel;
+}
+
+/** A session of a stream at a receive channel endpoint. */
+interface EndpointSession<SessionId = number> {
+  readonly endpointId: number;
+  readonly streamId: number;
+  readonly sessionId: SessionId;
+}
+
+/** A network publication for the sender, with all of its parameters. The sender maps the log itself. */
+export interface SenderPublicationSpec extends PublicationParams {
+  readonly registrationId: number;
+  readonly endpointId: number;
+  readonly channel: string;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly initialTermId: number;
+  readonly logPath: string;
+  /** Slot of its SharedPublicationState. */
+  readonly stateIndex: number;
+  readonly senderPositionCounterId: number;
+  readonly senderLimitCounterId: number;
+  readonly senderBackPressureCounterId: number;
+  readonly senderNaksReceivedCounterId: number;
+  /** Counter `fc-receivers`, or -1. */
+  readonly flowControlReceiversCounterId: number;
+  /** The `fc` parameter, or undefined for the configured strategy. */
+  readonly flowControl: string | undefined;
+  readonly isMulticastSemantics: boolean;
+}
+
+/** Conductor → sender. */
+export type SenderCommand =
+  /** `destinationsCounterId`: counter `mdc-num-dest`, or -1. */
+  | ({ readonly kind: 'open-send-endpoint'; readonly destinationsCounterId: number } & EndpointSpec)
+  | { readonly kind: 'close-send-endpoint'; readonly endpointId: number }
+  | { readonly kind: 'add-publication'; readonly publication: SenderPublicationSpec }
+  | { readonly kind: 'remove-publication'; readonly registrationId: number }
+  | {
+      readonly kind: 'add-send-destination';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly uri: string;
+      /** Undefined if the name is unknown. */
+      readonly address: SocketAddress | undefined;
+    }
+  | {
+      readonly kind: 'remove-send-destination';
+      readonly endpointId: number;
+      readonly uri: string;
+      /** Resolved from the URI, because the destination can have been added with another name. */
+      readonly address?: SocketAddress | undefined;
+    }
+  | { readonly kind: 'remove-send-destination-by-id'; readonly endpointId: number; readonly destinationId: number }
+  | {
+      readonly kind: 'send-endpoint-resolved';
+      readonly endpointId: number;
+      /** The `host:port` that was resolved again. */
+      readonly endpoint: string;
+      readonly address: SocketAddress;
+    };
+
+/** Properties of a stream as the receiver found them in its SETUP frame. */
+export interface ImageSetup extends EndpointSession {
+  /** Index of the transport that received the frame. */
+  readonly transportIndex: number;
+  readonly initialTermId: number;
+  readonly activeTermId: number;
+  readonly termOffset: number;
+  readonly termLength: number;
+  readonly mtuLength: number;
+  readonly setupFlags: number;
+  readonly controlAddress: SocketAddress;
+  readonly sourceAddress: SocketAddress;
+  /** Who has sent the frame. */
+  readonly identity: Identity;
+}
+
+/** What the sender of a SETUP is told, and where. */
+export interface ImageRefusal extends Pick<ImageSetup, 'transportIndex' | 'controlAddress'> {
+  readonly reason: string;
+}
+
+/** An image for the receiver, which maps the log itself. */
+export interface ReceiverImageSpec extends ImageSetup {
+  readonly correlationId: number;
+  readonly logPath: string;
+  /** Slot of its SharedImageState. */
+  readonly stateIndex: number;
+  readonly hwmCounterId: number;
+  readonly rebuildPositionCounterId: number;
+  readonly naksSentCounterId: number;
+  readonly isReliable: boolean;
+  readonly initialWindowLength: number;
+  /** Maximum window of congestion control. Packets further behind are invalid, not duplicates. */
+  readonly maxWindowLength: number;
+}
+
+/** Conductor → receiver. */
+export type ReceiverCommand =
+  | ({ readonly kind: 'open-receive-endpoint'; readonly receiverId: bigint } & EndpointSpec)
+  | { readonly kind: 'close-receive-endpoint'; readonly endpointId: number }
+  /** `sessionId` undefined: all sessions. */
+  | ({ readonly kind: 'add-interest' } & EndpointSession<number | undefined>)
+  | ({ readonly kind: 'remove-interest' } & EndpointSession<number | undefined>)
+  /** For a subscription to one session with explicit control. */
+  | ({ readonly kind: 'request-setup' } & EndpointSession)
+  | { readonly kind: 'add-image'; readonly image: ReceiverImageSpec }
+  /** Answer to `create-image` if there is no image. */
+  | ({ readonly kind: 'image-refused'; readonly refusal?: ImageRefusal } & EndpointSession)
+  | ({ readonly kind: 'remove-cool-down' } & EndpointSession)
+  | {
+      readonly kind: 'add-receive-destination';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly channel: UdpChannel;
+    }
+  | { readonly kind: 'remove-receive-destination'; readonly endpointId: number; readonly destinationId: number }
+  | { readonly kind: 'reject-image'; readonly correlationId: number; readonly reason: string }
+  /** Gives back the pages of an image between two positions of one term, unless packets have reached them. */
+  | { readonly kind: 'discard-pages'; readonly correlationId: number; readonly start: number; readonly end: number }
+  /** The response publication exists. Send its session id in RSP_SETUP frames until it is connected. */
+  | {
+      readonly kind: 'response-session';
+      readonly correlationId: number;
+      readonly responseSessionId: number | undefined;
+    }
+  | {
+      readonly kind: 'receive-endpoint-resolved';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly address: SocketAddress;
+    };
+
+/** Sender, receiver → conductor. */
+export type ConductorCommand =
+  /** The sockets are open. */
+  | {
+      readonly kind: 'endpoint-opened';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly localAddress: SocketAddress;
+      readonly socketSendBufferLength: number;
+      readonly socketReceiveBufferLength: number;
+    }
+  | {
+      readonly kind: 'endpoint-failed';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly message: string;
+      readonly osCode: string;
+    }
+  /** The agent has released the endpoint, so the conductor can free its counters. */
+  | { readonly kind: 'endpoint-closed'; readonly endpointId: number }
+  | { readonly kind: 'destination-closed'; readonly endpointId: number; readonly destinationId: number }
+  /** Answer to each command that adds or removes a destination of a publication, also if it has failed. */
+  | { readonly kind: 'send-destinations-changed' }
+  | { readonly kind: 'publication-released'; readonly registrationId: number }
+  | { readonly kind: 'image-released'; readonly correlationId: number }
+  | ({ readonly kind: 'create-image' } & ImageSetup)
+  /** No packets were received within the re-resolution interval, so the name must be resolved again. */
+  | {
+      readonly kind: 're-resolve';
+      readonly side: 'send' | 'receive';
+      readonly endpointId: number;
+      readonly destinationId: number;
+      readonly endpoint: string;
+      readonly address: SocketAddress | undefined;
+    }
+  /** The address of the endpoint has changed. `isConnected`: whether the new address is reachable. */
+  | { readonly kind: 'send-endpoint-moved'; readonly endpointId: number; readonly isConnected: boolean }
+  /** An ERR frame from an active receiver. */
+  | {
+      readonly kind: 'publication-error';
+      readonly registrationId: number;
+      readonly destinationId: number;
+      readonly sessionId: number;
+      readonly streamId: number;
+      readonly receiverId: bigint;
+      readonly groupTag: bigint;
+      readonly sourceAddress: SocketAddress;
+      readonly errorCode: number;
+      readonly message: string;
+    }
+  /** An RSP_SETUP frame for a publication with requests. */
+  | {
+      readonly kind: 'response-setup';
+      readonly responseCorrelationId: number;
+      readonly responseSessionId: number;
+    }
+  /** A response publication is connected, so that RSP_SETUP frames can stop. */
+  | { readonly kind: 'response-connected'; readonly responseCorrelationId: number }
+  /** For the error log, which only the conductor writes. */
+  | ({ readonly kind: 'agent-error'; readonly role: string } & ErrorData);
+
+// The commands from the conductor to the native-resource agent, and the answers. Plain data, because the agents can run in different threads.
+
+export type LogKind = 'publication' | 'image';
+
+export interface LogId {
+  readonly logKind: LogKind;
+  /** Registration id of the publication, or correlation id of the image. */
+  readonly registrationId: number;
+}
+
+/** Conductor → native-resource agent. */
+export type NativeResourceCommand =
+  | {
+      readonly kind: 'create-log';
+      readonly requestId: number;
+      readonly log: LogId;
+      readonly termLength: number;
+      readonly isSparse: boolean;
+      /** Whether the log will take only space that was booked for it. */
+      readonly isBooked?: boolean;
+      /** Bytes that other logs have given back and may need again. */
+      readonly promisedLength: number;
+    }
+  | {
+      readonly kind: 'resolve-channel';
+      readonly requestId: number;
+      readonly uri: string;
+      /** Of a multi-destination subscription. */
+      readonly isDestination: boolean;
+    }
+  /** Resolves `host:port`. */
+  | ({ readonly kind: 'resolve-address'; readonly requestId: number } & AddressRequest)
+  /** Has no answer. A deletion is retried until it succeeds. */
+  | { readonly kind: 'free-log'; readonly log: LogId };
+
+/** Native-resource agent → conductor. */
+export type NativeResourceAnswer =
+  /** `result` is the channel or the address. It is missing for a log, and for a name that is unknown. */
+  | { readonly kind: 'done'; readonly requestId: number; readonly result?: UdpChannel | SocketAddress | undefined }
+  /** With the error code and the message for the client. */
+  | { readonly kind: 'failed'; readonly requestId: number; readonly errorCode: number; readonly message: string };

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The queues between the agents of a driver.
+ *
+ *     conductor ──to-native──▶ native-resource agent ──from-native──▶ conductor
+ *     conductor ──to-sender──▶ sender ──from-sender──▶ conductor
+ *     conductor ──to-receiver──▶ receiver ──from-receiver──▶ conductor
+ */
+import {
+  AgentOutbox,
+  type AgentProxy,
+  type AgentQueues,
+  type AtomicCounter,
+  type Duty,
+  errorToData,
+  NS_PER_MS,
+  namedTopic,
+  type RingQueueMemory,
+  RingQueues,
+  type TopicName,
+} from '@aeron/core/internal';
+import { Explanations } from '../security/explanations.ts';
+import { isInitiation } from '../security/wire.ts';
+import type {
+  ConductorCommand,
+  NativeResourceAnswer,
+  NativeResourceCommand,
+  ReceiverCommand,
+  SenderCommand,
+} from './agent-commands.ts';
+import type { AgentResources } from './driver-resources.ts';
+import { signalStreamWakes } from './stream-wakes.ts';
+
+/** The type of the commands in each queue. */
+export interface QueueContents {
+  readonly 'to-native': NativeResourceCommand;
+  readonly 'from-native': NativeResourceAnswer;
+  readonly 'to-sender': SenderCommand;
+  readonly 'from-sender': ConductorCommand;
+  readonly 'to-receiver': ReceiverCommand;
+  readonly 'from-receiver': ConductorCommand;
+}
+
+export const QUEUE_NAMES: readonly (keyof QueueContents)[] = [
+  'to-native',
+  'from-native',
+  'to-sender',
+  'from-sender',
+  'to-receiver',
+  'from-receiver',
+];
+
+export type DriverQueues = AgentQueues<QueueContents>;
+export type DriverQueueMemory = RingQueueMemory<QueueContents>;
+
+const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, TopicName>> = {
+  'to-native': 'native',
+  'from-native': 'conductor',
+  'to-sender': 'sender',
+  'from-sender': 'conductor',
+  'to-receiver': 'receiver',
+  'from-receiver': 'conductor',
+};
+
+/** The queues between threads. From now on commands and streams wake the thread that they are for. */
+export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
+  signalStreamWakes(stateMemory, wakeFile);
+  return new RingQueues<QueueContents>(memory, (name) => namedTopic(wakeFile, RECEIVING_AGENTS[name]));
+}
+
+// How the sender and the receiver send events and errors to the conductor.
+
+/** Minimum interval between two reports of an error that can recur in each pass. */
+export const ERROR_INTERVAL_NS = 1_000_000_000;
+
+/** @source aeron-driver/DriverConductorProxy */
+export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
+  readonly #role: string;
+  #explanations: Explanations | undefined;
+
+  /** @param role of the sending agent, for error messages. @param duty that flushes the outbox. */
+  constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, duty: Duty) {
+    super(conductor, () => void failedOffers.increment());
+    this.retriesIn(duty);
+    this.#role = role;
+  }
+
+  /** Sends an error for the error log. If `isRepeated`, the error will occur again and is dropped while the queue is full. */
+  onError(error: unknown, isRepeated = false): void {
+    const command: ConductorCommand = { kind: 'agent-error', role: this.#role, ...errorToData(error) };
+    if (isRepeated) {
+      this.offer(command);
+    } else {
+      this.send(command);
+    }
+  }
+
+  /** Explains the packet if it comes from a driver with transport security. */
+  onInvalidPacket(bytes: Uint8Array, offset: number, length: number, address: string, nowNs: number): void {
+    if (isInitiation(bytes, offset, length)) {
+      this.#explanations ??= new Explanations((error) => this.onError(error, true));
+      this.#explanations.explain('encrypted', nowNs / NS_PER_MS, `address=${address}`);
+    }
+  }
+}

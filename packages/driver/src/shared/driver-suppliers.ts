@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The code of the application that a driver calls: suppliers, which replace its parts, and hooks. */
+import { ConfigurationError, type ErrorHandler, importConfigured } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { DriverConfig } from '../config/driver-config.ts';
+import type { NameResolverSupplier } from '../naming/create-name-resolver.ts';
+import type { CongestionControlSupplier } from '../strategies/congestion-control.ts';
+import type { FlowControlSupplier } from '../strategies/create-flow-control.ts';
+import type { EndpointLoss } from '../strategies/loss-generator.ts';
+
+// Code of the application that replaces parts of the driver. Code can't be sent to another thread. So the setting `suppliersModule` names a
+// module, which each thread of the driver loads. A driver without its own threads also accepts the functions themselves.
+
+/** Decides whether a client may terminate the driver. @param token sent by the client. */
+export type TerminationValidator = (aeronDirectory: string, token: Uint8Array) => boolean;
+
+/** Each function is called in the thread of the agent that needs it. */
+export interface DriverSuppliers {
+  /** Creates the flow control of a publication. */
+  readonly flowControl?: FlowControlSupplier;
+  /** Creates the congestion control of an image. */
+  readonly congestionControl?: CongestionControlSupplier;
+  readonly nameResolver?: NameResolverSupplier;
+  /** Simulated loss of a send channel endpoint. */
+  readonly sendEndpointLoss?: (channel: UdpChannel) => EndpointLoss;
+  /** Simulated loss of a receive channel endpoint. */
+  readonly receiveEndpointLoss?: (channel: UdpChannel) => EndpointLoss;
+  readonly validateTermination?: TerminationValidator;
+}
+
+const NONE: DriverSuppliers = {};
+
+/**
+ * Loads the module that the settings name, if any. Its export `suppliers` is the record.
+ *
+ * @throws ConfigurationError if it can't be loaded or has no such export.
+ */
+export async function loadSuppliers({
+  suppliersModule,
+}: Pick<DriverConfig, 'suppliersModule'>): Promise<DriverSuppliers> {
+  if (suppliersModule === undefined) {
+    return NONE;
+  }
+  const suppliers = await importConfigured('aeron.driver.suppliers.module', suppliersModule, 'suppliers');
+  if (typeof suppliers !== 'object' || suppliers === null) {
+    throw new ConfigurationError(
+      `module exports no record of suppliers: aeron.driver.suppliers.module=${suppliersModule}`,
+    );
+  }
+  return suppliers;
+}
+
+// The functions through which a driver reports to the process that launched it. They may run in another thread than the driver.
+
+/** Where a text for users is written. */
+export type NoticeStream = 'stdout' | 'stderr';
+
+export interface DriverHooks {
+  /** Called for errors that were not reported to a client. They are already counted and recorded in the error log. */
+  readonly onError: ErrorHandler;
+  /** Writes a text for users. */
+  readonly notice: (stream: NoticeStream, text: string) => void;
+  /** Called when a client has requested termination and is allowed to. */
+  readonly onTerminationRequested: () => void;
+  readonly validateTermination: TerminationValidator;
+}

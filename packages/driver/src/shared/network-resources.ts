@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The resources of sender and receiver: ports, queues, shared memory and settings. None of them is tied to a thread, so an agent gets the
+ * same record in its own thread and in the conductor's.
+ */
+import type {
+  AgentInbox,
+  AgentProxy,
+  AtomicBuffer,
+  Clock,
+  Datagrams,
+  FileMapper,
+  ScheduleDependencies,
+  WakeFile,
+} from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import type { ReceiverConfig, SenderConfig } from '../config/agent-configs.ts';
+import type { TransportSecurity } from '../security/transport-security.ts';
+import type { DriverEvents } from '../status/driver-events.ts';
+import type { FlowControlSupplier } from '../strategies/create-flow-control.ts';
+import type { EndpointLoss } from '../strategies/loss-generator.ts';
+import type { ConductorCommand, ReceiverCommand, SenderCommand } from './agent-commands.ts';
+
+interface NetworkResources<Command, Config> extends ScheduleDependencies {
+  readonly clock: Clock;
+  readonly datagrams: Datagrams;
+  /** Undefined for a driver without keys. */
+  readonly security?: TransportSecurity | undefined;
+  readonly mapper: FileMapper;
+  readonly inbox: AgentInbox<Command>;
+  readonly conductor: AgentProxy<ConductorCommand>;
+  readonly config: Config;
+  /** Values of all counters, in the mapped CnC file. */
+  readonly counterValues: AtomicBuffer;
+  readonly stateMemory: SharedArrayBuffer;
+  /** Creates the simulated loss of an endpoint. */
+  readonly endpointLoss?: ((channel: UdpChannel) => EndpointLoss) | undefined;
+  readonly wakeFile?: WakeFile | undefined;
+  readonly events?: DriverEvents;
+}
+
+export interface SenderResources extends NetworkResources<SenderCommand, SenderConfig> {
+  readonly flowControlSupplier?: FlowControlSupplier | undefined;
+}
+
+export type ReceiverResources = NetworkResources<ReceiverCommand, ReceiverConfig>;

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Creates an empty directory for the driver. If it exists: checks that no other driver is active in it, saves the error log of the last one, and
+ * empties it. Runs in the event loop of the caller, before all threads of the driver.
+ *
+ * @source aeron-driver/MediaDriver
+ */
+import {
+  type CncFile,
+  cncFilePath,
+  type DriverActivityPorts,
+  type DriverLookOptions,
+  IMAGES_DIRECTORY,
+  isDriverRunning,
+  mapCncFile,
+  mapExistingCncFile,
+  PUBLICATIONS_DIRECTORY,
+  SystemCounterId,
+} from '@aeron/codecs/internal';
+import {
+  AeronError,
+  type AeronErrorCode,
+  AtomicCounter,
+  DistinctErrorLog,
+  type Files,
+  formatDurationNs,
+  formatErrorLog,
+  isAeronError,
+  ManyToOneRingBuffer,
+  NS_PER_MS,
+  type Platform,
+  saveErrorText,
+  WAKE_DIRECTORY,
+} from '@aeron/core/internal';
+import type { DriverConfig } from '../config/driver-config.ts';
+import { signalShutdown } from './create-cnc-file.ts';
+import {
+  deleteDirectory,
+  emptyDirectory,
+  type LastDriver,
+  LOCK_FILE,
+  LOST_AND_FOUND,
+  OwnedDirectory,
+  removeAbandonedDirectories,
+} from './owned-directory.ts';
+
+/** The files and directories of a driver. */
+const OWN_ENTRIES: ReadonlySet<string> = new Set([
+  'cnc.dat',
+  'loss-report.dat',
+  LOCK_FILE,
+  LOST_AND_FOUND,
+  WAKE_DIRECTORY,
+  PUBLICATIONS_DIRECTORY,
+  IMAGES_DIRECTORY,
+]);
+
+const HINT = 'delete the directory, or set aeron.dir.delete.on.start=true';
+
+const ACTIVE_HINT = 'stop it (driver-tool terminate), or use another directory for this one (aeron.dir)';
+
+/** The process id alone proves nothing, because the process can be in another container. */
+function killedHint(driverTimeoutMs: number): string {
+  const wait = `try again in ${formatDurationNs(driverTimeoutMs * NS_PER_MS)}, when its heartbeat has expired`;
+  return `no such process here. If it has crashed, ${wait}, or set aeron.dir.delete.on.start=true`;
+}
+
+/** Prints a message for the user. */
+export type Notice = (text: string) => void;
+
+export interface Preparation {
+  readonly notice: Notice;
+  /** Aborts waiting for another driver that is starting. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * @returns the directory, empty except for its lock. The caller must release it.
+ * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the directory belongs to another
+ * version or is damaged; FILE_ACCESS; STORAGE_SPACE. The reason of the signal if it was aborted.
+ */
+export async function prepareDirectory(
+  ports: DriverActivityPorts,
+  config: DriverConfig,
+  preparation: Preparation,
+): Promise<OwnedDirectory> {
+  const { files } = ports;
+  const path = config.aeronDirectoryName;
+  const kind = files.kind(path);
+  if (kind !== 'directory' && kind !== 'none') {
+    throw new AeronError('FILE_ACCESS', `aeron.dir must be a directory: aeron.dir=${path}`);
+  }
+  removeAbandonedDirectories(ports);
+  if (kind === 'directory') {
+    if (config.dirWarnIfExists) {
+      preparation.notice(`WARNING: ${path} exists`);
+    }
+    onFiles(path, 'delete', () => refuseOtherFiles(files, path));
+    // Whoever owns a directory can replace the files in it.
+    const isForeign = files.isOfOtherUser?.(path) === true;
+    if (isForeign && !config.dirDeleteOnStart) {
+      await inspectOldDriver(ports, config, preparation, 'unknown');
+    }
+    if (isForeign || config.dirDeleteOnStart) {
+      onFiles(path, 'delete', () => (isForeign ? deleteDirectory : emptyDirectory)(files, path));
+    }
+  }
+  const directory = onFiles(path, 'create', () => OwnedDirectory.lock(files, path));
+  try {
+    if (kind === 'directory' || directory.lastDriver === 'active') {
+      await inspectOldDriver(ports, config, preparation, directory.lastDriver);
+    }
+    onFiles(path, 'delete', () => directory.takeOver(config.dirDeleteOnShutdown));
+    return directory;
+  } catch (error) {
+    directory.leave();
+    throw error;
+  }
+}
+
+/** Protects the user's files from a wrong aeron.dir. */
+function refuseOtherFiles(files: Files, directory: string): void {
+  const others = files.list(directory).filter((name) => !OWN_ENTRIES.has(name));
+  if (others.length > 0 && files.kind(cncFilePath(directory)) === 'none') {
+    const text = `refusing to delete a directory that is not an Aeron directory: aeron.dir=${directory} contains ${others[0]}`;
+    throw new AeronError('FILE_ACCESS', text);
+  }
+}
+
+/** Refuses a driver that is active, and saves the errors of one that is not. Only where the lock tells nothing, the heartbeat decides. */
+async function inspectOldDriver(
+  ports: DriverActivityPorts,
+  config: DriverConfig,
+  { notice, signal }: Preparation,
+  lastDriver: LastDriver,
+): Promise<void> {
+  const log = config.dirWarnIfExists ? notice : undefined;
+  const driverTimeoutMs = lastDriver === 'unknown' ? config.driverTimeoutMs : 0;
+  const cnc = await mapOldCncFile(ports, { ...config, driverTimeoutMs }, { log, signal }).catch((error: unknown) => {
+    if (lastDriver === 'unknown' || !isAeronError(error, 'DRIVER_TIMEOUT')) {
+      throw error;
+    }
+    return undefined;
+  });
+  try {
+    const hasHeartbeat = cnc !== undefined && isDriverRunning(ports, cnc, config.driverTimeoutMs, log);
+    if (lastDriver === 'active' || (lastDriver === 'unknown' && hasHeartbeat)) {
+      const isSeen = lastDriver === 'active' || ports.host.isProcessAlive(cnc?.pid ?? 0);
+      const hint = isSeen ? ACTIVE_HINT : killedHint(config.driverTimeoutMs);
+      const facts = `pid=${cnc?.pid ?? 'unknown'} path=${cncFilePath(config.aeronDirectoryName)}`;
+      throw new AeronError('ACTIVE_DRIVER', `active media driver detected: ${facts}: ${hint}`);
+    }
+    if (cnc !== undefined) {
+      saveErrors(ports, config, cnc, notice);
+    }
+  } finally {
+    cnc?.close();
+  }
+}
+
+async function mapOldCncFile(
+  ports: DriverActivityPorts,
+  config: DriverConfig,
+  options: DriverLookOptions,
+): Promise<CncFile | undefined> {
+  try {
+    return await mapExistingCncFile(ports, config.aeronDirectoryName, config.driverTimeoutMs, options);
+  } catch (error) {
+    if (isAeronError(error, 'CNC_CORRUPT') || isAeronError(error, 'CNC_VERSION')) {
+      throw new AeronError(error.code, `${error.message}: ${HINT}`, { cause: error });
+    }
+    throw error;
+  }
+}
+
+/** Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing there. */
+function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFile, notice: Notice): void {
+  const directory = config.aeronDirectoryName;
+  const report = formatErrorLog(cnc.errorLog);
+  if (report.distinctErrorCount > 0 && config.dirDeleteOnShutdown) {
+    notice(`WARNING: the last driver in ${directory} has logged these errors:\n${report.text}`);
+  } else if (report.distinctErrorCount > 0) {
+    try {
+      notice(`WARNING: Existing errors saved to: ${saveErrorText(ports, directory, report.text)}`);
+    } catch {
+      // Around a mount point, the file system is often read-only.
+      notice(`WARNING: Existing errors can't be saved next to: ${directory}\n${report.text}`);
+    }
+  }
+}
+
+const SPACE_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
+
+function onFiles<T>(path: string, action: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (isAeronError(error)) {
+      throw error;
+    }
+    const reason = (error as { code?: unknown }).code;
+    const code: AeronErrorCode = SPACE_CODES.has(reason) ? 'STORAGE_SPACE' : 'FILE_ACCESS';
+    throw new AeronError(code, `can't ${action}: ${String(reason ?? error)} path=${path}`, { cause: error });
+  }
+}
+
+// Cleans up after a crashed driver thread: records the error in the driver's error log, and notifies the clients.
+// Runs in the thread that has launched the driver.
+
+/** Does nothing if the directory does not exist. @throws AeronError if its files can't be used. */
+export function cleanUpCrashedDriver(platform: Platform, config: DriverConfig, failure: Error): void {
+  const path = cncFilePath(config.aeronDirectoryName);
+  if (platform.files.kind(path) === 'none') {
+    return;
+  }
+  const cnc = mapCncFile(platform, path);
+  new DistinctErrorLog(cnc.errorLog, platform.clock).record(failure);
+  new AtomicCounter(cnc.countersValues, SystemCounterId.ERRORS).increment();
+  signalShutdown(cnc, new ManyToOneRingBuffer(cnc.toDriver));
+}

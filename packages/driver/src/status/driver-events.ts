@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The event log of the driver's agents. If the process has loaded @aeron/agent, each thread finds the memory for events by itself. Otherwise all
+ * events stay disabled.
+ */
+import {
+  type DriverEventName,
+  driverEvents,
+  EventSource,
+  findEvents,
+  LOGGED_MESSAGES,
+  TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET,
+} from '@aeron/codecs/internal';
+import { AtomicBuffer, type Platform, VERSION } from '@aeron/core/internal';
+
+/** The agents of a thread share one. Each agent refreshes it in its duty cycle. */
+export type DriverEvents = EventSource<(typeof driverEvents)['rows']>;
+
+/** All events are disabled. */
+export const NO_DRIVER_EVENTS: DriverEvents = new EventSource(driverEvents);
+
+type EventPlatform = Pick<Platform, 'clock' | 'host'>;
+
+/** @throws AeronError INVALID_ARGUMENT if the memory was created by another version of @aeron/agent. */
+export function findDriverEvents(platform: EventPlatform): DriverEvents {
+  return findEvents(driverEvents, platform);
+}
+
+/** Logs the version of the driver if any event is enabled. */
+export function logStart(events: DriverEvents): void {
+  if (events.isAnyOn) {
+    events.log('START', { version: VERSION });
+  }
+}
+
+// Logs the messages between clients and driver. Conductor only.
+
+/** By type id. Commands and events have different ids. */
+const BY_TYPE_ID = new Map([...LOGGED_MESSAGES].map(([event, { id }]) => [id, event as DriverEventName]));
+
+export function logClientMessage(
+  events: DriverEvents,
+  typeId: number,
+  buffer: AtomicBuffer,
+  offset: number,
+  length: number,
+): void {
+  const event = BY_TYPE_ID.get(typeId);
+  if (event === undefined || !events.isOn[event]) {
+    return;
+  }
+  if (event === 'CMD_IN_TERMINATE_DRIVER') {
+    const withoutToken = blankToken(buffer, offset, length);
+    events.logMessage(event, withoutToken, 0, length);
+  } else {
+    events.logMessage(event, buffer, offset, length);
+  }
+}
+
+/** The token is a secret. The copy contains its length, but not its bytes. */
+function blankToken(buffer: AtomicBuffer, offset: number, length: number): AtomicBuffer {
+  const copy = AtomicBuffer.allocate(length);
+  const kept = Math.min(length, TERMINATE_DRIVER_TOKEN_LENGTH_OFFSET + 4);
+  copy.putBytes(0, buffer, offset, kept);
+  return copy;
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Congestion control of an image: how much data its sender may have in flight. Runs in the conductor. */
+
+import { NS_PER_SECOND } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+
+/** The state of an image after one pass over it, as stream positions. */
+export interface RebuildProgress {
+  readonly consumptionPosition: number;
+  readonly lastStatusMessagePosition: number;
+  readonly hasFoundLoss: boolean;
+}
+
+/** Chooses the window of an image. @source aeron-driver/CongestionControl */
+export interface CongestionControl {
+  readonly name: string;
+  readonly initialWindowLength: number;
+  readonly maxWindowLength: number;
+  /** The window to offer, in bytes, as of the last `onTrackRebuild`. */
+  readonly windowLength: number;
+  /** @returns whether a status message has to go out at once. */
+  onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean;
+  /** Whether to measure the round trip now. Returning true starts the interval until the next measurement. */
+  shouldMeasureRtt(nowNs: number): boolean;
+  /** Called with each measured round trip. */
+  onRttMeasurement(rttNs: number, nowNs: number): void;
+}
+
+/** The image that needs a strategy. */
+export interface CongestionControlRequest {
+  readonly channel: UdpChannel;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly correlationId: number;
+  readonly termLength: number;
+  readonly mtuLength: number;
+  /** What the channel or the setting allows, at most half a term. */
+  readonly maxWindowLength: number;
+  readonly nowNs: number;
+}
+
+/** Makes the strategy of one image. @source aeron-driver/CongestionControlSupplier */
+export type CongestionControlSupplier = (request: CongestionControlRequest) => CongestionControl;
+
+/** A window of constant length. @source aeron-driver/StaticWindowCongestionControl */
+export class StaticWindowCongestionControl implements CongestionControl {
+  readonly name = 'static';
+  readonly initialWindowLength: number;
+  readonly maxWindowLength: number;
+  readonly windowLength: number;
+
+  constructor(windowLength: number) {
+    this.initialWindowLength = windowLength;
+    this.maxWindowLength = windowLength;
+    this.windowLength = windowLength;
+  }
+
+  onTrackRebuild(): boolean {
+    return false;
+  }
+
+  shouldMeasureRtt(): boolean {
+    return false;
+  }
+
+  onRttMeasurement(): void {
+    // The window is constant.
+  }
+}
+
+// CUBIC (RFC 8312) for a receiver: the window, counted in MTUs, falls by a fifth on loss and grows along a cubic curve that is
+// flat where the loss happened, so that it lingers there and then probes.
+//
+//   window = C · (t - k)³ + wMax      t: seconds since the last loss     k: when the curve is back at wMax
+
+const C = 0.4;
+const B = 0.2;
+const INITIAL_WINDOW_MTUS = 10;
+const RTT_TIMEOUT_MULTIPLE = 4;
+
+/** Settings and facts of the stream. Lengths are in bytes. */
+export interface CubicOptions {
+  readonly mtuLength: number;
+  readonly maxWindowLength: number;
+  readonly measureRtt: boolean;
+  readonly initialRttNs: number;
+  /** Whether the window grows at least as fast as that of standard TCP. */
+  readonly tcpMode: boolean;
+  /** Counters `rcv-cc-cubic-rtt` (ns) and `rcv-cc-cubic-wnd` (bytes). */
+  readonly onRtt: (rttNs: number) => void;
+  /** Called when the window has changed, with its length in bytes. */
+  readonly onWindow: (windowLength: number) => void;
+}
+
+/** Adapts the window to loss, like CUBIC in TCP. @source aeron-driver/ext.CubicCongestionControl */
+export class CubicCongestionControl implements CongestionControl {
+  readonly name = 'cubic';
+  readonly initialWindowLength: number;
+  readonly maxWindowLength: number;
+  readonly #options: CubicOptions;
+  readonly #maxWindow: number;
+  #window: number;
+  #wMax: number;
+  #k: number;
+  #rttNs: number;
+  #rttTimeoutNs: number;
+  #lastRttNs = 0;
+  #lastLossNs: number;
+  #lastUpdateNs: number;
+
+  /** Starts with a window of ten MTUs, or with the maximum if that is smaller. */
+  constructor(options: CubicOptions, nowNs: number) {
+    this.#options = options;
+    this.maxWindowLength = options.maxWindowLength;
+    this.#maxWindow = Math.max(1, Math.floor(options.maxWindowLength / options.mtuLength));
+    this.#window = Math.min(INITIAL_WINDOW_MTUS, this.#maxWindow);
+    this.initialWindowLength = this.windowLength;
+    this.#wMax = this.#maxWindow;
+    this.#k = Math.cbrt((this.#wMax * B) / C);
+    this.#rttNs = options.initialRttNs;
+    this.#rttTimeoutNs = options.initialRttNs * RTT_TIMEOUT_MULTIPLE;
+    this.#lastLossNs = nowNs;
+    this.#lastUpdateNs = nowNs;
+    options.onRtt(0);
+    options.onWindow(this.windowLength);
+  }
+
+  get windowLength(): number {
+    return this.#window * this.#options.mtuLength;
+  }
+
+  onTrackRebuild(progress: RebuildProgress, nowNs: number): boolean {
+    if (progress.hasFoundLoss) {
+      this.#wMax = this.#window;
+      this.#k = Math.cbrt((this.#wMax * B) / C);
+      this.#lastLossNs = nowNs;
+      this.#setWindow(Math.max(1, Math.trunc(this.#window * (1 - B))));
+      return true;
+    }
+    if (this.#window < this.#maxWindow && this.#lastUpdateNs + this.#options.initialRttNs < nowNs) {
+      this.#setWindow(this.#grownWindow(nowNs));
+      this.#lastUpdateNs = nowNs;
+      return false;
+    }
+    // With the smallest window, only an immediate status message lets the sender continue.
+    return this.#window === 1 && progress.consumptionPosition > progress.lastStatusMessagePosition;
+  }
+
+  shouldMeasureRtt(nowNs: number): boolean {
+    if (!this.#options.measureRtt || this.#lastRttNs + this.#rttTimeoutNs >= nowNs) {
+      return false;
+    }
+    this.#lastRttNs = nowNs;
+    return true;
+  }
+
+  /** Sets the growth rate of `tcpMode` and the time of the next measurement, four round trips later. */
+  onRttMeasurement(rttNs: number, nowNs: number): void {
+    this.#lastRttNs = nowNs;
+    this.#rttNs = rttNs;
+    this.#rttTimeoutNs = Math.max(rttNs, this.#options.initialRttNs) * RTT_TIMEOUT_MULTIPLE;
+    this.#options.onRtt(rttNs);
+  }
+
+  #grownWindow(nowNs: number): number {
+    const seconds = (nowNs - this.#lastLossNs) / NS_PER_SECOND;
+    const cubic = Math.min(this.#maxWindow, this.#wMax + Math.trunc(C * (seconds - this.#k) ** 3));
+    if (!this.#options.tcpMode || cubic >= this.#wMax) {
+      return Math.max(1, cubic);
+    }
+    const rounds = seconds / (this.#rttNs / NS_PER_SECOND);
+    const tcp = Math.trunc(this.#wMax * (1 - B) + ((3 * B) / (2 - B)) * rounds);
+    return Math.min(this.#maxWindow, Math.max(1, cubic, tcp));
+  }
+
+  #setWindow(window: number): void {
+    if (window !== this.#window) {
+      this.#window = window;
+      this.#options.onWindow(this.windowLength);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Chooses the flow control of a network publication: what its channel asks for, else what is configured. The conductor asks
+ * for the name (for its counters), the sender makes the strategy itself.
+ */
+
+import { AeronError, parseDurationNs } from '@aeron/core/internal';
+import type { UdpChannel } from '../channels/udp-channel.ts';
+import {
+  type FlowControl,
+  type FlowControlListener,
+  type ReceiverReport,
+  retransmissionLength,
+} from './flow-control.ts';
+import { MinFlowControl } from './min-flow-control.ts';
+
+/** Defaults for channels that do not set these parameters. */
+export interface FlowControlConfig {
+  /** Maximum length of a retransmission, in receiver windows. */
+  readonly unicastRetransmitWindowMultiple: number;
+  readonly multicastRetransmitWindowMultiple: number;
+  readonly multicastStrategy: 'max' | 'min' | 'tagged';
+  readonly groupTag: bigint;
+  readonly groupMinSize: number;
+  readonly receiverTimeoutNs: number;
+}
+
+/** The stream that needs a strategy. */
+export interface FlowControlRequest {
+  readonly channel: UdpChannel;
+  readonly streamId: number;
+  readonly sessionId: number;
+  readonly registrationId: number;
+  readonly initialTermId: number;
+  readonly termLength: number;
+  /** Multicast, or several destinations. */
+  readonly isMulticastSemantics: boolean;
+  /** The `fc` parameter. */
+  readonly flowControl: string | undefined;
+  readonly listener: FlowControlListener;
+}
+
+/** Makes the strategy of one publication. @source aeron-driver/FlowControlSupplier */
+export type FlowControlSupplier = (request: FlowControlRequest, config: FlowControlConfig) => FlowControl;
+
+/**
+ * Which strategy a stream gets. A stream with one receiver has no choice.
+ *
+ * @throws AeronError INVALID_ARGUMENT for a parameter that can't be read.
+ */
+export function flowControlName(
+  { isMulticastSemantics, flowControl }: Pick<FlowControlRequest, 'isMulticastSemantics' | 'flowControl'>,
+  config: Pick<FlowControlConfig, 'multicastStrategy'>,
+): FlowControl['name'] {
+  const parameter = flowControl === undefined ? undefined : parseFlowControl(flowControl);
+  return isMulticastSemantics ? (parameter?.strategy ?? config.multicastStrategy) : 'unicast';
+}
+
+/**
+ * @throws AeronError INVALID_ARGUMENT for a parameter that can't be read.
+ * @source aeron-driver/DefaultUnicastFlowControlSupplier, aeron-driver/DefaultMulticastFlowControlSupplier
+ */
+export function createFlowControl(request: FlowControlRequest, config: FlowControlConfig): FlowControl {
+  const parameter = request.flowControl === undefined ? undefined : parseFlowControl(request.flowControl);
+  const name = flowControlName(request, config);
+  const receiverWindowMultiple = parameter?.receiverWindowMultiple;
+  if (name === 'unicast') {
+    return new WindowFlowControl(name, receiverWindowMultiple ?? config.unicastRetransmitWindowMultiple);
+  }
+  const multiple = receiverWindowMultiple ?? config.multicastRetransmitWindowMultiple;
+  return name === 'max'
+    ? new WindowFlowControl(name, multiple)
+    : new MinFlowControl({ name, ...groupOf(parameter, config), receiverWindowMultiple: multiple, ...request });
+}
+
+function groupOf(
+  parameter: FlowControlParameter | undefined,
+  { groupTag, groupMinSize, receiverTimeoutNs }: FlowControlConfig,
+): Pick<FlowControlConfig, 'groupTag' | 'groupMinSize' | 'receiverTimeoutNs'> {
+  return {
+    groupTag: parameter?.groupTag ?? groupTag,
+    groupMinSize: parameter?.groupMinSize ?? groupMinSize,
+    receiverTimeoutNs: parameter?.receiverTimeoutNs ?? receiverTimeoutNs,
+  };
+}
+
+// The `fc` parameter of a channel: `max`, `min[,g:/n][,t:duration]` or `tagged[,g:tag[/n]][,t:duration]`, and `rrwm:n`.
+
+/** The parsed parameter. An undefined field means that the configured value applies. */
+export interface FlowControlParameter {
+  readonly strategy: 'max' | 'min' | 'tagged';
+  readonly groupTag: bigint | undefined;
+  readonly groupMinSize: number | undefined;
+  readonly receiverTimeoutNs: number | undefined;
+  /** Maximum length of a retransmission, in receiver windows. */
+  readonly receiverWindowMultiple: number | undefined;
+}
+
+const STRATEGIES = ['max', 'min', 'tagged'] as const;
+const INT64_BITS = 64;
+
+/**
+ * @throws AeronError INVALID_ARGUMENT naming the part that is wrong. Unknown options are refused, as the C driver does: the Java
+ * driver ignores them, which hides spelling mistakes.
+ */
+export function parseFlowControl(text: string): FlowControlParameter {
+  const [name, ...options] = text.split(',');
+  const strategy = STRATEGIES.find((candidate) => candidate === name);
+  if (strategy === undefined) {
+    refuse(text, `unsupported strategy: ${name}`);
+  }
+  let groupTag: bigint | undefined;
+  let groupMinSize: number | undefined;
+  let receiverTimeoutNs: number | undefined;
+  let receiverWindowMultiple: number | undefined;
+  for (const option of options) {
+    const value = option.slice(option.indexOf(':') + 1);
+    if (option.startsWith('t:')) {
+      receiverTimeoutNs = parseDurationNs(value) ?? refuse(text, `receiver timeout: ${value}`);
+    } else if (option.startsWith('rrwm:')) {
+      receiverWindowMultiple = naturalNumber(text, 'retransmit receiver window multiple', value, 1);
+    } else if (option.startsWith('g:')) {
+      const [tag, minSize] = splitGroup(value);
+      groupTag = tag === '' || strategy !== 'tagged' ? undefined : parseTag(text, tag);
+      groupMinSize = minSize === undefined ? undefined : naturalNumber(text, 'group min size', minSize, 0);
+    } else {
+      refuse(text, `unknown option: ${option}`);
+    }
+  }
+  return { strategy, groupTag, groupMinSize, receiverTimeoutNs, receiverWindowMultiple };
+}
+
+function splitGroup(value: string): [string, string | undefined] {
+  const separator = value.indexOf('/');
+  return separator < 0 ? [value, undefined] : [value.slice(0, separator), value.slice(separator + 1)];
+}
+
+function parseTag(text: string, tag: string): bigint {
+  if (!/^-?\d+$/.test(tag) || BigInt.asIntN(INT64_BITS, BigInt(tag)) !== BigInt(tag)) {
+    refuse(text, `group tag: ${tag}`);
+  }
+  return BigInt(tag);
+}
+
+function naturalNumber(text: string, what: string, value: string, minimum: number): number {
+  const number = /^\d+$/.test(value) ? Number(value) : -1;
+  if (number < minimum || number > 0x7fffffff) {
+    refuse(text, `${what}: ${value}`);
+  }
+  return number;
+}
+
+function refuse(text: string, why: string): never {
+  throw new AeronError('INVALID_ARGUMENT', `invalid flow control: fc=${text} ${why}`);
+}
+
+// The strategies that follow the fastest receiver: unicast, which has one receiver, and max, which lets slower receivers of a group
+// fall behind.
+
+/** @source aeron-driver/UnicastFlowControl, aeron-driver/MaxMulticastFlowControl */
+export class WindowFlowControl implements FlowControl {
+  readonly name: 'unicast' | 'max';
+  readonly hasRequiredReceivers = true;
+  readonly receiverCount = 0;
+  readonly #receiverWindowMultiple: number;
+
+  constructor(name: 'unicast' | 'max', receiverWindowMultiple: number) {
+    this.name = name;
+    this.#receiverWindowMultiple = receiverWindowMultiple;
+  }
+
+  onStatusMessage(report: ReceiverReport, senderLimit: number): number {
+    return Math.max(senderLimit, report.position + report.windowLength);
+  }
+
+  onSetupTriggered(): void {
+    // No-op: this strategy does not track receivers.
+  }
+
+  onSetupSent(senderLimit: number): number {
+    return senderLimit;
+  }
+
+  onError(): void {
+    // No-op: this strategy does not track receivers.
+  }
+
+  onIdle(senderLimit: number): number {
+    return senderLimit;
+  }
+
+  maxRetransmissionLength(termOffset: number, requestedLength: number, termLength: number): number {
+    return retransmissionLength(termOffset, requestedLength, termLength, this.#receiverWindowMultiple);
+  }
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * aeron-stat as plain text: one snapshot, or repeated ones until the user stops it. The live screen for terminals is in
+ * live-stat.ts.
+ *
+ * @source aeron-samples/AeronStat, aeron_stat.c
+ */
+
+import { AeronError } from '@aeron/core/internal';
+import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
+import { explain } from '../observe/explain.ts';
+import { flowsOf } from '../observe/flows.ts';
+import { MachineObserver } from '../observe/machine-observer.ts';
+import { countText } from '../observe/wording.ts';
+import { openCncFile, pause } from './driver-files.ts';
+import { type DriverSnapshot, DriverView, remarkIfGone } from './driver-snapshot.ts';
+import {
+  type CounterFilter,
+  FILTER_NAMES,
+  type FilterName,
+  passesFilter,
+  statDocument,
+  statLines,
+} from './stat-text.ts';
+import { jsonLine, printable } from './text.ts';
+import { type ToolCall, textOf } from './tool-call.ts';
+
+/** Options of aeron-stat. */
+export interface StatOptions {
+  readonly updateIntervalMs: number;
+  /** Whether to print repeatedly. */
+  readonly watch: boolean;
+  readonly filter: CounterFilter;
+}
+
+/** @throws AeronError as `openCncFile`. */
+export async function* aeronStat(call: ToolCall, options: StatOptions): AsyncGenerator<string> {
+  const view = await DriverView.open(call);
+  try {
+    remarkIfGone(call, view.snapshot());
+    do {
+      const snapshot = filtered(view.snapshot(), options.filter);
+      yield call.json ? jsonLine(statDocument(snapshot)) : textOf(statLines(snapshot));
+      if (options.watch) {
+        await pause(call.ports, options.updateIntervalMs, call.signal);
+      }
+    } while (options.watch && !call.signal.aborted);
+  } finally {
+    view.close();
+  }
+}
+
+/** The snapshot with only the counters that match the filter. */
+export function filtered(snapshot: DriverSnapshot, filter: CounterFilter): DriverSnapshot {
+  return { ...snapshot, counters: snapshot.counters.filter((row) => passesFilter(filter, row)) };
+}
+
+// `aeron-stat --explain`: watches a driver for a moment, and prints the findings that aeron-view shows.
+
+const SAMPLE_INTERVAL_MS = 500;
+const WATCH_MS = LASTING_MS + 2 * SAMPLE_INTERVAL_MS;
+
+/** @throws AeronError as `openCncFile`. */
+export async function* explainStat(call: ToolCall): AsyncGenerator<string> {
+  (await openCncFile(call)).close(); // waits for a driver that is starting, and fails like the other tools
+  const observer = new MachineObserver(call.ports, [call.directory]);
+  let drivers = observer.sample();
+  for (let watchedMs = 0; watchedMs < WATCH_MS; watchedMs += SAMPLE_INTERVAL_MS) {
+    await pause(call.ports, SAMPLE_INTERVAL_MS, call.signal);
+    if (call.signal.aborted) {
+      return;
+    }
+    drivers = observer.sample();
+  }
+  const findings = explain(drivers);
+  if (call.json) {
+    yield jsonLine({
+      findings: findings.map(({ code, severity, text, advice }) => ({ code, severity, text, advice })),
+    });
+    return;
+  }
+  const result = findings.length === 0 ? 'no problems found' : countText(findings.length, 'finding');
+  const summary = `Watched ${countText(flowsOf(drivers).length, 'stream')} for ${WATCH_MS / 1000} s: ${result}.`;
+  yield textOf([summary, ...findings.flatMap(linesOf)].map(printable));
+}
+
+function linesOf({ severity, text, advice }: Finding): string[] {
+  return ['', `${severity}: ${text}`, `  ${advice}`];
+}
+
+// The `name=value` arguments of aeron-stat, compatible with the reference's Java tool. Pure.
+
+const MS_PER_S = 1000;
+
+/** The parsed arguments. Missing ones are undefined. */
+export interface StatArguments {
+  readonly updateIntervalMs?: number;
+  readonly watch?: boolean;
+  readonly filter: CounterFilter;
+}
+
+/** @throws AeronError INVALID_ARGUMENT with the name of the invalid argument. */
+export function parseStatArguments(args: readonly string[]): StatArguments {
+  let result: StatArguments = { filter: {} };
+  for (const argument of args) {
+    const separator = argument.indexOf('=');
+    if (separator < 0) {
+      throw invalid(`Arguments must be in name=pattern format: Invalid '${argument}'`);
+    }
+    const name = argument.slice(0, separator);
+    const value = argument.slice(separator + 1);
+    if (name === 'watch') {
+      result = { ...result, watch: parseWatch(value) };
+    } else if (name === 'delay') {
+      result = { ...result, updateIntervalMs: parseInterval(name, value) * MS_PER_S };
+    } else if (isFilterName(name)) {
+      result = { ...result, filter: { ...result.filter, [name]: parsePattern(name, value) } };
+    } else {
+      throw invalid(`Unrecognised argument: '${argument}'`);
+    }
+  }
+  return result;
+}
+
+/** @throws AeronError INVALID_ARGUMENT. */
+export function parseWatch(text: string): boolean {
+  if (text !== 'true' && text !== 'false') {
+    throw invalid(`expected true or false: watch=${text}`);
+  }
+  return text === 'true';
+}
+
+/** The unit does not matter. @throws AeronError INVALID_ARGUMENT unless the text is a number above 0. */
+export function parseInterval(name: string, text: string): number {
+  const value = Number(text);
+  if (text.trim() === '' || !(value > 0 && value <= Number.MAX_SAFE_INTEGER)) {
+    throw invalid(`expected a number above 0: ${name}=${text}`);
+  }
+  return value;
+}
+
+function isFilterName(name: string): name is FilterName {
+  return (FILTER_NAMES as readonly string[]).includes(name);
+}
+
+function parsePattern(name: FilterName, source: string): RegExp {
+  try {
+    return new RegExp(source);
+  } catch (cause) {
+    throw new AeronError('INVALID_ARGUMENT', `invalid regular expression: ${name}=${source}`, { cause });
+  }
+}
+
+function invalid(message: string): AeronError {
+  return new AeronError('INVALID_ARGUMENT', message);
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+/** backlog-stat: shows where the bytes of each stream are pending. @source aeron-samples/BacklogStat */
+
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import type { CopiedCounter } from '../observe/counter-table.ts';
+import { groupByStream, type StreamCounter, type StreamGroup } from './counter-facts.ts';
+import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
+import { jsonLine, printable } from './text.ts';
+import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
+
+export interface BacklogOptions {
+  /** Whether to include subscribers that read the publication's own log: over IPC, and spies. */
+  readonly all: boolean;
+}
+
+/** @throws AeronError as `openCncFile`. */
+export async function* backlogStat(call: ToolCall, options: BacklogOptions): AsyncGenerator<string> {
+  const snapshot = await takeSnapshot(call);
+  remarkIfGone(call, snapshot);
+  const streams = streamBacklogs(snapshot.counters);
+  yield call.json
+    ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
+    : textOf([cncFileLine(snapshot.path), ...streams.flatMap((stream) => backlogLines(stream, options))]);
+}
+
+/** Formats a stream as a small tree. */
+function backlogLines(stream: StreamBacklog, { all }: BacklogOptions): string[] {
+  const { sessionId, streamId, channel, receiver, subscribers } = stream;
+  const lines = [`sessionId=${sessionId} streamId=${streamId} channel=${channel} : `, ...publisherLines(stream)];
+  if (receiver !== undefined) {
+    lines.push(`┌─receiver ${receiver.registrationId} is at position ${receiver.position}`);
+  } else if (all && subscribers.length > 0) {
+    lines.push('┌─no receiver');
+  }
+  if (receiver !== undefined || all) {
+    lines.push(...subscribers.map((subscriber, index) => subscriberLine(subscriber, index === subscribers.length - 1)));
+  }
+  return [...lines.map(printable), ''];
+}
+
+function publisherLines({ publisher, sender }: StreamBacklog): string[] {
+  if (publisher === undefined) {
+    return [];
+  }
+  const { registrationId, position, remainingWindow } = publisher;
+  const first = `┌─for publisher ${registrationId} the last sampled position is ${position} (~${remainingWindow} bytes before back-pressure)`;
+  if (sender === undefined) {
+    return [first, '└─no sender'];
+  }
+  const progress = sender.backlog >= 0n ? `has to send ${sender.backlog} bytes` : `is at position ${sender.position}`;
+  const window = `(${sender.remainingWindow} bytes remaining in the sender window)`;
+  return [first, `└─sender ${sender.registrationId} ${progress} ${window}`];
+}
+
+function subscriberLine(
+  { registrationId, position, publicationId, backlog }: SubscriberBacklog,
+  isLast: boolean,
+): string {
+  const progress = backlog === undefined ? `is at position ${position}` : `has ${backlog} backlog bytes`;
+  const source = publicationId === undefined ? '' : ` of publication ${publicationId}`;
+  return `${isLast ? '└' : '├'}─subscriber ${registrationId} ${progress}${source}`;
+}
+
+// Calculates how far each part of a stream is behind the previous one. Pure. @source aeron-samples/BacklogStat
+
+/** All positions are stream positions in bytes. */
+export interface PublisherBacklog {
+  readonly registrationId: number;
+  /** Sampled by the driver, so it can be less than the current position. */
+  readonly position: bigint;
+  readonly remainingWindow: bigint;
+}
+
+export interface SenderBacklog {
+  readonly registrationId: number;
+  readonly position: bigint;
+  /** Bytes not sent yet. Negative if the sender is ahead of the publisher's sampled position. */
+  readonly backlog: bigint;
+  readonly remainingWindow: bigint;
+}
+
+export interface ReceiverBacklog {
+  readonly registrationId: number;
+  readonly position: bigint;
+  readonly highWaterMark: bigint;
+}
+
+export interface SubscriberBacklog {
+  readonly registrationId: number;
+  readonly position: bigint;
+  /** The publication whose log it reads, over IPC or as a spy. Undefined if it reads an image. */
+  readonly publicationId: number | undefined;
+  /** Bytes behind the highest received position, or behind that publication. Undefined if neither is known. */
+  readonly backlog: bigint | undefined;
+}
+
+export interface StreamBacklog {
+  readonly sessionId: number;
+  readonly streamId: number;
+  readonly channel: string;
+  readonly publisher: PublisherBacklog | undefined;
+  readonly sender: SenderBacklog | undefined;
+  readonly receiver: ReceiverBacklog | undefined;
+  /** By registration id. */
+  readonly subscribers: readonly SubscriberBacklog[];
+}
+
+const TYPE = {
+  PUBLISHER_LIMIT: DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
+  PUBLISHER_POSITION: DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
+  SENDER_POSITION: DRIVER_COUNTERS.SENDER_POSITION.typeId,
+  SENDER_LIMIT: DRIVER_COUNTERS.SENDER_LIMIT.typeId,
+  RECEIVER_POSITION: DRIVER_COUNTERS.RECEIVER_POSITION.typeId,
+  RECEIVER_HWM: DRIVER_COUNTERS.RECEIVER_HWM.typeId,
+  SUBSCRIBER_POSITION: DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,
+  PER_IMAGE: DRIVER_COUNTERS.CUBIC_RTT.typeId,
+} as const;
+const STREAM_TYPE_IDS: ReadonlySet<number> = new Set(Object.values(TYPE));
+
+/** By session, stream and channel. */
+function streamBacklogs(counters: readonly CopiedCounter[]): StreamBacklog[] {
+  const groups = groupByStream(counters, STREAM_TYPE_IDS);
+  const publishers = groups.flatMap(
+    (group) => pairOf(group.counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT) ?? [],
+  );
+  return groups.map((group) => backlogOf(group, publishers));
+}
+
+function backlogOf(
+  { sessionId, streamId, channel, counters }: StreamGroup,
+  publishers: readonly Pair[],
+): StreamBacklog {
+  const publisher = pairOf(counters, TYPE.PUBLISHER_POSITION, TYPE.PUBLISHER_LIMIT);
+  const sender = pairOf(counters, TYPE.SENDER_POSITION, TYPE.SENDER_LIMIT);
+  const receiver = pairOf(counters, TYPE.RECEIVER_POSITION, TYPE.RECEIVER_HWM);
+  return {
+    sessionId,
+    streamId,
+    channel,
+    publisher: publisher && {
+      registrationId: publisher.registrationId,
+      position: publisher.position,
+      remainingWindow: publisher.bound - publisher.position,
+    },
+    sender: sender && {
+      registrationId: sender.registrationId,
+      position: sender.position,
+      backlog: (publisher?.position ?? 0n) - sender.position,
+      remainingWindow: sender.bound - sender.position,
+    },
+    receiver: receiver && {
+      registrationId: receiver.registrationId,
+      position: receiver.position,
+      highWaterMark: receiver.bound,
+    },
+    subscribers: counters
+      .filter(({ typeId }) => typeId === TYPE.SUBSCRIBER_POSITION)
+      .map((counter) => subscriberOf(counter, receiver, publishers))
+      .sort((a, b) => a.registrationId - b.registrationId),
+  };
+}
+
+/** The counter of a subscriber refers to an image or a publication. The URI of that publication can differ from the subscriber's. */
+function subscriberOf(
+  { stream, value, referenceId }: StreamCounter,
+  receiver: Pair | undefined,
+  publishers: readonly Pair[],
+): SubscriberBacklog {
+  const publication =
+    receiver === undefined
+      ? publishers.find(({ registrationId }) => registrationId === Number(referenceId))
+      : undefined;
+  const ahead = receiver?.bound ?? publication?.position;
+  return {
+    registrationId: stream.registrationId,
+    position: value,
+    publicationId: publication?.registrationId,
+    backlog: ahead === undefined ? undefined : ahead - value,
+  };
+}
+
+interface Pair {
+  readonly registrationId: number;
+  readonly position: bigint;
+  /** The limit or high-water mark. */
+  readonly bound: bigint;
+}
+
+/** A position and its bound. A missing one is 0. If there are several counters of a type, the last one is used. */
+function pairOf(counters: readonly StreamCounter[], positionType: number, boundType: number): Pair | undefined {
+  const position = counters.findLast(({ typeId }) => typeId === positionType);
+  const bound = counters.findLast(({ typeId }) => typeId === boundType);
+  const registrationId = (position ?? bound)?.stream.registrationId;
+  return registrationId === undefined
+    ? undefined
+    : { registrationId, position: position?.value ?? 0n, bound: bound?.value ?? 0n };
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Takes repeated snapshots of a driver. After a restart in the same directory it follows the new driver. Reads only. One per tool.
+ */
+import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
+import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';
+import { type CopiedCounter, CounterTable } from '../observe/counter-table.ts';
+import { type DriverFileCall, goneText, openCncFile } from './driver-files.ts';
+import type { ToolCall, ToolPorts } from './tool-call.ts';
+
+/** The facts in a driver's file at one moment. Times are epoch ms. */
+export interface DriverFacts {
+  readonly timestampMs: number;
+  /** Path of the command-and-control file. */
+  readonly path: string;
+  /** Layout version of that file. */
+  readonly cncVersion: number;
+  readonly pid: number;
+  readonly startTimestampMs: number;
+  /** Time of the driver's last heartbeat. 0: none yet. -1: the driver was closed. */
+  readonly heartbeatMs: number;
+}
+
+export interface DriverSnapshot extends DriverFacts {
+  readonly maxCounterId: number;
+  readonly counters: readonly CopiedCounter[];
+}
+
+/** If the heartbeat is older than this, check whether another driver uses the directory. */
+const SUSPICIOUS_HEARTBEAT_AGE_MS = 2_000;
+
+export class DriverView {
+  readonly #ports: ToolPorts;
+  #cnc: CncFile;
+
+  private constructor(ports: ToolPorts, cnc: CncFile) {
+    this.#ports = ports;
+    this.#cnc = cnc;
+  }
+
+  /** @throws AeronError as `openCncFile`. */
+  static async open(call: DriverFileCall): Promise<DriverView> {
+    return new DriverView(call.ports, await openCncFile(call));
+  }
+
+  /** Takes a snapshot. */
+  snapshot(): DriverSnapshot {
+    if (this.#ports.clock.epochMs() - heartbeatOf(this.#cnc) > SUSPICIOUS_HEARTBEAT_AGE_MS) {
+      this.#followRestart();
+    }
+    const cnc = this.#cnc;
+    const counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
+    return {
+      ...driverFacts(cnc, this.#ports),
+      maxCounterId: counters.maxCounterId,
+      counters: CounterTable.copyOf(counters).all,
+    };
+  }
+
+  close(): void {
+    this.#cnc.close();
+  }
+
+  /** A new driver creates a new file. The old one stays mapped until then, even if it was deleted. */
+  #followRestart(): void {
+    let found: CncFile;
+    try {
+      found = mapCncFile(this.#ports, this.#cnc.path, { access: 'read-only', acceptOlder: true });
+    } catch (error) {
+      if (isAeronError(error)) {
+        return; // no driver, or one that is starting: retry at the next snapshot
+      }
+      throw error;
+    }
+    const isNew = found.pid !== this.#cnc.pid || found.startTimestampMs !== this.#cnc.startTimestampMs;
+    const unused = isNew ? this.#cnc : found;
+    this.#cnc = isNew ? found : this.#cnc;
+    unused.close();
+  }
+}
+
+/** Takes one snapshot of the driver of a directory. @throws AeronError as `openCncFile`. */
+export async function takeSnapshot(call: DriverFileCall): Promise<DriverSnapshot> {
+  const view = await DriverView.open(call);
+  try {
+    return view.snapshot();
+  } finally {
+    view.close();
+  }
+}
+
+/** Age of the driver's last heartbeat, calculated like the reference. */
+export function heartbeatAgeMs({ timestampMs, heartbeatMs }: DriverSnapshot): number {
+  return timestampMs - heartbeatMs;
+}
+
+/** Whether the driver was closed or its heartbeat is too old. */
+export function isDriverGone(snapshot: DriverSnapshot): boolean {
+  return heartbeatAgeMs(snapshot) > DRIVER_TIMEOUT_MS;
+}
+
+/** Warns the user, on standard error, if the driver of the snapshot is not running. */
+export function remarkIfGone({ remark }: Pick<ToolCall, 'remark'>, snapshot: DriverSnapshot): void {
+  if (isDriverGone(snapshot)) {
+    remark(goneText(snapshot));
+  }
+}
+
+export function driverFacts(cnc: CncFile, { clock }: ToolPorts): DriverFacts {
+  const { path, version: cncVersion, pid, startTimestampMs } = cnc;
+  return { timestampMs: clock.epochMs(), path, cncVersion, pid, startTimestampMs, heartbeatMs: heartbeatOf(cnc) };
+}
+
+function heartbeatOf(cnc: CncFile): number {
+  return new ManyToOneRingBuffer(cnc.toDriver).consumerHeartbeatTimeMs;
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * driver-tool: shows the driver of a directory and its start time, checks whether it is running, or requests its termination.
+ *
+ * @source aeron-samples/DriverTool, driver_tool.c
+ */
+
+import { formatVersion, requestDriverTermination } from '@aeron/codecs/internal';
+import { AeronError } from '@aeron/core/internal';
+import { checkDriverLives, openCncFile } from './driver-files.ts';
+import { type DriverFacts, driverFacts } from './driver-snapshot.ts';
+import { formatDateTime, formatTime, jsonLine } from './text.ts';
+import { type ToolCall, textOf } from './tool-call.ts';
+
+/** The tasks of the tool. */
+export type DriverToolTask = 'describe' | 'alive' | 'pid' | 'terminate';
+
+/**
+ * @throws AeronError as `openCncFile`; DRIVER_TIMEOUT if the driver must be running for the task but is not;
+ * INSUFFICIENT_CAPACITY if the buffer for commands is full.
+ */
+export async function* driverTool(call: ToolCall, task: DriverToolTask): AsyncGenerator<string> {
+  const facts = await readFacts(call, task);
+  switch (task) {
+    case 'pid':
+      yield call.json ? jsonLine({ pid: facts.pid }) : textOf([String(facts.pid)]);
+      break;
+    case 'terminate':
+      if (!requestDriverTermination(call.ports, call.directory)) {
+        throw new AeronError('INSUFFICIENT_CAPACITY', `could not send termination request: path=${facts.path}`);
+      }
+      yield call.json ? jsonLine({ pid: facts.pid, terminationRequested: true }) : '';
+      break;
+    default:
+      yield call.json
+        ? jsonLine({ ...facts, cncVersion: formatVersion(facts.cncVersion) })
+        : textOf(driverLines(facts));
+  }
+}
+
+/** Path, process id and times. */
+function driverLines({ path, cncVersion, pid, timestampMs, startTimestampMs, heartbeatMs }: DriverFacts): string[] {
+  const times = `start: ${formatDateTime(startTimestampMs)}, activity: ${formatDateTime(heartbeatMs)}`;
+  return [
+    `Command \`n Control file: ${path}`,
+    `Version: ${cncVersion}, PID: ${pid}`,
+    `${formatTime(timestampMs)} (${times})`,
+  ];
+}
+
+async function readFacts(call: ToolCall, task: DriverToolTask): Promise<DriverFacts> {
+  const cnc = await openCncFile(call);
+  try {
+    if (task === 'terminate' || task === 'alive') {
+      checkDriverLives(call.ports, cnc);
+    }
+    return driverFacts(cnc, call.ports);
+  } finally {
+    cnc.close();
+  }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+/** aeron-stat on a terminal: draws a frame at each interval, after each key press and when the terminal is resized. */
+
+import { SystemCounterId } from '@aeron/codecs/internal';
+import type { CopiedCounter } from '../observe/counter-table.ts';
+import { filtered, type StatOptions } from './aeron-stat.ts';
+import { isErroredChannel } from './counter-facts.ts';
+import { pause } from './driver-files.ts';
+import { type DriverSnapshot, DriverView, isDriverGone } from './driver-snapshot.ts';
+import { type CounterFilter, counterIdWidth, counterLine, filterText, RULE_LENGTH, statHeader } from './stat-text.ts';
+import { groupDigits } from './text.ts';
+import type { ToolCall } from './tool-call.ts';
+
+/** The parts of a terminal that this tool uses. */
+export interface StatTerminal {
+  /** Current number of lines and columns available for a frame. */
+  readonly rows: number;
+  readonly columns: number;
+  draw(lines: readonly ScreenLine[]): void;
+  /** Called with each scroll key, and with `undefined` when the terminal was resized. */
+  onChange(listener: (key: ScrollKey | undefined) => void): void;
+  /** Leaves the last frame on the screen and restores the terminal. */
+  close(): void;
+}
+
+/**
+ * Runs until `call.signal` is aborted.
+ *
+ * @throws AeronError as `openCncFile`.
+ */
+export async function liveStat(call: ToolCall, options: StatOptions, openTerminal: () => StatTerminal): Promise<void> {
+  const view = await DriverView.open(call);
+  try {
+    const terminal = openTerminal();
+    try {
+      const screen = new LiveScreen(view, options, terminal);
+      terminal.onChange((key) => screen.scroll(key));
+      while (!call.signal.aborted) {
+        screen.look();
+        await pause(call.ports, options.updateIntervalMs, call.signal);
+      }
+    } finally {
+      terminal.close();
+    }
+  } finally {
+    view.close();
+  }
+}
+
+class LiveScreen {
+  readonly #view: DriverView;
+  readonly #options: StatOptions;
+  readonly #terminal: StatTerminal;
+  #top = 0;
+  #snapshot: DriverSnapshot | undefined;
+  #previous: DriverSnapshot | undefined;
+
+  constructor(view: DriverView, options: StatOptions, terminal: StatTerminal) {
+    this.#view = view;
+    this.#options = options;
+    this.#terminal = terminal;
+  }
+
+  look(): void {
+    this.#previous = this.#snapshot;
+    this.#snapshot = filtered(this.#view.snapshot(), this.#options.filter);
+    this.scroll(undefined);
+  }
+
+  scroll(key: ScrollKey | undefined): void {
+    const snapshot = this.#snapshot;
+    if (snapshot === undefined) {
+      return;
+    }
+    const { rows, columns } = this.#terminal;
+    this.#top = scrolled(this.#top, key, pageLength(rows), snapshot.counters.length);
+    const { filter } = this.#options;
+    this.#terminal.draw(screenLines({ snapshot, previous: this.#previous, filter, rows, columns, top: this.#top }));
+  }
+}
+
+// Lays out one frame of aeron-stat's live screen and highlights changes and errors. Pure. The terminal chooses the
+// colours.
+//
+// ```
+//   header                    18:10:00 - Aeron Stat (CnC v0.2.0), pid 1, heartbeat age 2ms
+//   rule                      ======================================================================
+//   counters, a page of them      0:                    1,024 - Bytes sent
+//   footer                    1-20 of 62   q quit  ↑ ↓ PgUp PgDn Home End scroll
+// ```
+
+/** Style of a line. `changed`: since the previous frame. `alarm`: a problem. */
+export type LineStyle = 'plain' | 'title' | 'faint' | 'changed' | 'alarm';
+
+export interface ScreenLine {
+  readonly text: string;
+  readonly style: LineStyle;
+}
+
+/** The input for a frame. */
+export interface ScreenView {
+  readonly snapshot: DriverSnapshot;
+  /** The previous snapshot. Undefined for the first frame. */
+  readonly previous: DriverSnapshot | undefined;
+  readonly filter: CounterFilter;
+  /** Available lines and columns. */
+  readonly rows: number;
+  readonly columns: number;
+  /** Index of the first visible counter. */
+  readonly top: number;
+}
+
+/** Number of lines for header, rule and footer. */
+const FIXED_ROWS = 3;
+/** Minimum width for a column with rates. */
+const COLUMNS_WITH_RATES = 120;
+const RATE_WIDTH = 16;
+const MS_PER_S = 1000;
+const KEYS = 'q quit  ↑ ↓ PgUp PgDn Home End scroll';
+
+/** Number of counters that fit on a screen with `rows` lines. */
+export function pageLength(rows: number): number {
+  return Math.max(rows - FIXED_ROWS, 1);
+}
+
+/** The lines of the frame. They fit into the available lines and columns. */
+export function screenLines(view: ScreenView): ScreenLine[] {
+  const { snapshot, previous, rows, columns, top } = view;
+  const before = new Map(previous?.counters.map((row) => [row.id, row]));
+  const elapsedMs = previous === undefined ? 0 : snapshot.timestampMs - previous.timestampMs;
+  const idWidth = counterIdWidth(snapshot);
+  const page = snapshot.counters.slice(top, top + pageLength(rows));
+  const lines = headerLines(snapshot);
+  for (const row of page) {
+    const old = sameCounter(row, before.get(row.id));
+    const text = counterLine(row, idWidth);
+    lines.push({
+      text: columns >= COLUMNS_WITH_RATES ? withRate(text, rateText(row, old, elapsedMs)) : text,
+      style: styleOf(row, old, previous !== undefined),
+    });
+  }
+  lines.push({ text: footer(view, page.length), style: 'faint' });
+  return lines.slice(0, rows).map(({ text, style }) => ({ text: text.slice(0, columns), style }));
+}
+
+/** Header and rule. The rule says if the driver is not running. */
+function headerLines(snapshot: DriverSnapshot): ScreenLine[] {
+  const text = statHeader(snapshot);
+  const rule = '='.repeat(RULE_LENGTH);
+  if (!isDriverGone(snapshot)) {
+    return [
+      { text, style: 'title' },
+      { text: rule, style: 'faint' },
+    ];
+  }
+  const what = snapshot.heartbeatMs < 0 ? 'the driver has been closed' : 'the driver is not running';
+  return [
+    { text, style: 'alarm' },
+    { text: `== ${what} ${rule}`.slice(0, RULE_LENGTH), style: 'alarm' },
+  ];
+}
+
+/** The id can have been reused for another counter. */
+function sameCounter(row: CopiedCounter, old: CopiedCounter | undefined): CopiedCounter | undefined {
+  return old?.typeId === row.typeId && old.registrationId === row.registrationId ? old : undefined;
+}
+
+function styleOf(row: CopiedCounter, old: CopiedCounter | undefined, isLaterFrame: boolean): LineStyle {
+  const isErrorCount = row.typeId === 0 && row.id === SystemCounterId.ERRORS && row.exactValue > 0n;
+  if (isErrorCount || isErroredChannel(row)) {
+    return 'alarm';
+  }
+  return isLaterFrame && old?.exactValue !== row.exactValue ? 'changed' : 'plain';
+}
+
+function rateText(row: CopiedCounter, old: CopiedCounter | undefined, elapsedMs: number): string {
+  if (old === undefined || elapsedMs <= 0 || old.exactValue === row.exactValue) {
+    return '';
+  }
+  const perSecond = Math.round((Number(row.exactValue - old.exactValue) * MS_PER_S) / elapsedMs);
+  return `${perSecond > 0 ? '+' : ''}${groupDigits(perSecond)}/s`;
+}
+
+/** The separator between value and label. */
+function withRate(line: string, rate: string): string {
+  const separator = line.indexOf(' - ');
+  return `${line.slice(0, separator)} ${rate.padStart(RATE_WIDTH)}${line.slice(separator)}`;
+}
+
+function footer({ snapshot, filter, top }: ScreenView, shown: number): string {
+  const total = snapshot.counters.length;
+  const filters = filterText(filter);
+  const range = total === 0 ? 'no counters' : `${top + 1}-${top + shown} of ${total}`;
+  return [filters === '' ? range : `${range} for ${filters}`, KEYS].join('   ');
+}
+
+/** Keys that scroll. */
+export type ScrollKey = 'up' | 'down' | 'pageup' | 'pagedown' | 'home' | 'end';
+
+/** Returns the index of the first visible counter after a key press. */
+export function scrolled(top: number, key: ScrollKey | undefined, page: number, total: number): number {
+  const last = Math.max(total - page, 0);
+  const wanted = {
+    up: top - 1,
+    down: top + 1,
+    pageup: top - page,
+    pagedown: top + page,
+    home: 0,
+    end: last,
+    none: top,
+  }[key ?? 'none'];
+  return Math.min(Math.max(wanted, 0), last);
+}

@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * log-inspector: shows the whole content of a log file of a publication or an image, in use or not. Reads only.
+ *
+ * @source aeron-samples/LogInspector, LogInspectorCli
+ */
+import {
+  activeTermCount,
+  computePosition,
+  DataHeaderFlyweight,
+  FRAME_ALIGNMENT,
+  DATA_HEADER_BLOCK_LENGTH as HEADER_LENGTH,
+  indexByTermCount,
+  isConnected,
+  LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET,
+  LOG_METADATA_END_OF_STREAM_POSITION_OFFSET,
+  LogBuffers,
+  packTail,
+  RawTail,
+} from '@aeron/codecs/internal';
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { formatLongDate, jsonLine } from './text.ts';
+import { type ToolCall, textOf } from './tool-call.ts';
+
+const RULE = '='.repeat(70);
+const FLAG_BITS = 8;
+
+export interface InspectOptions {
+  readonly path: string;
+  /** Maximum number of bytes to show of each message body. */
+  readonly dumpLimit: number;
+  readonly format: BodyFormat;
+  readonly skipDefaultHeader: boolean;
+  /** Whether to search for frames after gaps. */
+  readonly scanOverZeroes: boolean;
+  /** Whether the output is a terminal, so that control characters must be replaced. */
+  readonly visible: boolean;
+}
+
+/** @throws AeronError LOG_BUFFER_CORRUPT if the file is not a log; FILE_ACCESS or MAPPING if it can't be read. */
+export function* inspectLog({ ports, json, signal }: ToolCall, options: InspectOptions): Generator<string> {
+  const log = LogBuffers.map(ports.mapper, options.path, 'read-only');
+  try {
+    const facts = logFacts(log);
+    yield json ? jsonLine(logDocument(options.path, facts)) : textOf(titleLines(options.path, ports.clock.epochMs()));
+    yield json ? '' : textOf(factLines(facts, options.skipDefaultHeader));
+    for (const [index, term] of log.terms.entries()) {
+      yield json ? '' : textOf(['', RULE, `Index ${index} Term Data`, '']);
+      for (const place of framesOf(term, options.scanOverZeroes)) {
+        if (signal.aborted) {
+          return;
+        }
+        yield* json ? frameDocument(index, place, options) : frameText(place, options);
+      }
+    }
+  } finally {
+    log.close();
+  }
+}
+
+function titleLines(path: string, nowMs: number): string[] {
+  return [RULE, `${formatLongDate(nowMs)} Inspection dump for ${path}`, RULE];
+}
+
+/** The metadata of a log. */
+function factLines(facts: LogFacts, skipDefaultHeader: boolean): string[] {
+  return [
+    `   Is connected: ${facts.isConnected}`,
+    `Initial term id: ${facts.initialTermId}`,
+    `     Term count: ${facts.termCount}`,
+    `   Active index: ${facts.activeIndex}`,
+    `    Term length: ${facts.termLength}`,
+    `     MTU length: ${facts.mtuLength}`,
+    `      Page size: ${facts.pageSize}`,
+    `   EOS position: ${facts.endOfStreamPosition}`,
+    '',
+    ...(skipDefaultHeader ? [] : [`default ${headerText(facts.defaultHeader)}`]),
+    '',
+    ...facts.tails.map(tailLine),
+  ];
+}
+
+function tailLine({ termOffset, termId, rawTail, position }: TailFacts, index: number): string {
+  return `Index ${index} Term Meta Data termOffset=${termOffset} termId=${termId} rawTail=${rawTail} position=${position}`;
+}
+
+/** A frame header in the format of the reference. */
+function headerText(header: DataHeaderFlyweight): string {
+  const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
+  return (
+    `DATA Header{frame-length=${frameLength} version=${version} flags=${flagBits(header)} type=${type} ` +
+    `term-offset=${termOffset} session-id=${sessionId} stream-id=${streamId} term-id=${termId} reserved-value=${reservedValue}}`
+  );
+}
+
+function flagBits({ flags }: DataHeaderFlyweight): string {
+  return flags.toString(2).padStart(FLAG_BITS, '0');
+}
+
+function* frameText(place: FramePlace, options: InspectOptions): Generator<string> {
+  yield `${place.offset}: ${headerText(place.header)}\n`;
+  if (place.kind !== 'zeros') {
+    yield* bodyOf(place, options);
+    yield '\n';
+  }
+}
+
+function bodyOf({ header, bodyOffset, bodyLength }: FramePlace, options: InspectOptions): Generator<string> {
+  const length = Math.min(bodyLength, options.dumpLimit);
+  return bodyText(header.buffer, bodyOffset, length, options.format, options.visible);
+}
+
+function logDocument(path: string, { defaultHeader, ...facts }: LogFacts): object {
+  return { path, ...facts, defaultHeader: headerFacts(defaultHeader) };
+}
+
+/** Only frames, without gaps. */
+function* frameDocument(partition: number, place: FramePlace, options: InspectOptions): Generator<string> {
+  if (place.kind === 'frame' || place.header.frameLength < 0) {
+    const isComplete = place.kind === 'frame';
+    const body = isComplete ? [...bodyOf(place, { ...options, visible: false })].join('') : undefined;
+    yield jsonLine({ partition, offset: place.offset, ...headerFacts(place.header), isComplete, body });
+  }
+}
+
+function headerFacts(header: DataHeaderFlyweight): object {
+  const { frameLength, version, type, termOffset, sessionId, streamId, termId, reservedValue } = header;
+  return {
+    frameLength,
+    version,
+    flags: flagBits(header),
+    type,
+    termOffset,
+    sessionId,
+    streamId,
+    termId,
+    reservedValue,
+  };
+}
+
+// Formats message bodies as hexadecimal digits or characters. Works in pieces, because a body can exceed the maximum length of a string. Pure.
+
+/** Format of message bodies. */
+export type BodyFormat = 'hex' | 'ascii';
+
+const PIECE_LENGTH = 64 * 1024;
+const ASCII_END = 0x80;
+const ESCAPE = /(?![\n\t])\p{Cc}/gu;
+
+/** @param visible for terminals: prints control characters as dots. Otherwise they are unchanged, and non-ASCII bytes are printed as NUL. */
+export function* bodyText(
+  { bytes }: AtomicBuffer,
+  offset: number,
+  length: number,
+  format: BodyFormat,
+  visible = false,
+): Generator<string> {
+  for (let at = offset; at < offset + length; at += PIECE_LENGTH) {
+    const piece = bytes.subarray(at, Math.min(at + PIECE_LENGTH, offset + length));
+    if (format === 'hex') {
+      yield Buffer.from(piece).toString('hex').toUpperCase();
+    } else {
+      const text = Buffer.from(piece.map((byte) => (byte < ASCII_END ? byte : 0))).toString('latin1');
+      yield visible ? text.replace(ESCAPE, '.') : text;
+    }
+  }
+}
+
+// Reads the metadata of a log.
+
+/** A decoded tail counter. */
+export interface TailFacts {
+  /** Can exceed the term length. */
+  readonly termOffset: number;
+  readonly termId: number;
+  readonly rawTail: bigint;
+  /** Stream position. Negative for a partition that was never used. */
+  readonly position: number;
+}
+
+export interface LogFacts {
+  readonly isConnected: boolean;
+  readonly initialTermId: number;
+  readonly termCount: number;
+  readonly activeIndex: number;
+  readonly termLength: number;
+  readonly mtuLength: number;
+  readonly pageSize: number;
+  /** The maximum int64 until it is known. */
+  readonly endOfStreamPosition: bigint;
+  readonly defaultHeader: DataHeaderFlyweight;
+  /** One per partition. */
+  readonly tails: readonly TailFacts[];
+}
+
+/** Reads the current metadata. */
+function logFacts(log: LogBuffers): LogFacts {
+  const { metadata, termLength, mtuLength, pageSize, initialTermId } = log;
+  const termCount = activeTermCount(metadata);
+  return {
+    isConnected: isConnected(metadata),
+    initialTermId,
+    termCount,
+    activeIndex: indexByTermCount(termCount),
+    termLength,
+    mtuLength,
+    pageSize,
+    endOfStreamPosition: metadata.getBigInt64Volatile(LOG_METADATA_END_OF_STREAM_POSITION_OFFSET),
+    defaultHeader: new DataHeaderFlyweight().wrap(metadata, LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET),
+    tails: log.terms.map((_, index) => tailFacts(log, index)),
+  };
+}
+
+function tailFacts({ metadata, termLength, initialTermId }: LogBuffers, index: number): TailFacts {
+  const tail = new RawTail().read(metadata, index);
+  const { termId, claimedLength } = tail;
+  return {
+    termOffset: claimedLength,
+    termId,
+    rawTail: packTail(termId, claimedLength),
+    position: computePosition(termId, tail.termOffset(termLength), termLength, initialTermId),
+  };
+}
+
+// Iterates over the frames of a term in any state: while it is written, after a loss, or damaged.
+// Reads only, and never beyond the term.
+
+/**
+ * - `frame`: complete.
+ * - `zeros`: no frame; the iteration continues behind it.
+ * - `rest`: no frame, or an incomplete one; the iteration ends.
+ */
+export type PlaceKind = 'frame' | 'zeros' | 'rest';
+
+/** A position in a term where a header can be. */
+export interface FramePlace {
+  readonly kind: PlaceKind;
+  /** Offset in the term, bytes. */
+  readonly offset: number;
+  /** Valid until the next step of the iteration. */
+  readonly header: DataHeaderFlyweight;
+  /** The data after the header, limited to the term. */
+  readonly bodyOffset: number;
+  readonly bodyLength: number;
+}
+
+/** @param scanOverZeroes whether to continue after gaps, which a late join or a loss leaves. */
+export function* framesOf(term: AtomicBuffer, scanOverZeroes: boolean): Generator<FramePlace> {
+  const header = new DataHeaderFlyweight();
+  for (let offset = 0; offset + HEADER_LENGTH <= term.capacity; ) {
+    header.wrap(term, offset);
+    const { frameLength } = header;
+    const bodyOffset = offset + HEADER_LENGTH;
+    const rest = term.capacity - bodyOffset;
+    if (frameLength >= HEADER_LENGTH) {
+      yield { kind: 'frame', offset, header, bodyOffset, bodyLength: Math.min(frameLength - HEADER_LENGTH, rest) };
+      offset += alignedLength(frameLength);
+    } else if (frameLength === 0 && scanOverZeroes) {
+      yield { kind: 'zeros', offset, header, bodyOffset, bodyLength: 0 };
+      offset += FRAME_ALIGNMENT;
+    } else {
+      yield { kind: 'rest', offset, header, bodyOffset, bodyLength: rest };
+      return;
+    }
+  }
+}
+
+/** Without bit masks: a damaged length can be so large that they make it negative. */
+function alignedLength(frameLength: number): number {
+  return Math.ceil(frameLength / FRAME_ALIGNMENT) * FRAME_ALIGNMENT;
+}

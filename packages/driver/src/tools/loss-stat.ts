@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/** loss-stat: shows the losses of each stream as comma-separated values. @source aeron-samples/LossStat, loss_stat.c */
+import { cncFilePath, lossReportPath, readLossReport, type StreamLoss } from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { formatTimestamp, jsonLine, printable } from './text.ts';
+import { type ToolCall, textOf } from './tool-call.ts';
+
+const HEADER =
+  '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';
+
+/** @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver; MAPPING. */
+export function* lossStat({ ports, directory, json }: ToolCall): Generator<string> {
+  const path = lossReportPath(directory);
+  if (ports.files.kind(path) === 'none') {
+    const hasDriver = ports.files.kind(cncFilePath(directory)) !== 'none';
+    throw new AeronError(hasDriver ? 'FILE_ACCESS' : 'CNC_NOT_READY', `Loss report does not exist: ${path}`);
+  }
+  const mapped = ports.mapper.map(path, { access: 'read-only' });
+  try {
+    const losses = readLossReport(new AtomicBuffer(mapped.memory, mapped.memoryOffset, mapped.length));
+    yield json ? jsonLine({ path, losses }) : textOf(lossLines(losses));
+  } finally {
+    mapped.unmap();
+  }
+}
+
+/** Header, one line per stream, and the number of streams. */
+function lossLines(losses: readonly StreamLoss[]): string[] {
+  return [HEADER, ...losses.map(lossLine), `${losses.length} loss entries`];
+}
+
+function lossLine(loss: StreamLoss): string {
+  const first = formatTimestamp(loss.firstObservationMs);
+  const last = formatTimestamp(loss.lastObservationMs);
+  const { observationCount, totalBytesLost, sessionId, streamId, channel, source } = loss;
+  return printable([observationCount, totalBytesLost, first, last, sessionId, streamId, channel, source].join(','));
+}

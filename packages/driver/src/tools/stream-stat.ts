@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+/** stream-stat: one line per stream with all its positions. @source aeron-samples/StreamStat */
+
+import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
+import type { CopiedCounter } from '../observe/counter-table.ts';
+import { groupByStream, type StreamCounter } from './counter-facts.ts';
+import { remarkIfGone, takeSnapshot } from './driver-snapshot.ts';
+import { jsonLine, printable } from './text.ts';
+import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
+
+/** @throws AeronError as `openCncFile`. */
+export async function* streamStat(call: ToolCall): AsyncGenerator<string> {
+  const snapshot = await takeSnapshot(call);
+  remarkIfGone(call, snapshot);
+  const streams = streamPositions(snapshot.counters);
+  yield call.json
+    ? jsonLine({ timestampMs: snapshot.timestampMs, path: snapshot.path, streams })
+    : textOf([cncFileLine(snapshot.path), ...streams.map(streamLine)]);
+}
+
+/** `sessionId=1 streamId=2 channel=aeron:ipc : pub-pos:5:128 …` */
+function streamLine({ sessionId, streamId, channel, positions }: StreamPositions): string {
+  const values = positions.map(({ name, registrationId, value }) => ` ${name}:${registrationId}:${value}`).join('');
+  return printable(`sessionId=${sessionId} streamId=${streamId} channel=${channel} :${values}`);
+}
+
+// Groups the position counters by stream. Pure. @source aeron-samples/StreamStat
+
+export interface StreamPosition {
+  /** Start of the counter's label, such as `pub-lmt`. */
+  readonly name: string;
+  readonly registrationId: number;
+  readonly value: bigint;
+}
+
+export interface StreamPositions {
+  readonly sessionId: number;
+  readonly streamId: number;
+  /** The longest version found in the labels. */
+  readonly channel: string;
+  readonly positions: readonly StreamPosition[];
+}
+
+const STREAM_TYPE_IDS: ReadonlySet<number> = new Set([
+  DRIVER_COUNTERS.PUBLISHER_LIMIT.typeId,
+  DRIVER_COUNTERS.SENDER_POSITION.typeId,
+  DRIVER_COUNTERS.RECEIVER_HWM.typeId,
+  DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId,
+  DRIVER_COUNTERS.RECEIVER_POSITION.typeId,
+  DRIVER_COUNTERS.SENDER_LIMIT.typeId,
+  DRIVER_COUNTERS.PUBLISHER_POSITION_CONCURRENT.typeId,
+  DRIVER_COUNTERS.SENDER_BACK_PRESSURE_EVENTS.typeId,
+  DRIVER_COUNTERS.SENDER_NAKS_RECEIVED.typeId,
+  DRIVER_COUNTERS.RECEIVER_NAKS_SENT.typeId,
+]);
+
+/** Sorted by session, stream and channel. */
+function streamPositions(counters: readonly CopiedCounter[]): StreamPositions[] {
+  return groupByStream(counters, STREAM_TYPE_IDS).map(({ sessionId, streamId, channel, counters: rows }) => ({
+    sessionId,
+    streamId,
+    channel: rows.map(channelOfLabel).reduce(longer, channel),
+    positions: rows.map((row) => ({
+      name: nameOfLabel(row.label),
+      registrationId: row.stream.registrationId,
+      value: row.value,
+    })),
+  }));
+}
+
+function nameOfLabel(label: string): string {
+  const end = label.indexOf(':');
+  return end < 0 ? label : label.slice(0, end);
+}
+
+/** Labels truncate channels later than keys do. The label of a subscriber ends with the join position. */
+function channelOfLabel({ typeId, label }: StreamCounter): string {
+  const start = label.indexOf('aeron:');
+  if (start < 0) {
+    return '';
+  }
+  const end = typeId === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId ? label.lastIndexOf(' @') : -1;
+  return end > start ? label.slice(start, end) : label.slice(start);
+}
+
+function longer(a: string, b: string): string {
+  return b.length > a.length ? b : a;
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How the tools print times, JSON, numbers, and text that another process wrote. */
+
+// Formats times like the reference's tools, in the local time zone. Pure except for the time zone.
+
+const CALENDAR_LIMIT_MS = 8.64e15;
+const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
+const ZONE_NAME = new Intl.DateTimeFormat('en-US', { timeZoneName: 'short' });
+
+/** `HH:mm:ss` */
+export function formatTime(epochMs: number): string {
+  const date = dateOf(epochMs);
+  return [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => digits(part, 2)).join(':');
+}
+
+/** `yyyy-MM-dd HH:mm:ss` */
+export function formatDateTime(epochMs: number): string {
+  const date = dateOf(epochMs);
+  const day = [digits(date.getFullYear(), 4), digits(date.getMonth() + 1, 2), digits(date.getDate(), 2)].join('-');
+  return `${day} ${formatTime(epochMs)}`;
+}
+
+/** `yyyy-MM-dd HH:mm:ss.SSS+hhmm` */
+export function formatTimestamp(epochMs: number): string {
+  const date = dateOf(epochMs);
+  const offsetMinutes = -date.getTimezoneOffset();
+  const absolute = Math.abs(offsetMinutes);
+  const zone = `${offsetMinutes < 0 ? '-' : '+'}${digits(Math.floor(absolute / 60), 2)}${digits(absolute % 60, 2)}`;
+  return `${formatDateTime(epochMs)}.${digits(date.getMilliseconds(), 3)}${zone}`;
+}
+
+/** `Mon Jan 02 15:04:05 UTC 2006`, as `date` prints it. */
+export function formatLongDate(epochMs: number): string {
+  const date = dateOf(epochMs);
+  const zone = ZONE_NAME.formatToParts(date).find(({ type }) => type === 'timeZoneName')?.value;
+  const day = `${DAYS[date.getDay()]} ${MONTHS[date.getMonth()]} ${digits(date.getDate(), 2)}`;
+  return `${day} ${formatTime(epochMs)} ${zone ?? 'GMT'} ${date.getFullYear()}`;
+}
+
+/** Limits a time to the range of `Date`. */
+function dateOf(epochMs: number): Date {
+  return new Date(Math.min(Math.max(epochMs, -CALENDAR_LIMIT_MS), CALENDAR_LIMIT_MS));
+}
+
+function digits(value: number, count: number): string {
+  return String(value).padStart(count, '0');
+}
+
+// Formats the output for `--json`: one document per line. Pure.
+
+/** Integers above 2^53 are written as strings, because many JSON parsers would round them. */
+export function jsonLine(value: unknown): string {
+  return `${JSON.stringify(value, exactIntegers)}\n`;
+}
+
+function exactIntegers(_key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') {
+    const asNumber = Number(value);
+    return Number.isSafeInteger(asNumber) ? asNumber : String(value);
+  }
+  return value;
+}
+
+// Formats numbers for the tools. Pure.
+
+const GROUPING = new Intl.NumberFormat('en-US');
+
+/** With commas between groups of three digits. */
+export function groupDigits(value: bigint | number): string {
+  return GROUPING.format(value);
+}
+
+/** Decimal digits of a non-negative integer. */
+export function digitCount(value: number): number {
+  return String(Math.max(value, 0)).length;
+}
+
+// Makes text from shared memory printable. Every process with write access to the directory can write labels, channels and
+// error texts, so their control characters must not reach a terminal. Pure.
+
+const CONTROL = /\p{Cc}/gu;
+const CONTROL_WITHIN_LINES = /(?![\n\t])\p{Cc}/gu;
+
+/** For one line: replaces every control character by a dot. */
+export function printable(text: string): string {
+  return text.replace(CONTROL, '.');
+}
+
+/** For several lines: keeps line ends and tabs, and replaces every other control character by a dot. */
+export function printableLines(text: string): string {
+  return text.replaceAll('\r\n', '\n').replace(CONTROL_WITHIN_LINES, '.');
+}

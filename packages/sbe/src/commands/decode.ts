@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads captured messages by a schema, without generated code. */
+import { AtomicBuffer, type SbeJson, SbeJsonReader } from '@aeron/codecs/sbe';
+import { AeronError } from '@aeron/core/internal';
+import { blockLayout, compositeLayout, type LayoutTypes } from '../emit/layouts.ts';
+import type { Definition } from '../model/model.ts';
+import type { ReadSchema } from '../schema/schema.ts';
+import { parseEnumValue } from '../schema/values.ts';
+
+/** One message of a capture. */
+export interface DecodedMessage {
+  /** Where its header starts in the capture. */
+  readonly offset: number;
+  readonly message: string;
+  /** Schema version of the sender. */
+  readonly version: number;
+  readonly fields: SbeJson;
+}
+
+/**
+ * Reads messages that follow each other.
+ *
+ * @param start bytes to skip once.
+ * @param prefixLength bytes to skip in front of each message, such as a framing header.
+ * @throws AeronError INVALID_MESSAGE with the offset of the first message that can't be read.
+ */
+export function* decodeMessages(
+  { schema, definitions, messages }: ReadSchema,
+  bytes: Uint8Array,
+  start = 0,
+  prefixLength = 0,
+): Generator<DecodedMessage> {
+  const { header, isLittleEndian } = schema;
+  const types = layoutTypes(definitions);
+  const known = new Map(messages.map((one) => [one.templateId, { name: one.name, layout: blockLayout(one, types) }]));
+  const buffer = new AtomicBuffer(bytes);
+  let end = start;
+  while (end !== bytes.length) {
+    const offset = end + prefixLength;
+    try {
+      const head = new SbeJsonReader(buffer, offset, isLittleEndian);
+      const [schemaId, templateId, version] = [
+        head.peek(header.schemaId),
+        head.peek(header.templateId),
+        head.peek(header.version),
+      ];
+      const row = known.get(templateId);
+      if (schemaId !== schema.id || row === undefined) {
+        throw new RangeError(`it is not in schema ${schema.id}: schemaId=${schemaId} templateId=${templateId}`);
+      }
+      const reader = new SbeJsonReader(buffer, offset + header.length, isLittleEndian, version);
+      yield { offset, message: row.name, version, fields: reader.readBlock(row.layout, head.peek(header.blockLength)) };
+      end = reader.position;
+    } catch (error) {
+      throw error instanceof RangeError
+        ? new AeronError('INVALID_MESSAGE', `can't read the message at offset=${offset}: ${error.message}`)
+        : error;
+    }
+  }
+}
+
+function layoutTypes(definitions: readonly Definition[]): LayoutTypes {
+  const find = <K extends Definition['kind']>(kind: K, name: string) =>
+    definitions.find((one) => one.kind === kind && one.name === name) as Extract<Definition, { kind: K }>;
+  const types: LayoutTypes = {
+    enumeration: (name) =>
+      Object.fromEntries(find('sbe-enum', name).values.map((row) => [row.name, parseEnumValue(row.value)])),
+    flags: (name) => Object.fromEntries(find('sbe-set', name).bits.map((row) => [row.name, 1n << BigInt(row.bit)])),
+    composite: (name) => compositeLayout(find('sbe-composite', name), types),
+    elements: (group) => blockLayout(group, types),
+  };
+  return types;
+}

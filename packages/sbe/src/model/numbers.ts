@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Expressions that read and write numbers, by encoding and byte order. */
+import type { Encoding, HeaderNumber, Schema } from './model.ts';
+
+/** Little-endian encodings for which AtomicBuffer has methods, with the ends of their names. */
+const BUFFER_METHODS: Readonly<Partial<Record<Encoding, string>>> = {
+  i8: 'Int8',
+  u8: 'Uint8',
+  i16: 'Int16',
+  u16: 'Uint16',
+  i32: 'Int32',
+  i64: 'Int64Unaligned',
+};
+
+/** Ends of the names of DataView's methods. */
+const VIEW_METHODS: Readonly<Record<Encoding, string>> = {
+  i8: 'Int8',
+  u8: 'Uint8',
+  i16: 'Int16',
+  u16: 'Uint16',
+  i32: 'Int32',
+  u32: 'Uint32',
+  i64: 'BigInt64',
+  u64: 'BigUint64',
+  f32: 'Float32',
+  f64: 'Float64',
+};
+
+const ONE_BYTE: readonly Encoding[] = ['i8', 'u8'];
+
+/** Whether the encoding has more values than a number can hold. */
+export function is64Bit(encoding: Encoding | 'char'): encoding is 'i64' | 'u64' {
+  return encoding === 'i64' || encoding === 'u64';
+}
+
+/** Reads a number; from a 64-bit encoding it is exact to 2^53. */
+export function readNumber(encoding: Encoding, isLittleEndian: boolean, at: string, buffer = 'this.buffer'): string {
+  const method = BUFFER_METHODS[encoding];
+  if (method !== undefined && (isLittleEndian || ONE_BYTE.includes(encoding))) {
+    return `${buffer}.get${method}(${at})`;
+  }
+  if (is64Bit(encoding)) {
+    return `${encoding === 'i64' ? 'getInt64Data' : 'getUint64Data'}(${buffer}, ${at}, ${isLittleEndian})`;
+  }
+  return readByView(encoding, isLittleEndian, at, buffer);
+}
+
+function readByView(encoding: Encoding, isLittleEndian: boolean, at: string, buffer: string): string {
+  const order = isLittleEndian && !ONE_BYTE.includes(encoding) ? ', true' : '';
+  return `${buffer}.view.get${VIEW_METHODS[encoding]}(${at}${order})`;
+}
+
+/** Reads a bigint with all 64 bits. */
+export function readBigint(encoding: 'i64' | 'u64', isLittleEndian: boolean, at: string): string {
+  return encoding === 'i64' && isLittleEndian
+    ? `this.buffer.getBigInt64(${at})`
+    : `this.buffer.view.get${VIEW_METHODS[encoding]}(${at}${isLittleEndian ? ', true' : ''})`;
+}
+
+/** Writes a number. */
+export function writeNumber(
+  encoding: Encoding,
+  isLittleEndian: boolean,
+  at: string,
+  value: string,
+  buffer = 'this.buffer',
+): string {
+  const method = BUFFER_METHODS[encoding];
+  if (method !== undefined && (isLittleEndian || ONE_BYTE.includes(encoding))) {
+    return `${buffer}.put${method}(${at}, ${value});`;
+  }
+  return is64Bit(encoding)
+    ? writeInt64(isLittleEndian, at, value, buffer)
+    : `${buffer}.view.set${VIEW_METHODS[encoding]}(${at}, ${value}${isLittleEndian ? ', true' : ''});`;
+}
+
+/** Writes a number or a bigint as a 64-bit integer, signed or not. */
+export function writeInt64(isLittleEndian: boolean, at: string, value: string, buffer = 'this.buffer'): string {
+  return `putInt64Data(${buffer}, ${at}, ${value}${isLittleEndian ? '' : ', false'});`;
+}
+
+/** The bytes of a small number. */
+export function bytesOf(value: number, length: number, isLittleEndian: boolean): number[] {
+  const bytes = Array.from({ length }, (_, index) => Math.floor(value / 256 ** index) % 256);
+  return isLittleEndian ? bytes : bytes.reverse();
+}
+
+/** The place `offset` bytes behind `at`. */
+export function plus(at: string, offset: number): string {
+  return offset === 0 ? at : `${at} + ${offset}`;
+}
+
+/** Reads a number of the header at `start` in the variable `buffer`. */
+export function readHeader({ encoding, offset, constant }: HeaderNumber, schema: Schema, start = 'start'): string {
+  // Each message has its header read several times, so that saves a call of the buffer's method.
+  const read = is64Bit(encoding) ? readNumber : readByView;
+  return constant?.toString() ?? read(encoding, schema.isLittleEndian, plus(start, offset), 'buffer');
+}
