@@ -5,7 +5,7 @@ import { measure } from './micro.ts';
 
 const CALLS = 300_000;
 
-function duty(streamCount: number): (count: number) => void {
+function job(streamCount: number): (count: number) => void {
   const scene = new NetworkScene();
   for (let i = 0; i < streamCount; i++) {
     scene.addPublication('aeron:ipc', { streamId: 1000 + i });
@@ -21,5 +21,5 @@ function duty(streamCount: number): (count: number) => void {
   };
 }
 
-measure('1 publication over IPC, 1 to the network, 1 image', CALLS, duty(1));
-measure('20 publications over IPC, 20 to the network, 1 image', CALLS, duty(20));
+measure('1 publication over IPC, 1 to the network, 1 image', CALLS, job(1));
+measure('20 publications over IPC, 20 to the network, 1 image', CALLS, job(20));

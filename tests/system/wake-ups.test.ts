@@ -30,7 +30,7 @@ async function scene(stage: Stage) {
 }
 
 /** The FIFO stays full while the returned descriptor is open and nobody reads. */
-function fillDoorbell(path: string): number {
+function fillWakePipe(path: string): number {
   const descriptor = openSync(path, constants.O_RDWR | constants.O_NONBLOCK);
   writeSync(descriptor, new Uint8Array(FIFO_CAPACITY));
   return descriptor;
@@ -45,11 +45,11 @@ function fillDoorbell(path: string): number {
     });
   });
 
-  it('after a sleeper was killed, and the doorbells have run full', async () => {
+  it('after a sleeper was killed, and the wake pipes have run full', async () => {
     await onStage(async (stage) => {
       const { folder, start, ping } = await scene(stage);
       await (await start(['echo'])).kill();
-      const descriptors = [0, 1, 2].map((slot) => fillDoorbell(join(folder, String(slot))));
+      const descriptors = [0, 1, 2].map((slot) => fillWakePipe(join(folder, String(slot))));
       try {
         await start(['echo']);
         await ping(100, true);
@@ -59,7 +59,7 @@ function fillDoorbell(path: string): number {
     });
   });
 
-  it('when all doorbells are in use, and they are free again after their owner was killed', async () => {
+  it('when all wake pipes are in use, and they are free again after their owner was killed', async () => {
     await onStage(async (stage) => {
       const { start, ping } = await scene(stage);
       await start(['echo']);
@@ -70,7 +70,7 @@ function fillDoorbell(path: string): number {
     });
   });
 
-  (whyNoPermissions === undefined ? it : it.skip)('with a client that may not use the doorbells', async () => {
+  (whyNoPermissions === undefined ? it : it.skip)('with a client that may not use the wake pipes', async () => {
     await onStage(async (stage) => {
       const { folder, start, ping } = await scene(stage);
       await start(['echo']);

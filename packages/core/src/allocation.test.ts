@@ -12,7 +12,7 @@ import { AtomicCounter } from './counters/atomic-counter.ts';
 import { SimulatedWorld } from './platform/sim/simulated-world.ts';
 import { allocationPerCall } from './testing/allocation.ts';
 import { Sleeper } from './wake/sleeper.ts';
-import { namedTopic, WakeFile } from './wake/wake-file.ts';
+import { namedWaitQueue, WakeFile } from './wake/wake-file.ts';
 import { WatchSet } from './wake/watch-set.ts';
 
 const CALLS = 100_000;
@@ -107,12 +107,12 @@ const tracker = new DutyCycleTracker({
   cycleTimeThresholdNs: 100,
 });
 
-const topic = namedTopic(WakeFile.create(new SimulatedWorld(1).platform('host'), '/dev/shm/aeron'), 'sender');
+const waitQueue = namedWaitQueue(WakeFile.create(new SimulatedWorld(1).platform('host'), '/dev/shm/aeron'), 'sender');
 const clock = { nanoTime: () => SMALL };
 const watches = Object.assign(new WatchSet(new Sleeper()), { isWoken: true, isArming: true });
 const [outer, inner] = [new Schedule({ clock, watches }), new Schedule({ clock, watches })];
 outer.add(inner, { inner });
-inner.add({ doWork: () => 1 }, { repeats: false }).watch(topic);
+inner.add({ doWork: () => 1 }, { repeats: false }).watch(waitQueue);
 const timed = inner.add({ doWork: () => 0 }, { stage: 1 });
 
 const AGENTS: Record<string, () => void> = {
@@ -126,7 +126,7 @@ const AGENTS: Record<string, () => void> = {
     sum = (sum + fixed.idle(0) + controllable.idle(0)) | 0;
   },
   'a pass for a signal and a deadline': () => {
-    topic.signal();
+    waitQueue.signal();
     timed.wakeAt(SMALL);
     sum = (sum + outer.doWork() + outer.restNs()) | 0;
   },

@@ -27,7 +27,7 @@ async function start(seed: number, ...hosts: string[]): Promise<[UdpWorld, UdpNo
   return [world, ...world.nodes] as unknown as [UdpWorld, UdpNode, UdpNode, UdpNode];
 }
 
-function pump(world: UdpWorld, producer: Producer, consumers: readonly Consumer[], messages: number): void {
+function transfer(world: UdpWorld, producer: Producer, consumers: readonly Consumer[], messages: number): void {
   const goal = producer.count + messages;
   world.until(
     'all messages',
@@ -62,7 +62,7 @@ describe('a faulty network', () => {
     const subscription = world.addSubscription(b, into);
     const publication = world.addPublication(a, out);
     world.until('connection', () => publication.isConnected && subscription.isConnected);
-    pump(world, new Producer(publication), [new Consumer(subscription)], 400);
+    transfer(world, new Producer(publication), [new Consumer(subscription)], 400);
     expect(b.system(SystemCounterId.NAK_MESSAGES_SENT)).toBeGreaterThan(0);
     expect(a.system(SystemCounterId.RETRANSMITS_SENT)).toBeGreaterThan(0);
     expect([...a.errors, ...b.errors]).toEqual([]);
@@ -94,7 +94,7 @@ describe('a faulty network', () => {
     const publication = world.addPublication(a, CHANNEL);
     world.until('connection', () => publication.isConnected && subscription.isConnected);
     const producer = new Producer(publication);
-    pump(world, producer, [new Consumer(subscription)], 50);
+    transfer(world, producer, [new Consumer(subscription)], 50);
     world.world.network.partition(A, B);
     world.elapse(3000);
     world.world.network.heal();
@@ -123,7 +123,7 @@ describe('flow control', () => {
     expect(producer.offer(1)).toBe(0);
     expect(publication.position).toBeLessThanOrEqual(64 * 1024 + 8192);
     const consumer = new Consumer(subscription);
-    pump(world, producer, [consumer], 400);
+    transfer(world, producer, [consumer], 400);
     expect(b.system(SystemCounterId.FLOW_CONTROL_OVER_RUNS)).toBe(0);
     expect(a.system(SystemCounterId.SENDER_FLOW_CONTROL_LIMITS)).toBeGreaterThan(0);
   });
@@ -141,7 +141,7 @@ describe('flow control', () => {
       fast.poll();
     });
     expect(producer.offer(1)).toBe(0);
-    pump(world, producer, [fast, slow], 200);
+    transfer(world, producer, [fast, slow], 200);
     c.isPaused = true; // ends without closing: after its timeout the group is too small
     world.until('disconnection', () => !publication.isConnected, 20_000);
   });
@@ -173,7 +173,7 @@ describe('flow control', () => {
       consumer.poll();
       return loose.imageCount === 1;
     });
-    pump(world, producer, [consumer, new Consumer(loose)], 100);
+    transfer(world, producer, [consumer, new Consumer(loose)], 100);
     expect([...a.errors, ...b.errors]).toEqual([]);
   });
 });
@@ -250,6 +250,6 @@ describe('names', () => {
     b.isPaused = true;
     world.until('connection to the new address', () => second.isConnected && publication.isConnected, 40_000);
     expect(a.system(SystemCounterId.RESOLUTION_CHANGES)).toBe(1);
-    pump(world, new Producer(publication), [new Consumer(second)], 50);
+    transfer(world, new Producer(publication), [new Consumer(second)], 50);
   });
 });

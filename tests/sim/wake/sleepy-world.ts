@@ -45,14 +45,14 @@ export class SleepyWorld {
     this.world = new SimulatedWorld(seed, { loopTurnNs: TURN_NS, hasFixedOrder });
   }
 
-  get ringCount(): number {
-    return this.#processes.reduce((sum, { doorbells }) => sum + doorbells.ringCount, 0);
+  get wakeCount(): number {
+    return this.#processes.reduce((sum, { wakePipes }) => sum + wakePipes.wakeCount, 0);
   }
 
   /** Options for a new process. */
   process(host: string) {
     const platform = this.world.platform(host);
-    platform.doorbells.fallbackIntervalMs = Number.POSITIVE_INFINITY;
+    platform.wakePipes.fallbackIntervalMs = Number.POSITIVE_INFINITY;
     this.#processes.push(platform);
     return { platform, errorHandler: (error: Error) => void this.errors.push(error) };
   }

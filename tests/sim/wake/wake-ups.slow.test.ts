@@ -98,12 +98,12 @@ describe('wake-ups and polls', () => {
     }
     await world.pass(10);
     const polls = idle.map((each) => jest.spyOn(each, 'poll'));
-    const before = world.ringCount;
+    const before = world.wakeCount;
     for (let i = 0; i < 50; i++) {
       publication.offer('x');
     }
     expect(await world.pass(1000)).toBeLessThan(50);
-    expect([handler.mock.calls.length, world.ringCount - before]).toEqual([50, 1]);
+    expect([handler.mock.calls.length, world.wakeCount - before]).toEqual([50, 1]);
     expect(polls.flatMap(({ mock }) => mock.calls)).toEqual([]);
   });
 
@@ -111,7 +111,7 @@ describe('wake-ups and polls', () => {
     const { world, subscription } = await stream(IPC);
     const messages = subscription.messages();
     const next = messages.next();
-    const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, doorbells: undefined } });
+    const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, wakePipes: undefined } });
     const publication = await world.afterPause(1000, () => foreign.addPublication(IPC, 1));
     await world.pass(50);
     publication.offer('unannounced');
@@ -130,18 +130,18 @@ describe('wake-ups and polls', () => {
       await world.pass(2);
       return subscription.poll(() => undefined, 10);
     };
-    await offerAndPoll(); // the topic was armed for the iteration
+    await offerAndPoll(); // the wait queue was armed for the iteration
     await offerAndPoll();
-    const before = world.ringCount;
+    const before = world.wakeCount;
     for (let i = 0; i < 20; i++) {
       expect(await offerAndPoll()).toBe(1);
     }
-    expect(world.ringCount - before).toBe(0);
+    expect(world.wakeCount - before).toBe(0);
   });
 
   it('of a publisher that wakes nobody do not follow the turns of a busy loop', async () => {
     const { world, subscriber, publication, subscription } = await stream(IPC);
-    const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, doorbells: undefined } });
+    const foreign = Aeron.connectNow({ platform: { ...world.process('a').platform, wakePipes: undefined } });
     const quiet = await world.within(5, subscriber.addSubscription(IPC, 2));
     await world.afterPause(1000, () => foreign.addPublication(IPC, 2));
     quiet.startPolling(() => undefined);
@@ -163,12 +163,12 @@ describe('wake-ups and polls', () => {
   it('make up for a lost ring within the fall-back interval', async () => {
     const { world } = await stream(IPC);
     const [producer, consumer] = [world.process('a'), world.process('a')];
-    consumer.platform.doorbells.fallbackIntervalMs = 1000;
+    consumer.platform.wakePipes.fallbackIntervalMs = 1000;
     const subscription = await world.within(5, Aeron.connectNow(consumer).addSubscription(IPC, 2));
     const publication = await world.within(5, Aeron.connectNow(producer).addPublication(IPC, 2));
     const next = subscription.messages().next();
     await world.pass(10);
-    producer.platform.doorbells.losesRings = true;
+    producer.platform.wakePipes.losesRings = true;
     publication.offer('late');
     await expect(world.within(50, next)).rejects.toThrow('a wake-up was lost');
     await world.within(1000, next);

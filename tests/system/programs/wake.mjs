@@ -2,7 +2,7 @@
 // Exchanges messages with the fall-back timer switched off. So a lost wake-up makes it wait for ever.
 //   node wake.mjs DIRECTORY echo      answers the last message of each burst
 //   node wake.mjs DIRECTORY ping N    sends N bursts, and awaits the answer to each
-//   node wake.mjs DIRECTORY hog       claims all free doorbells
+//   node wake.mjs DIRECTORY hog       claims all free wake pipes
 import { readdirSync } from 'node:fs';
 import { Aeron } from '@aeron/client';
 import { nodePlatform } from '@aeron/core/internal';
@@ -15,7 +15,7 @@ const [MORE, LAST] = [Uint8Array.of(0), Uint8Array.of(1)];
 
 const [aeronDirectoryName, role, count] = process.argv.slice(2);
 const platform = nodePlatform();
-platform.doorbells.fallbackIntervalMs = Number.POSITIVE_INFINITY;
+platform.wakePipes.fallbackIntervalMs = Number.POSITIVE_INFINITY;
 
 function pause() {
   const endMs = performance.now() + Math.random() * LONGEST_PAUSE_MS;
@@ -34,9 +34,9 @@ async function open(sentStreamId, receivedStreamId) {
 
 if (role === 'hog') {
   const folder = `${aeronDirectoryName}/wake`;
-  const doorbells = readdirSync(folder).map((name) => platform.doorbells.claim(`${folder}/${name}`));
+  const wakePipes = readdirSync(folder).map((name) => platform.wakePipes.claim(`${folder}/${name}`));
   console.log('ready');
-  process.stdin.on('data', () => doorbells.length);
+  process.stdin.on('data', () => wakePipes.length);
 } else if (role === 'echo') {
   const { publication, messages } = await open(2, 1);
   for await (const message of messages) {

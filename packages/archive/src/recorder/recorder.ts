@@ -9,8 +9,8 @@ import {
   type AgentInbox,
   type AgentOutbox,
   AtomicBuffer,
-  type Duty,
   type ErrorHandler,
+  type Job,
   NS_PER_MS,
   Schedule,
   toError,
@@ -66,10 +66,10 @@ export interface RecorderQueues {
   readonly replies: AgentOutbox<RecorderReply>;
 }
 
-/** One recording, from its start or a request for a sync, until its last sync. Each has a duty of its own. */
+/** One recording, from its start or a request for a sync, until its last sync. Each has a job of its own. */
 interface Recording {
   readonly sync: RecordingSync;
-  readonly duty: Duty;
+  readonly job: Job;
   /** Undefined while nothing is recorded. */
   session: RecordingSession | undefined;
   /** Its syncs are done, or one has failed. */
@@ -84,9 +84,9 @@ export class Recorder implements Agent {
   readonly #onError: ErrorHandler;
   /** By recording id. */
   readonly #recordings = new Map<number, Recording>();
-  /** The duties of those that wait for a sync. */
-  readonly #syncing: Duty[] = [];
-  readonly #watchDuty: Duty;
+  /** The jobs of those that wait for a sync. */
+  readonly #syncing: Job[] = [];
+  readonly #watchJob: Job;
   readonly #stopListening: () => void;
   readonly #onCommand = (command: RecorderCommand): void => this.#execute(command);
   #lastWatchNs = 0;
@@ -111,10 +111,10 @@ export class Recorder implements Agent {
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
-    const commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
-    this.#watchDuty = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
-    queues.commands.wakes(commandDuty);
-    queues.replies.retriesIn(commandDuty);
+    const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
+    this.#watchJob = this.schedule.add({ doWork: ({ ns }) => this.#watch(ns) }, { stage: 2 });
+    queues.commands.wakes(commandJob);
+    queues.replies.retriesIn(commandJob);
     this.#stopListening = dependencies.files.onSyncEnd(() => {
       while (this.#syncing.length > 0) {
         this.#syncing.pop()?.wake();
@@ -162,7 +162,7 @@ export class Recorder implements Agent {
     }
     const recording = this.#recordings.get(command.recordingId);
     if (recording?.session !== undefined) {
-      recording.duty.wake();
+      recording.job.wake();
       this.#stop(recording.session);
     }
   }
@@ -170,9 +170,9 @@ export class Recorder implements Agent {
   #start(command: StartRecordingCommand): void {
     const { recordingId, joinPosition } = command;
     const recording = this.#recordingOf(command, joinPosition);
-    const { sync, duty } = recording;
+    const { sync, job } = recording;
     try {
-      recording.session = new RecordingSession(command, this.#dependencies, sync, duty);
+      recording.session = new RecordingSession(command, this.#dependencies, sync, job);
       sync.onStarted(command, this.#dependencies.clock.nanoTime());
     } catch (error) {
       if (sync.durablePosition < joinPosition) {
@@ -186,7 +186,7 @@ export class Recorder implements Agent {
 
   /** Writes new frames, and goes on with the syncs. @returns the work count, which includes the bytes recorded. */
   #visit(recording: Recording, nowNs: number): number {
-    const { session, sync, duty } = recording;
+    const { session, sync, job } = recording;
     const length = session === undefined ? 0 : this.#recordAll(session, nowNs);
     const syncCount = recording.isOver ? 0 : this.#pollSync(sync, nowNs);
     let workCount = length + syncCount;
@@ -199,19 +199,19 @@ export class Recorder implements Agent {
       this.#forget(recording);
     }
     const { isSyncing, nextDeadlineNs } = sync;
-    if (isSyncing && !this.#syncing.includes(duty)) {
-      this.#syncing.push(duty);
+    if (isSyncing && !this.#syncing.includes(job)) {
+      this.#syncing.push(job);
     }
-    if (nextDeadlineNs < duty.deadlineNs) {
-      duty.wakeAt(nextDeadlineNs, NS_PER_MS);
+    if (nextDeadlineNs < job.deadlineNs) {
+      job.wakeAt(nextDeadlineNs, NS_PER_MS);
     }
     const isSyncLeft = sync.isStopped || (!isSyncing && sync.durablePosition < sync.writtenPosition);
     if (session?.hasMore || (syncCount > 0 && (isSyncLeft || session?.isHeldBack))) {
-      duty.wake();
+      job.wake();
     }
     if (workCount > 0 && this.#nextWatchNs > this.#lastWatchNs + WATCH_INTERVAL_NS) {
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
-      this.#watchDuty.wake();
+      this.#watchJob.wake();
     }
     return workCount;
   }
@@ -220,7 +220,7 @@ export class Recorder implements Agent {
     if (!recording.isOver) {
       recording.isOver = true;
       this.#recordings.delete(recording.sync.recording.recordingId);
-      recording.duty.close();
+      recording.job.close();
     }
   }
 
@@ -295,13 +295,13 @@ export class Recorder implements Agent {
   #recordingOf(described: SyncedRecording, position: number): Recording {
     const recording: Recording = this.#recordings.get(described.recordingId) ?? {
       sync: new RecordingSync(this.#dependencies, described),
-      duty: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1, repeats: false }),
+      job: this.schedule.add({ doWork: ({ ns }) => this.#visit(recording, ns) }, { stage: 1, repeats: false }),
       session: undefined,
       isOver: false,
     };
     this.#recordings.set(described.recordingId, recording);
     recording.sync.update(described, position);
-    recording.duty.wake();
+    recording.job.wake();
     return recording;
   }
 
@@ -356,11 +356,11 @@ export class Recorder implements Agent {
       this.#nextWatchNs = nowNs + QUIET_WATCH_INTERVAL_NS;
       this.#checkDisk();
       // Nothing signals that an image has gone.
-      for (const { duty } of this.#recordings.values()) {
-        duty.wake();
+      for (const { job } of this.#recordings.values()) {
+        job.wake();
       }
     }
-    this.#watchDuty.wakeAt(this.#nextWatchNs, WATCH_INTERVAL_NS);
+    this.#watchJob.wakeAt(this.#nextWatchNs, WATCH_INTERVAL_NS);
     return 0;
   }
 
@@ -387,7 +387,7 @@ export class Recorder implements Agent {
       this.#watchSpace(true);
       this.#lastWatchNs = this.#dependencies.clock.nanoTime();
       this.#nextWatchNs = this.#lastWatchNs + WATCH_INTERVAL_NS;
-      this.#watchDuty.wake();
+      this.#watchJob.wake();
     }
   }
 

@@ -14,21 +14,21 @@ import {
   indexByPosition,
   isPaddingFrame,
   LogBuffers,
-  logTopic,
+  logWaitQueue,
   scanTermBlock,
 } from '@aeron/codecs/internal';
 import {
   AeronError,
   type AtomicBuffer,
-  announcedCounterTopic,
+  announcedCounterWaitQueue,
   type Clock,
   type CountersReader,
-  type Duty,
   type FileMapper,
   type Files,
+  type Job,
   NS_PER_MS,
   type OpenFile,
-  type Topic,
+  type WaitQueue,
   type WakeFile,
   type Watch,
 } from '@aeron/core/internal';
@@ -78,20 +78,20 @@ export class RecordingSession {
   readonly #dependencies: RecordingDependencies;
   readonly #log: LogBuffers;
   /** Wakes those who wait for the counter `rec-pos`. */
-  readonly #recorded: Topic;
+  readonly #recorded: WaitQueue;
   /** Wakes the publisher each time the subscriber position has advanced by a step. */
-  readonly #consumed: Topic;
+  readonly #consumed: WaitQueue;
   readonly #stepLength: number;
   /** Wakes the recorder for new data. */
   readonly #data: Watch;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #subscriberPosition: GuardedCounter;
   readonly #recordingPosition: GuardedCounter;
   #publishedPosition: number;
   #nextEndCheckNs = 0;
 
   /** @throws AeronError if the log does not fit the recording or the first segment can't be opened. */
-  constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync, duty: Duty) {
+  constructor(command: StartRecordingCommand, dependencies: RecordingDependencies, sync: RecordingSync, job: Job) {
     const { joinPosition, segmentFileLength } = command;
     const { counters, mapper, wakeFile } = dependencies;
     this.sync = sync;
@@ -109,11 +109,11 @@ export class RecordingSession {
       this.#log.close();
       throw error;
     }
-    this.#recorded = announcedCounterTopic(wakeFile, counters, command.recordingPosition.counterId);
-    this.#consumed = logTopic(wakeFile, metadata, 'consumed');
+    this.#recorded = announcedCounterWaitQueue(wakeFile, counters, command.recordingPosition.counterId);
+    this.#consumed = logWaitQueue(wakeFile, metadata, 'consumed');
     this.#stepLength = consumedStepLength(metadata);
-    this.#duty = duty;
-    this.#data = duty.watch(logTopic(wakeFile, metadata, 'data'));
+    this.#job = job;
+    this.#data = job.watch(logWaitQueue(wakeFile, metadata, 'data'));
   }
 
   get recordingId(): number {
@@ -175,8 +175,8 @@ export class RecordingSession {
       const isImageDue = nowNs - this.writtenNs > IMAGE_CHECK_DELAY_NS;
       this.isEnded =
         (isImageDue && !this.#subscriberPosition.isOurs) || position >= endOfStreamPosition(this.#log.metadata);
-    } else if (this.#nextEndCheckNs < this.#duty.deadlineNs) {
-      this.#duty.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
+    } else if (this.#nextEndCheckNs < this.#job.deadlineNs) {
+      this.#job.wakeAt(this.#nextEndCheckNs, NS_PER_MS);
     }
   }
 

@@ -10,12 +10,12 @@ import {
   exclusivePosition,
   isConnected,
   LogBuffers,
-  logTopic,
+  logWaitQueue,
   openExclusive,
   PublicationLog,
   prepareBlockExclusive,
 } from '@aeron/codecs/internal';
-import { type AtomicBuffer, AtomicCounter, type Duty, type Topic, type Watch } from '@aeron/core/internal';
+import { type AtomicBuffer, AtomicCounter, type Job, type WaitQueue, type Watch } from '@aeron/core/internal';
 import type { ReplayDependencies } from './replay-dependencies.ts';
 
 /** @source aeron-client/ExclusivePublication */
@@ -23,17 +23,17 @@ export class ReplayPublication {
   readonly #buffers: LogBuffers;
   readonly #log: PublicationLog;
   readonly #limit: AtomicCounter;
-  readonly #dataTopic: Topic;
+  readonly #dataWaitQueue: WaitQueue;
   readonly #windowWatch: Watch;
 
   /** @throws AeronError if the log can't be mapped or is not a publication's. */
-  constructor({ mapper, counters, wakeFile }: ReplayDependencies, logFile: string, limitId: number, duty: Duty) {
+  constructor({ mapper, counters, wakeFile }: ReplayDependencies, logFile: string, limitId: number, job: Job) {
     this.#limit = new AtomicCounter(counters.valuesBuffer, limitId);
     this.#buffers = LogBuffers.map(mapper, logFile);
     this.#log = new PublicationLog(this.#buffers);
     openExclusive(this.#log);
-    this.#dataTopic = logTopic(wakeFile, this.#log.metadata, 'data');
-    this.#windowWatch = duty.watch(logTopic(wakeFile, this.#log.metadata, 'window'), 'on-demand');
+    this.#dataWaitQueue = logWaitQueue(wakeFile, this.#log.metadata, 'data');
+    this.#windowWatch = job.watch(logWaitQueue(wakeFile, this.#log.metadata, 'window'), 'on-demand');
   }
 
   get sessionId(): number {
@@ -88,7 +88,7 @@ export class ReplayPublication {
    */
   commitBlock(firstFrameLength: number, length: number): void {
     commitBlockExclusive(this.#log, firstFrameLength, length);
-    this.#dataTopic.signal();
+    this.#dataWaitQueue.signal();
   }
 
   /** Appends padding of `length` bytes, including its header. Padding beyond the maximum message length is split. */
@@ -98,7 +98,7 @@ export class ReplayPublication {
       appendPaddingExclusive(this.#log, frameLength - DATA_HEADER_BLOCK_LENGTH);
       remaining -= frameLength;
     }
-    this.#dataTopic.signal();
+    this.#dataWaitQueue.signal();
   }
 
   close(): void {

@@ -20,9 +20,9 @@ import {
 import {
   AeronError,
   type AtomicBuffer,
-  counterTopic,
-  type Duty,
+  counterWaitQueue,
   type Files,
+  type Job,
   type OpenFile,
 } from '@aeron/core/internal';
 import { NO_EPOCH } from '../checksum/frame-checksums.ts';
@@ -47,7 +47,7 @@ export type ReplayState = 'OPENING' | 'CONNECTING' | 'REPLAYING' | 'ENDED';
 export class ReplaySession {
   readonly replaySessionId: bigint;
   /** Calls `doWork`. Close it before the session. */
-  readonly duty: Duty;
+  readonly job: Job;
   readonly #command: StartReplayCommand;
   readonly #dependencies: ReplayDependencies;
   readonly #publication: ReplayPublication;
@@ -70,8 +70,8 @@ export class ReplaySession {
   #failure: ArchiveFailure | undefined;
 
   /** @throws AeronError if the publication's log can't be mapped or does not fit the recording. */
-  constructor(command: StartReplayCommand, dependencies: ReplayDependencies, duty: Duty) {
-    this.duty = duty;
+  constructor(command: StartReplayCommand, dependencies: ReplayDependencies, job: Job) {
+    this.job = job;
     const { files, config, counters, clock } = dependencies;
     this.replaySessionId = command.replaySessionId;
     this.#command = command;
@@ -89,10 +89,10 @@ export class ReplaySession {
     this.#reader = new SegmentReader(this.#store, command);
     this.#verifier = command.spans && new FrameVerifier(command, command.spans);
     this.#deadlineNs = clock.nanoTime() + config.connectTimeoutNs;
-    this.#publication = openPublication(command, dependencies, duty);
+    this.#publication = openPublication(command, dependencies, job);
     this.#freshPages = new FreshPages(files, command.logFile, command.termBufferLength, command.replayPosition);
     if (typeof command.readLimit === 'object') {
-      duty.watch(counterTopic(dependencies.wakeFile, counters, command.readLimit.counterId));
+      job.watch(counterWaitQueue(dependencies.wakeFile, counters, command.readLimit.counterId));
     }
   }
 
@@ -356,9 +356,9 @@ export class ReplaySession {
   }
 }
 
-function openPublication(command: StartReplayCommand, dependencies: ReplayDependencies, duty: Duty): ReplayPublication {
+function openPublication(command: StartReplayCommand, dependencies: ReplayDependencies, job: Job): ReplayPublication {
   const { logFile, publicationLimitId, replayPosition, termBufferLength } = command;
-  const publication = new ReplayPublication(dependencies, logFile, publicationLimitId, duty);
+  const publication = new ReplayPublication(dependencies, logFile, publicationLimitId, job);
   if (publication.termLength !== termBufferLength || publication.position !== replayPosition) {
     const { termLength, position } = publication;
     publication.close();

@@ -58,9 +58,9 @@ export class Replayer implements Agent {
     this.#queues = queues;
     this.#onError = onError;
     this.schedule = dependencies.schedule ?? new Schedule(dependencies);
-    const commandDuty = this.schedule.add({ doWork: () => this.#takeCommands() });
-    queues.commands.wakes(commandDuty);
-    queues.replies.retriesIn(commandDuty);
+    const commandJob = this.schedule.add({ doWork: () => this.#takeCommands() });
+    queues.commands.wakes(commandJob);
+    queues.replies.retriesIn(commandJob);
   }
 
   get hasSessions(): boolean {
@@ -94,7 +94,7 @@ export class Replayer implements Agent {
     } else {
       for (const session of this.#sessions.values()) {
         session.onRecordingChanged(command);
-        session.duty.wake();
+        session.job.wake();
       }
     }
   }
@@ -102,12 +102,12 @@ export class Replayer implements Agent {
   #start(command: StartReplayCommand): void {
     const { replaySessionId, replayPosition: position } = command;
     let session: ReplaySession;
-    const duty = this.schedule.add({ doWork: ({ ns }) => this.#replay(session, ns) }, { stage: 1, needsWakeUps: true });
+    const job = this.schedule.add({ doWork: ({ ns }) => this.#replay(session, ns) }, { stage: 1, needsWakeUps: true });
     try {
-      session = new ReplaySession(command, this.#dependencies, duty);
+      session = new ReplaySession(command, this.#dependencies, job);
       this.#sessions.set(replaySessionId, session);
     } catch (error) {
-      duty.close();
+      job.close();
       const failure = { code: 'GENERIC', message: toError(error).message } as const;
       this.#queues.replies.send({
         type: 'replayEnded',
@@ -129,9 +129,9 @@ export class Replayer implements Agent {
       if (session.state === 'ENDED') {
         this.#end(session, session.failure);
       } else if (session.state !== 'REPLAYING') {
-        session.duty.poll();
-      } else if (session.duty.deadlineNs === Number.POSITIVE_INFINITY) {
-        session.duty.wakeAt(nowNs + 1, IDLE_VISIT_INTERVAL_NS);
+        session.job.poll();
+      } else if (session.job.deadlineNs === Number.POSITIVE_INFINITY) {
+        session.job.wakeAt(nowNs + 1, IDLE_VISIT_INTERVAL_NS);
       }
       this.#dependencies.fileIo?.publish();
       return workCount;
@@ -144,7 +144,7 @@ export class Replayer implements Agent {
   #end(session: ReplaySession, error?: ArchiveFailure): void {
     const { replaySessionId, position, isComplete } = session;
     this.#sessions.delete(replaySessionId);
-    session.duty.close();
+    session.job.close();
     try {
       session.close();
     } catch (closeError) {

@@ -30,7 +30,7 @@ import {
   CopyBroadcastReceiver,
   formatDurationNs,
   NS_PER_MS,
-  namedTopic,
+  namedWaitQueue,
   WakeFile,
   type Watch,
 } from '@aeron/core/internal';
@@ -97,7 +97,7 @@ export class ClientConductor implements Agent, ConductorDependencies {
     const { platform } = config;
     const wakeFile = WakeFile.open(platform, config.aeronDirectory);
     this.waits = new WaitSchedule(platform, wakeFile);
-    this.#eventsWatch = this.waits.watch(namedTopic(wakeFile, 'events'), 'optional');
+    this.#eventsWatch = this.waits.watch(namedWaitQueue(wakeFile, 'events'), 'optional');
     this.proxy = new DriverProxy(toDriver, toDriver.nextCorrelationId(), wakeFile);
     this.counters = new CountersReader(cnc.countersMetadata, cnc.countersValues);
     this.driverVersions = readDriverVersions(this.counters);

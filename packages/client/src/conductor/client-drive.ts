@@ -5,7 +5,7 @@
  */
 
 import type { ErrorHandler, IdleStrategy } from '@aeron/core';
-import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedTopic } from '@aeron/core/internal';
+import { AgentInvoker, AgentRunner, IDLE_CONTINUE, NS_PER_MS, namedWaitQueue } from '@aeron/core/internal';
 import { WakeSource } from '../waiting/wait-schedule.ts';
 import { Waiter } from '../waiting/waiter.ts';
 import type { ClientConductor } from './client-conductor.ts';
@@ -48,7 +48,7 @@ class LoopDrive implements ClientDrive {
     this.#awaiting = config.awaitingIdleStrategy;
     this.#holdsProcess = config.dependencies.keepProcessAlive === true;
     const events = new WakeSource(agent.waits);
-    events.watch(namedTopic(agent.waits.file, 'events'));
+    events.watch(namedWaitQueue(agent.waits.file, 'events'));
     this.#events = new Waiter(events, { keepAlive: false });
     const idleStrategy: IdleStrategy = {
       alias: 'client',

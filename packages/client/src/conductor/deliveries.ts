@@ -174,7 +174,7 @@ export class Deliveries {
     return this.#conductor.config.platform.clock.nanoTime();
   }
 
-  /** Tests a condition once per millisecond, because no topic announces receipts. Meanwhile it runs a client that the application invokes. */
+  /** Tests a condition once per millisecond, because no wait queue announces receipts. Meanwhile it runs a client that the application invokes. */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
     const { config, waits } = this.#conductor;
     let hasWaited = false;

@@ -7,7 +7,7 @@
  */
 import { COMMANDS, type CommandName, type Flyweight, type MessageLayout, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { type ManyToOneRingBuffer, namedTopic, type Topic, type WakeFile } from '@aeron/core/internal';
+import { type ManyToOneRingBuffer, namedWaitQueue, type WaitQueue, type WakeFile } from '@aeron/core/internal';
 
 /** Room for length prefixes, alignment and optional fields. */
 const SPARE_LENGTH = 64;
@@ -49,10 +49,10 @@ export type CommandFields<Name extends ClientCommandName> = Name extends unknown
 export class DriverProxy {
   readonly clientId: number;
   readonly #ring: ManyToOneRingBuffer;
-  readonly #topic: Topic;
+  readonly #waitQueue: WaitQueue;
 
   constructor(ring: ManyToOneRingBuffer, clientId: number, wakeFile?: WakeFile) {
-    this.#topic = namedTopic(wakeFile, 'conductor');
+    this.#waitQueue = namedWaitQueue(wakeFile, 'conductor');
     this.#ring = ring;
     this.clientId = clientId;
   }
@@ -84,11 +84,11 @@ export class DriverProxy {
     for (const field of FIELDS[name]) {
       (command as Flyweight as unknown as Record<string, unknown>)[field] = values[field];
     }
-    this.#topic.file?.declareClient(this.clientId);
+    this.#waitQueue.file?.declareClient(this.clientId);
     if (!this.#ring.write(row.id, command.buffer, 0, command.encodedLength)) {
       throw new AeronError('INSUFFICIENT_CAPACITY', `the driver's command buffer is full: command=${name}`);
     }
-    this.#topic.signal();
+    this.#waitQueue.signal();
     return correlationId;
   }
 }

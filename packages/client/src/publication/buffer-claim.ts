@@ -8,7 +8,7 @@
  * @hot
  */
 import { AeronError, AtomicBuffer } from '@aeron/core';
-import { NO_TOPIC, storeInt32Release, type Topic } from '@aeron/core/internal';
+import { NO_WAIT_QUEUE, storeInt32Release, type WaitQueue } from '@aeron/core/internal';
 
 const HEADER_LENGTH = 32;
 const FLAGS_OFFSET = 5;
@@ -34,7 +34,7 @@ export class BufferClaim {
   /** Length of the payload in bytes. */
   length = 0;
   /** @internal Wakes the consumers of the publication. */
-  topic: Topic = NO_TOPIC;
+  waitQueue: WaitQueue = NO_WAIT_QUEUE;
 
   /** Points the claim to a frame. Called by publications. */
   wrap(buffer: AtomicBuffer, frameOffset: number, frameLength: number): void {
@@ -123,7 +123,7 @@ export class BufferClaim {
     this.buffer = NO_CLAIM;
     this.offset = 0;
     this.length = 0;
-    this.topic.signal();
+    this.waitQueue.signal();
   }
 }
 

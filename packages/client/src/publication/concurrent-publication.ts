@@ -111,7 +111,7 @@ export class ConcurrentPublication extends Publication {
       result = tryClaimFrame(log, length);
     }
     if (result > 0) {
-      claim.topic = this.dataTopic;
+      claim.waitQueue = this.dataWaitQueue;
       claim.wrap(log.termBuffer, log.frameOffset, length + DATA_HEADER_BLOCK_LENGTH);
     }
     return result;

@@ -182,7 +182,7 @@ export class ExclusivePublication extends Publication {
       result = tryClaimFrameExclusive(log, length);
     }
     if (result > 0) {
-      claim.topic = this.dataTopic;
+      claim.waitQueue = this.dataWaitQueue;
       claim.wrap(log.termBuffer, log.frameOffset, length + DATA_HEADER_BLOCK_LENGTH);
     }
     return result;

@@ -9,9 +9,9 @@
 import {
   checkedPartsLength,
   isConnected,
-  LOG_METADATA_WAKE_TOPICS_OFFSET,
+  LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET,
   type LogBuffers,
-  logTopic,
+  logWaitQueue,
   PublicationLog,
   positionBehind,
   positionBitsToShift,
@@ -21,7 +21,7 @@ import {
   watchLimit,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, counterOffset } from '@aeron/core';
-import { NO_TOPIC, TOPIC_FLAGS, type Topic, type Watch } from '@aeron/core/internal';
+import { NO_WAIT_QUEUE, WAIT_QUEUE_FLAGS, type WaitQueue, type Watch } from '@aeron/core/internal';
 import { closedError } from '../waiting/client-guard.ts';
 import type { ClientPort, DestinationChange, WaitOptions } from '../waiting/ports.ts';
 import type { Turns } from '../waiting/turns.ts';
@@ -108,7 +108,7 @@ export abstract class Publication {
   protected readonly positionLimitOffset: number;
   /** Receives the limit. As the result of a call it would be allocated on the heap. */
   protected readonly limit: Float64Array = new Float64Array(1);
-  protected readonly dataTopic: Topic = NO_TOPIC;
+  protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
   /** Wanted after each refusal, so that the driver wakes this client when the limit moves. */
   protected readonly windowWatch: Watch;
   protected closed = false;
@@ -148,9 +148,9 @@ export abstract class Publication {
     watchLimit(log, this.counterValues, this.positionLimitOffset);
     const { waits } = parameters.conductor;
     this.turns = waits.turns;
-    this.dataTopic = logTopic(waits.file, log.metadata, 'data');
+    this.dataWaitQueue = logWaitQueue(waits.file, log.metadata, 'data');
     this.#window = new WakeSource(waits);
-    this.windowWatch = waits.watch(logTopic(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
+    this.windowWatch = waits.watch(logWaitQueue(waits.file, log.metadata, 'window'), 'on-demand', this.#window);
     this.#queue = new OfferQueue(this, parameters.conductor, this.#window);
   }
 
@@ -287,7 +287,7 @@ export abstract class Publication {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
     // The first step of `signal`, inline: V8 inlines only a limited amount of code into the caller's loop.
-    if (((log.metadataWords[LOG_METADATA_WAKE_TOPICS_OFFSET >> 2] as number) & TOPIC_FLAGS) !== 0) {
+    if (((log.metadataWords[LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalled(result);
     }
     // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is inlined, as
@@ -344,7 +344,7 @@ export abstract class Publication {
       if (result < 0) {
         return published > 0 ? published : result;
       }
-      this.dataTopic.signal();
+      this.dataWaitQueue.signal();
       published += result;
     }
     return published;
@@ -363,7 +363,7 @@ export abstract class Publication {
   /** Wakes the consumers if something was published. @returns `result`. */
   protected signalled(result: number): number {
     if (result > 0) {
-      this.dataTopic.signal();
+      this.dataWaitQueue.signal();
     }
     return result;
   }
@@ -438,7 +438,7 @@ export abstract class Publication {
 
   /** @internal */
   wakeSender(): void {
-    this.dataTopic.signal();
+    this.dataWaitQueue.signal();
   }
 
   /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes the changes of one counter wake a duty. The counter can be exchanged for another. */
-import { type CountersReader, counterTopic, type Duty, NULL_COUNTER_ID, type Watch } from '@aeron/core/internal';
+/** Makes the changes of one counter wake a job. The counter can be exchanged for another. */
+import { type CountersReader, counterWaitQueue, type Job, NULL_COUNTER_ID, type Watch } from '@aeron/core/internal';
 import type { WaitSchedule } from '../waiting/wait-schedule.ts';
 
 interface Client {
@@ -12,12 +12,12 @@ export class CounterWatch {
   /** The last argument of `follow`. A hot path compares with it first, to save the call. */
   counterId: number | undefined = undefined;
   readonly #client: Client;
-  readonly #duty: Duty | undefined;
+  readonly #job: Job | undefined;
   #watch: Watch | undefined;
 
-  constructor(client: Client, duty: Duty | undefined) {
+  constructor(client: Client, job: Job | undefined) {
     this.#client = client;
-    this.#duty = duty;
+    this.#job = job;
   }
 
   /** Watches this counter instead of the last one; none for undefined or `NULL_COUNTER_ID`. Idempotent. */
@@ -29,7 +29,7 @@ export class CounterWatch {
       this.#watch =
         counterId === undefined || counterId === NULL_COUNTER_ID
           ? undefined
-          : this.#duty?.watch(counterTopic(waits.file, countersReader, counterId));
+          : this.#job?.watch(counterWaitQueue(waits.file, countersReader, counterId));
     }
   }
 

@@ -8,7 +8,7 @@
  */
 import { computeMaxMessageLength, DATA_HEADER_BEGIN_FLAG, type Ledger, UNFRAGMENTED } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
-import { type Duty, type ErrorHandler, Int64Cell } from '@aeron/core/internal';
+import { type ErrorHandler, Int64Cell, type Job } from '@aeron/core/internal';
 import { beginMessage, continueMessage } from '../subscription/assembly.ts';
 import { BufferBuilder } from '../subscription/buffer-builder.ts';
 import { ControlledAction, type ControlledFragmentHandler } from '../subscription/handlers.ts';
@@ -35,9 +35,9 @@ interface Peer {
 export class PeerReader {
   readonly #assembler: PeerAssembler;
   /** See `wakes`. Undefined while all images are read in each poll. */
-  #duty: Duty | undefined;
-  /** For each image, the duty that its signals wake. */
-  readonly #listeners = new Map<Image, Duty>();
+  #job: Job | undefined;
+  /** For each image, the job that its signals wake. */
+  readonly #listeners = new Map<Image, Job>();
   /** The subscription replaces this array whenever an image comes or goes. */
   #images: readonly Image[] = [];
   #peersByIdentity = new Map<string, Peer>();
@@ -56,14 +56,14 @@ export class PeerReader {
   }
 
   /**
-   * Makes the subscription wake the duty that polls this reader. It stays due while frames are left.
+   * Makes the subscription wake the job that polls this reader. It stays due while frames are left.
    *
-   * @param duty of a stage above 0.
+   * @param job of a stage above 0.
    * @cold
    */
-  wakes(duty: Duty, subscription: Subscription): void {
-    subscription.wakeSource.wakes(duty);
-    this.#duty = duty.schedule.watches?.isWoken === true ? duty : undefined;
+  wakes(job: Job, subscription: Subscription): void {
+    subscription.wakeSource.wakes(job);
+    this.#job = job.schedule.watches?.isWoken === true ? job : undefined;
     this.#regroup(subscription.images);
   }
 
@@ -100,11 +100,11 @@ export class PeerReader {
       }
       count += peerCount;
     }
-    if (this.#duty !== undefined && this.#forgetIdle()) {
+    if (this.#job !== undefined && this.#forgetIdle()) {
       if (count > 0) {
-        this.#duty.wake();
+        this.#job.wake();
       } else {
-        this.#duty.poll(); // the handler takes nothing at the moment
+        this.#job.poll(); // the handler takes nothing at the moment
       }
     }
     return count;
@@ -188,24 +188,24 @@ export class PeerReader {
         listener.close();
       }
     }
-    const duty = this.#duty;
+    const job = this.#job;
     for (const image of images) {
-      if (duty !== undefined && !image.isClosed && !this.#listeners.has(image)) {
-        const listener = duty.schedule.add({ doWork: () => this.#onSignal(image, duty) });
+      if (job !== undefined && !image.isClosed && !this.#listeners.has(image)) {
+        const listener = job.schedule.add({ doWork: () => this.#onSignal(image, job) });
         image.dataWatch.close();
-        image.dataWatch = listener.watch(image.dataTopic);
+        image.dataWatch = listener.watch(image.dataWaitQueue);
         this.#listeners.set(image, listener);
       }
     }
   }
 
-  #onSignal(image: Image, duty: Duty): number {
+  #onSignal(image: Image, job: Job): number {
     if (image.hasUnread) {
       const peer = this.#peersByIdentity.get(image.identity) as Peer;
       if (!peer.images.includes(image) && peer.images.push(image) === 1) {
         this.#peers.push(peer);
       }
-      duty.wake();
+      job.wake();
     }
     return 0;
   }

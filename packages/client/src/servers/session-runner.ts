@@ -79,7 +79,7 @@ export class SessionRunner {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The wait has no duty of its own. So a poll comes before each probe, and an answer that has arrived wins over the deadline.
+    // The wait has no job of its own. So a poll comes before each probe, and an answer that has arrived wins over the deadline.
     const afterNextPoll = {
       idled: (callback: () => void): boolean => {
         probeAgain = callback;

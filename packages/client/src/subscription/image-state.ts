@@ -18,13 +18,13 @@ import {
   isImageLog,
   isPublicationRevoked,
   type LogBuffers,
-  logTopic,
+  logWaitQueue,
   PARTITION_COUNT,
   positionBitsToShift,
   producerPosition,
 } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
-import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type Topic, type Watch } from '@aeron/core/internal';
+import { COUNTER_LENGTH, counterOffset, INT64_MAX_AS_NUMBER, type WaitQueue, type Watch } from '@aeron/core/internal';
 import type { ImagePort, WaitOptions } from '../waiting/ports.ts';
 import type { WakeSource } from '../waiting/wait-schedule.ts';
 
@@ -92,8 +92,8 @@ export abstract class ImageState {
   dataWatch: Watch;
 
   /** @internal */
-  readonly dataTopic: Topic;
-  protected readonly consumedTopic: Topic;
+  readonly dataWaitQueue: WaitQueue;
+  protected readonly consumedWaitQueue: WaitQueue;
   /** The driver is woken when one of these bits of the position changes. */
   protected readonly stepMask: number = 0;
   protected readonly counterValues: AtomicBuffer = NO_COUNTERS;
@@ -124,10 +124,10 @@ export abstract class ImageState {
     this.counterValues.boundsCheck(this.counterOffset, COUNTER_LENGTH);
     this.joinPosition = this.counterValues.getInt64Volatile(this.counterOffset);
     const { waits } = parameters.conductor;
-    this.dataTopic = logTopic(waits.file, logBuffers.metadata, 'data');
-    this.consumedTopic = logTopic(waits.file, logBuffers.metadata, 'consumed');
+    this.dataWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'data');
+    this.consumedWaitQueue = logWaitQueue(waits.file, logBuffers.metadata, 'consumed');
     this.stepMask = waits.file === undefined ? 0 : -consumedStepLength(logBuffers.metadata) | 0;
-    this.dataWatch = waits.watch(this.dataTopic, 'standing', this.subscription.wakeSource);
+    this.dataWatch = waits.watch(this.dataWaitQueue, 'standing', this.subscription.wakeSource);
   }
 
   /** Whether the image is gone, or its subscription or client was closed. Polls then return 0. */

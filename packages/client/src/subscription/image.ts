@@ -371,11 +371,11 @@ export class Image extends ImageState {
     const changedBits = (this.counterValues.int32[this.counterOffset >> 2] as number) ^ position;
     this.counterValues.putInt64Release(this.counterOffset, position);
     if ((changedBits & this.stepMask) !== 0) {
-      this.consumedTopic.signal();
+      this.consumedWaitQueue.signal();
     }
     if ((changedBits & -this.termBufferLength) !== 0) {
       // A poll that only passes the padding at the end of a term finds nothing. Its caller must not sleep yet.
-      this.dataTopic.signal();
+      this.dataWaitQueue.signal();
     }
   }
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client on the event loop, one pass in a turn (ADR 211). It needs one doorbell, one immediate and one
+ * Runs the `Schedule` of one client on the event loop, one pass in a turn (ADR 211). It needs one wake pipe, one immediate and one
  * timer, however much is awaited. The schedule has two stages:
  *
- *     a topic is signalled ─▶ the duty of its `WakeSource` ─▶ the duty of each `Waiter` that sleeps on this source
+ *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */
 import {
-  type Duty,
+  type Job,
   NS_PER_MS,
   type Platform,
   Schedule,
   Sleeper,
-  type Topic,
+  type WaitQueue,
   type WakeFile,
   type Watch,
   type WatchKind,
@@ -23,7 +23,7 @@ import { Turns } from './turns.ts';
 const SOURCE_STAGE = 0;
 export const WAITER_STAGE = 1;
 
-export type WaitPorts = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<Platform, 'doorbells'>>;
+export type WaitPorts = Pick<Platform, 'clock' | 'scheduler'> & Partial<Pick<Platform, 'wakePipes'>>;
 
 export class WaitSchedule {
   readonly ports: WaitPorts;
@@ -35,46 +35,46 @@ export class WaitSchedule {
   readonly turns: Turns;
   readonly #sleeper = new Sleeper();
   readonly #watches = new WatchSet(this.#sleeper);
-  /** For each watch of the agent that runs the client: what moves it to the duty that it belongs to now. */
+  /** For each watch of the agent that runs the client: what moves it to the job that it belongs to now. */
   readonly #agentRoutes = new Set<(changed: WakeSource) => void>();
   readonly #timer: DeadlineTimer;
   /** The immediate that runs the next pass. */
   #turn: unknown;
   #isTurnHeld = false;
-  /** Whether a duty has asked during this pass that the next one keep the process alive. */
+  /** Whether a job has asked during this pass that the next one keep the process alive. */
   #wantsHeldTurn = false;
   /** The number of sleeping waiters that keep the process alive. */
   #holdCount = 0;
-  #isDoorbellHeld = false;
+  #isWakePipeHeld = false;
   #isStarted = false;
   #isInPass = false;
   #hasYielded = false;
 
   constructor(ports: WaitPorts, file?: WakeFile) {
-    const { clock, doorbells } = ports;
+    const { clock, wakePipes } = ports;
     this.ports = ports;
     this.file = file;
     this.turns = new Turns(ports);
     this.#watches.isArming = true;
-    this.schedule = new Schedule({ clock, doorbells, watches: this.#watches });
+    this.schedule = new Schedule({ clock, wakePipes, watches: this.#watches });
     this.schedule.onWake = () => this.#planNextPass();
     this.#timer = new DeadlineTimer(ports, () => this.#runPass());
     this.anything = new WakeSource(this);
   }
 
-  /** Claims the doorbell on first use. */
+  /** Claims the wake pipe on first use. */
   get canBeWoken(): boolean {
     if (!this.#isStarted) {
       this.#start();
     }
-    return this.#sleeper.doorbell !== undefined;
+    return this.#sleeper.wakePipe !== undefined;
   }
 
-  /** Makes a topic wake those who sleep on `source` or on `anything`, and the agent that runs the client. */
-  watch(topic: Topic, kind: WatchKind, source?: WakeSource): Watch {
-    const own = source?.watch(topic, kind);
-    const common = this.anything.watch(topic, kind);
-    const ofAgent = this.#watchForAgent(topic, kind, source);
+  /** Makes a wait queue wake those who sleep on `source` or on `anything`, and the agent that runs the client. */
+  watch(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
+    const own = source?.watch(waitQueue, kind);
+    const common = this.anything.watch(waitQueue, kind);
+    const ofAgent = this.#watchForAgent(waitQueue, kind, source);
     return {
       want: () => {
         own?.want();
@@ -89,32 +89,32 @@ export class WaitSchedule {
     };
   }
 
-  /** For a source whose `agentDuty` has changed. */
+  /** For a source whose `agentJob` has changed. */
   reroute(changed: WakeSource): void {
     for (const route of this.#agentRoutes) {
       route(changed);
     }
   }
 
-  /** Makes a duty due. @param keepAlive whether the process stays alive for its visit. If not, the visit can be a millisecond late. */
-  visitSoon(duty: Duty, keepAlive: boolean): void {
+  /** Makes a job due. @param keepAlive whether the process stays alive for its visit. If not, the visit can be a millisecond late. */
+  visitSoon(job: Job, keepAlive: boolean): void {
     if (this.#isInPass) {
       this.#wantsHeldTurn ||= keepAlive;
     } else {
       this.#requestTurn(keepAlive);
     }
-    duty.wake();
+    job.wake();
   }
 
-  /** Makes a duty due with the timer that fires after this many whole milliseconds. */
-  visitAfter(duty: Duty, delayMs: number): void {
-    // A timer can fire early. With the exact time, the duty would then wait for one more timer.
-    duty.wakeAt(this.ports.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
+  /** Makes a job due with the timer that fires after this many whole milliseconds. */
+  visitAfter(job: Job, delayMs: number): void {
+    // A timer can fire early. With the exact time, the job would then wait for one more timer.
+    job.wakeAt(this.ports.clock.nanoTime() + (delayMs - 0.5) * NS_PER_MS);
   }
 
-  /** Closes a duty, and takes back the callbacks of the event loop that no other duty needs. */
-  remove(duty: Duty): void {
-    duty.close();
+  /** Closes a job, and takes back the callbacks of the event loop that no other job needs. */
+  remove(job: Job): void {
+    job.close();
     if (!this.schedule.isDue) {
       this.#cancelTurn();
     }
@@ -128,7 +128,7 @@ export class WaitSchedule {
   yieldCore(): void {
     if (!this.#hasYielded) {
       this.#hasYielded = true;
-      this.ports.doorbells?.yieldCore();
+      this.ports.wakePipes?.yieldCore();
     }
   }
 
@@ -138,9 +138,9 @@ export class WaitSchedule {
     this.#planNextPass();
   }
 
-  /** Releases the doorbell. Whoever still waits, polls from now on. */
+  /** Releases the wake pipe. Whoever still waits, polls from now on. */
   close(): void {
-    this.#watches.isArming = false; // the memory of the topics is about to be unmapped
+    this.#watches.isArming = false; // the memory of the wait queues is about to be unmapped
     this.#sleeper.fireAll();
     this.#sleeper.close();
     this.anything.notify();
@@ -149,11 +149,11 @@ export class WaitSchedule {
     this.file?.close();
   }
 
-  #watchForAgent(topic: Topic, kind: WatchKind, source?: WakeSource): Watch {
-    const add = (): Watch | undefined => (source?.agentDuty ?? this.anything.agentDuty)?.watch(topic, kind);
+  #watchForAgent(waitQueue: WaitQueue, kind: WatchKind, source?: WakeSource): Watch {
+    const add = (): Watch | undefined => (source?.agentJob ?? this.anything.agentJob)?.watch(waitQueue, kind);
     let watch = add();
     const route = (changed: WakeSource): void => {
-      if (changed === source || (changed === this.anything && source?.agentDuty === undefined)) {
+      if (changed === source || (changed === this.anything && source?.agentJob === undefined)) {
         watch?.close();
         watch = add();
         watch?.want();
@@ -178,10 +178,10 @@ export class WaitSchedule {
     }
   }
 
-  /** Without a doorbell all waiters poll, so they need no sweep. */
+  /** Without a wake pipe all waiters poll, so they need no sweep. */
   get #nextDeadlineNs(): number {
     const { nextDeadlineNs, nextSweepNs } = this.schedule;
-    return this.#sleeper.doorbell === undefined ? nextDeadlineNs : Math.min(nextDeadlineNs, nextSweepNs);
+    return this.#sleeper.wakePipe === undefined ? nextDeadlineNs : Math.min(nextDeadlineNs, nextSweepNs);
   }
 
   #runPass(): void {
@@ -192,7 +192,7 @@ export class WaitSchedule {
       this.#sleeper.takeSignals();
       this.schedule.doWork();
     } finally {
-      // Duties are left over if a listener of the application has thrown.
+      // Jobs are left over if a listener of the application has thrown.
       this.#isInPass = false;
       if (this.#wantsHeldTurn && this.schedule.isDue) {
         this.#requestTurn(true);
@@ -201,16 +201,16 @@ export class WaitSchedule {
     }
   }
 
-  /** Afterwards either a pass follows at once, or the doorbell rings at the next signal and the timer covers the next deadline. */
+  /** Afterwards either a pass follows at once, or the next signal wakes this thread and the timer covers the next deadline. */
   #planNextPass(): void {
     if (this.#isInPass) {
       return;
     }
-    const { doorbell } = this.#sleeper;
+    const { wakePipe } = this.#sleeper;
     const isHeld = this.#holdCount > 0;
-    if (isHeld !== this.#isDoorbellHeld && doorbell !== undefined) {
-      this.#isDoorbellHeld = isHeld;
-      doorbell.holdProcess(isHeld);
+    if (isHeld !== this.#isWakePipeHeld && wakePipe !== undefined) {
+      this.#isWakePipeHeld = isHeld;
+      wakePipe.holdProcess(isHeld);
     }
     if (this.#isTurnHeld) {
       return;
@@ -220,7 +220,7 @@ export class WaitSchedule {
     } else if (this.schedule.isDue) {
       this.#requestTurn(isHeld);
     } else {
-      this.#timer.cover(this.#nextDeadlineNs, isHeld && doorbell === undefined);
+      this.#timer.cover(this.#nextDeadlineNs, isHeld && wakePipe === undefined);
     }
   }
 
@@ -252,68 +252,68 @@ interface Sleeping {
 }
 
 /**
- * What a `Waiter` can sleep on: a subscription, the window of a publication, or anything of a client. Its topics belong to one duty.
+ * What a `Waiter` can sleep on: a subscription, the window of a publication, or anything of a client. Its wait queues belong to one job.
  * They are armed only for a waiter that sleeps, so a producer pays nothing for a consumer that is busy or polls by itself.
  */
 export class WakeSource {
   readonly waits: WaitSchedule;
   /** See `wakes`. */
-  agentDuty: Duty | undefined = undefined;
+  agentJob: Job | undefined = undefined;
   /** Changes with each `notify`. A waiter may sleep only if it has polled since the last change. */
   version = 0;
-  /** Whether one of its producers wakes nobody, as of the last attempt to arm the topics. */
+  /** Whether one of its producers wakes nobody, as of the last attempt to arm the wait queues. */
   hasSilentProducer = false;
   readonly #sleeping: Sleeping[] = [];
-  /** Exists while the source has topics. */
-  #duty: Duty | undefined;
+  /** Exists while the source has wait queues. */
+  #job: Job | undefined;
 
   constructor(waits: WaitSchedule) {
     this.waits = waits;
   }
 
-  /** Makes a topic wake only those who sleep on this source. */
-  watch(topic: Topic, kind: WatchKind = 'standing'): Watch {
-    const duty = this.#duty ?? this.#addDuty();
-    const watch = duty.watch(topic, kind);
+  /** Makes a wait queue wake only those who sleep on this source. */
+  watch(waitQueue: WaitQueue, kind: WatchKind = 'standing'): Watch {
+    const job = this.#job ?? this.#addJob();
+    const watch = job.watch(waitQueue, kind);
     return {
       want: () => watch.want(),
       close: () => {
         watch.close();
-        if (duty === this.#duty && duty.watches.length === 0) {
-          this.#duty = undefined;
+        if (job === this.#job && job.watches.length === 0) {
+          this.#job = undefined;
           this.hasSilentProducer = false;
-          this.waits.remove(duty);
-          this.notify(); // a waiter may have relied on a visit of this duty
+          this.waits.remove(job);
+          this.notify(); // a waiter may have relied on a visit of this job
         }
       },
     };
   }
 
   /**
-   * For an agent that runs the client: makes the topics of this source wake a duty of the agent. The duty of `WaitSchedule.anything`
-   * gets the events of the driver, and the topics of all sources without such a duty.
+   * For an agent that runs the client: makes the wait queues of this source wake a job of the agent. The job of `WaitSchedule.anything`
+   * gets the events of the driver, and the wait queues of all sources without such a job.
    */
-  wakes(duty: Duty | undefined): void {
-    this.agentDuty = duty;
-    duty?.wake();
+  wakes(job: Job | undefined): void {
+    this.agentJob = job;
+    job?.wake();
     this.waits.reroute(this);
   }
 
   /**
-   * Makes sure that `notify` follows any new work. If a topic is not armed, the next pass arms it and notifies.
+   * Makes sure that `notify` follows any new work. If a wait queue is not armed, the next pass arms it and notifies.
    *
    * @param pollIntervalMs when to notify if a producer wakes nobody.
    */
   expectSignal(pollIntervalMs: number): void {
-    const duty = this.#duty;
-    if (duty === undefined) {
+    const job = this.#job;
+    if (job === undefined) {
       return;
     }
-    duty.isWatching = true;
+    job.isWatching = true;
     if (this.hasSilentProducer) {
-      this.waits.visitAfter(duty, pollIntervalMs);
-    } else if (duty.hasUnarmed) {
-      this.waits.visitSoon(duty, true);
+      this.waits.visitAfter(job, pollIntervalMs);
+    } else if (job.hasUnarmed) {
+      this.waits.visitSoon(job, true);
     }
   }
 
@@ -334,9 +334,9 @@ export class WakeSource {
     }
   }
 
-  /** Call it after a change that no topic announces, such as a new image. */
+  /** Call it after a change that no wait queue announces, such as a new image. */
   notify(): void {
-    this.agentDuty?.wake();
+    this.agentJob?.wake();
     this.#wakeSleeping();
   }
 
@@ -348,18 +348,18 @@ export class WakeSource {
     }
   }
 
-  #addDuty(): Duty {
+  #addJob(): Job {
     const doWork = (): number => {
-      if (duty.isWatching) {
-        duty.isWatching = false;
-        this.hasSilentProducer = duty.hasUnarmed;
+      if (job.isWatching) {
+        job.isWatching = false;
+        this.hasSilentProducer = job.hasUnarmed;
       }
       this.#wakeSleeping();
       return 0;
     };
-    const duty = this.waits.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsResting: true });
-    duty.isWatching = this.#sleeping.length > 0;
-    this.#duty = duty;
-    return duty;
+    const job = this.waits.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsResting: true });
+    job.isWatching = this.#sleeping.length > 0;
+    this.#job = job;
+    return job;
   }
 }

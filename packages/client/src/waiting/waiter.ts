@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How code in the application's event loop waits (ADR 211). A `Waiter` is the duty of one loop, and decides when that loop polls next.
+ * How code in the application's event loop waits (ADR 211). A `Waiter` is the job of one loop, and decides when that loop polls next.
  * `waitUntil` is the loop of every call that waits for a condition.
  */
 
 import { AeronError } from '@aeron/core';
-import { BackoffIdleStrategy, type Clock, type Duty, type IdleStrategy, NS_PER_MS, Spin } from '@aeron/core/internal';
+import { BackoffIdleStrategy, type Clock, type IdleStrategy, type Job, NS_PER_MS, Spin } from '@aeron/core/internal';
 import { checkTimeout } from './arguments.ts';
 import { closedError } from './client-guard.ts';
 import { onAbort } from './on-abort.ts';
@@ -55,7 +55,7 @@ export class Waiter {
   /** The version of the source before the last poll. */
   #version: number;
   /** Exists from the first wait until `cancel`. */
-  #duty: Duty | undefined;
+  #job: Job | undefined;
   #callback: (() => void) | undefined;
   /** While a callback is scheduled: whether it waits for the next pass, for a signal, or for the end of a pause. */
   #state: 'due' | 'sleeping' | 'polling' = 'due';
@@ -90,7 +90,7 @@ export class Waiter {
   set source(source: WakeSource) {
     if (source !== this.#source) {
       if (source.waits !== this.#source.waits) {
-        this.cancel(); // the duty belongs to the schedule of the other client
+        this.cancel(); // the job belongs to the schedule of the other client
       }
       this.#source = source;
       this.#version = NO_VERSION;
@@ -178,7 +178,7 @@ export class Waiter {
 
   /** Schedules `callback` for the next turn of the event loop; `cancel` prevents it. */
   yieldTurn(callback: () => void, keepAlive = this.#keepAlive || this.#wasKeptAlive): void {
-    this.#source.waits.visitSoon(this.#duty ?? this.#addDuty(), keepAlive);
+    this.#source.waits.visitSoon(this.#job ?? this.#addJob(), keepAlive);
     this.#endSleep();
     this.#callback = callback;
   }
@@ -208,7 +208,7 @@ export class Waiter {
 
   /** Ends a sleep at this time. Only the earliest time is kept, so ask again before each sleep. */
   wakeAt(deadlineNs: number): void {
-    (this.#duty ?? this.#addDuty()).wakeAt(deadlineNs);
+    (this.#job ?? this.#addJob()).wakeAt(deadlineNs);
   }
 
   /** Calls the scheduled callback before it returns. */
@@ -232,12 +232,12 @@ export class Waiter {
 
   /** Drops the scheduled callback and the deadline, and leaves the schedule. The waiter can be used again. */
   cancel(): void {
-    const duty = this.#duty;
+    const job = this.#job;
     this.#callback = undefined;
-    this.#duty = undefined;
+    this.#job = undefined;
     this.#endSleep();
-    if (duty !== undefined) {
-      this.#source.waits.remove(duty);
+    if (job !== undefined) {
+      this.#source.waits.remove(job);
     }
   }
 
@@ -274,14 +274,14 @@ export class Waiter {
     return false;
   }
 
-  #suspend(callback: () => void, state: 'sleeping' | 'polling'): Duty {
+  #suspend(callback: () => void, state: 'sleeping' | 'polling'): Job {
     this.#endSleep();
     this.#callback = callback;
     this.#state = state;
     if (this.#keepAlive) {
       this.#source.waits.hold(1);
     }
-    return this.#duty ?? this.#addDuty();
+    return this.#job ?? this.#addJob();
   }
 
   #endSleep(): void {
@@ -294,9 +294,9 @@ export class Waiter {
     }
   }
 
-  #addDuty(): Duty {
-    this.#duty = this.#source.waits.schedule.add(this, { stage: WAITER_STAGE, startsResting: true });
-    return this.#duty;
+  #addJob(): Job {
+    this.#job = this.#source.waits.schedule.add(this, { stage: WAITER_STAGE, startsResting: true });
+    return this.#job;
   }
 }
 

@@ -83,7 +83,7 @@ export interface NewLeadershipTerm {
   /** Filled in by the adapter. */
   readonly appVersion: number;
   readonly isStartup: boolean;
-  /** Not on the wire. The receiving adapter sets it if the message has no cluster stamp. */
+  /** Not on the wire. The receiving adapter sets it if the message has no cluster trailer. */
   readonly isFromReference?: boolean;
 }
 

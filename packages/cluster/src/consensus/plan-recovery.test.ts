@@ -91,12 +91,12 @@ describe('the verdict on a disk', () => {
   const cases: Record<Verdict['row'], readonly [Partial<DiskFacts>, string | undefined][]> = {
     LOG_FOREIGN: [[{ logOrigins: { stored: '5/1', found: '5/2' } }, 'LOST']],
     LOG_MISSING: [[{ ...unread, log: undefined }, 'LOST']],
-    LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, lack: { kind: 'OUTDATED', reason } }, 'LOST']],
-    RECORDED: [[{ lack: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
+    LOG_SHORT: [[{ commitPosition: LOG.stopPosition + 32, repairCause: { kind: 'OUTDATED', reason } }, 'LOST']],
+    RECORDED: [[{ repairCause: { kind: 'LOST', reason }, logDamage: { reason, isEndKnown: true } }, 'LOST']],
     EMPTY: [[{ entries: [], commitPosition: 0, terms: [] }, 'EMPTY']],
     LOG_DAMAGED: [
       [{ logDamage: { reason, isEndKnown: true } }, 'DAMAGED'],
-      [{ logDamage: { reason, isEndKnown: false }, lack: { kind: 'DAMAGED', reason } }, 'LOST'],
+      [{ logDamage: { reason, isEndKnown: false }, repairCause: { kind: 'DAMAGED', reason } }, 'LOST'],
     ],
     TERM_MISSING: [[{ terms: [{ stored, logged: undefined }] }, 'LOST']],
     TERM_DIFFERS: [
@@ -107,8 +107,8 @@ describe('the verdict on a disk', () => {
     NO_BASE: [[unread, 'DAMAGED']],
     TERM_UNSTORED: [[{ terms: [{ stored, logged: later }], commitPosition: 0 }, undefined]],
     REQUESTED: [
-      [{ lack: { kind: 'DAMAGED', reason } }, 'DAMAGED'],
-      [{ lack: { kind: 'OUTDATED', reason } }, 'OUTDATED'],
+      [{ repairCause: { kind: 'DAMAGED', reason } }, 'DAMAGED'],
+      [{ repairCause: { kind: 'OUTDATED', reason } }, 'OUTDATED'],
     ],
     IMPORTED: [[{ isImported: true }, undefined]],
     SNAPSHOT_LOST: [
@@ -125,7 +125,7 @@ describe('the verdict on a disk', () => {
     for (const [facts, kind] of examples) {
       const verdict = judgeDisk({ ...whole, ...facts });
       const isUnproven = row === 'IMPORTED' || row === 'TERM_UNSTORED' || undefined;
-      expect([verdict.row, verdict.lack?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
+      expect([verdict.row, verdict.repairCause?.kind, verdict.isUnproven]).toEqual([row, kind, isUnproven]);
     }
   });
 

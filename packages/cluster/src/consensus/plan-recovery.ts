@@ -47,7 +47,7 @@ export interface RecoveryPlan {
 }
 
 /** Why a member needs the snapshots of another one, and the log after them. */
-export interface Lack {
+export interface RepairCause {
   readonly reason: string;
   /**
    * What the member's own disk is still good for.
@@ -67,7 +67,7 @@ export interface DiskFacts {
   /** From the record. */
   readonly entries: readonly RecoveryEntry[];
   readonly commitPosition: number;
-  readonly lack?: Lack | undefined;
+  readonly repairCause?: RepairCause | undefined;
   readonly lostSnapshotPosition?: number | undefined;
   /** The files have come from the reference or from a backup, and no member of ours has run on them. */
   readonly isImported: boolean;
@@ -94,7 +94,7 @@ export interface RecoveryBase {
 export interface Verdict {
   readonly row: keyof typeof ROWS;
   /** Undefined if the member has all that it needs. */
-  readonly lack?: Lack;
+  readonly repairCause?: RepairCause;
   /** The disk is usable, but nothing proves that it has all that the member has confirmed. */
   readonly isUnproven?: true;
   /** The member must count as having voted in this term. */
@@ -104,22 +104,22 @@ export interface Verdict {
 /** Frames of the reference have no checksum. A term with a flipped bit must not become the term of the whole cluster. */
 const MAX_UNSTORED_TERMS = 1024;
 
-const lacks = (kind: Lack['kind'], reason: string) => ({ lack: { kind, reason } });
+const lacks = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });
 
 const ROWS = {
-  RECORDED: ({ lack }) => lack?.kind === 'LOST' && { lack },
+  RECORDED: ({ repairCause }) => repairCause?.kind === 'LOST' && { repairCause },
   // All archives count their recordings from 0, and all clusters their terms, so a foreign log can pass the other rows.
   LOG_FOREIGN: ({ logOrigins: { stored, found } = {} }) => {
     const reason = `the archive has another log than this member has written: found=${found} expected=${stored}`;
-    return stored !== found && { lack: { kind: 'LOST', reason, isForeign: true } };
+    return stored !== found && { repairCause: { kind: 'LOST', reason, isForeign: true } };
   },
   LOG_MISSING: ({ log }) => log === undefined && lacks('LOST', 'the archive does not have the log'),
   LOG_SHORT: ({ log: { stopPosition } = EMPTY_LOG, commitPosition }) =>
     stopPosition < commitPosition &&
     lacks('LOST', `the log has lost committed entries: stopPosition=${stopPosition} expected=${commitPosition}`),
   // A vote proves nothing here. It may be all that is left of a member that has confirmed entries.
-  EMPTY: ({ entries, lack }) =>
-    lack === undefined &&
+  EMPTY: ({ entries, repairCause }) =>
+    repairCause === undefined &&
     entries.every(({ type }) => type === 'STANDBY_SNAPSHOT') &&
     lacks('EMPTY', 'the directory is empty'),
   LOG_DAMAGED: ({ logDamage }) =>
@@ -141,10 +141,10 @@ const ROWS = {
   },
   // A deposed leader would take the entries of the later term for its own, and count them as confirmed.
   TERM_UNSTORED: (facts) => {
-    const unstoredTerm = facts.lack?.kind === 'DAMAGED' ? undefined : otherTerms(facts).at(-1)?.logged;
+    const unstoredTerm = facts.repairCause?.kind === 'DAMAGED' ? undefined : otherTerms(facts).at(-1)?.logged;
     return unstoredTerm && { isUnproven: true, unstoredTerm };
   },
-  REQUESTED: ({ lack }) => lack && { lack },
+  REQUESTED: ({ repairCause }) => repairCause && { repairCause },
   IMPORTED: ({ isImported }) => isImported && { isUnproven: true },
   // The services may be unable to load an older snapshot, or to apply the log after it.
   SNAPSHOT_LOST: ({ base, lostSnapshotPosition = -1, unusable: [newest] }) =>

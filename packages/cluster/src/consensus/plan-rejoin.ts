@@ -8,7 +8,7 @@
 import { MOST_BALLOT_DOUBLINGS } from './backoff.ts';
 import type { ConsensusSettings } from './member-setup.ts';
 import { type DiskReport, NULL_VALUE } from './messages.ts';
-import type { Lack } from './plan-recovery.ts';
+import type { RepairCause } from './plan-recovery.ts';
 import { compareLogs, type LogEnd, quorumSize } from './quorum.ts';
 
 /** The history id of a member that runs beside members of the reference, which have none. */
@@ -29,7 +29,7 @@ export interface Survey<Disk = PeerDisk> {
 
 /** What the member knows about itself. */
 export interface OwnDisk {
-  readonly kind: Lack['kind'];
+  readonly kind: RepairCause['kind'];
   /** Covers all that the member has confirmed. Undefined if that is unknown. */
   readonly logEnd: LogEnd | undefined;
   /** The log is known to be committed up to here. */

@@ -14,7 +14,11 @@ const SNAPSHOT = { leadershipTermId: 0, termBaseLogPosition: 0, logPosition: 256
 
 const term = (id: number) => ({ recordingId: 0, leadershipTermId: id, termBaseLogPosition: id * 512, timestamp: id });
 const promisesOf = ({ candidateTermId, recordingLog, record }: MemberFiles): string =>
-  JSON.stringify([candidateTermId, recordingLog.entries.map((entry) => Object.entries(entry).sort()), record.lack]);
+  JSON.stringify([
+    candidateTermId,
+    recordingLog.entries.map((entry) => Object.entries(entry).sort()),
+    record.repairCause,
+  ]);
 
 const MEMBERS = [0, 1, 2].map((id) => memberAt(id, `host${id}:9000`));
 
@@ -98,7 +102,7 @@ it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other memb
   }
   expect(() => open(false)).toThrow('restore the member from a backup');
   open();
-  expect(open().record.lack?.kind).toBe('LOST');
+  expect(open().record.repairCause?.kind).toBe('LOST');
 });
 
 it('accepts what tools and members of the reference change', () => {
@@ -133,7 +137,7 @@ it('refuses the directory of another member, and changes nothing', () => {
 it('needs other members if its copies are from different disks', () => {
   const { open, write } = start();
   write(COPY_NAMES[0], start(2).read(COPY_NAMES[0]));
-  expect(open().record.lack?.kind).toBe('LOST');
+  expect(open().record.repairCause?.kind).toBe('LOST');
 });
 
 it('keeps the commit position without a sync, and only until a change replaces it', () => {

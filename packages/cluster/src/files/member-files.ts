@@ -200,13 +200,13 @@ export class MemberFiles {
     const isNew = copies.length + nodeState.length === 0;
     const vote = isNew ? { ...NO_VOTE, candidateTermId: initialTermId } : decodeNodeState(nodeState);
     const found = recoverRecord({ copies, recordingLog, vote }, diskId);
-    const isLost = found.lack !== undefined && !copies.some((copy) => copy?.lack === found.lack);
+    const isLost = found.repairCause !== undefined && !copies.some((copy) => copy?.repairCause === found.repairCause);
     const membership = identify?.(found);
     const isAlone =
       membership !== undefined && votersOf(membership.configuration, membership.memberId).otherIds.length === 0;
     if (isLost && (!canRepair || isAlone)) {
       const advice = `restore the member from a backup, or delete ${COPY_NAMES.join(' and ')} to trust the other files`;
-      throw new AeronError('FILE_ACCESS', `${found.lack?.reason}: path=${this.#directory}; ${advice}`);
+      throw new AeronError('FILE_ACCESS', `${found.repairCause?.reason}: path=${this.#directory}; ${advice}`);
     }
     const record = { ...found, ...membership, generation: found.generation + 1 };
     // Otherwise a crash has interrupted a change, which is not damage.

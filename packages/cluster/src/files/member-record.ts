@@ -10,7 +10,7 @@
 
 import { createChecksum } from '@aeron/archive/internal';
 import { AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
-import { isSeed, type Lack } from '../consensus/plan-recovery.ts';
+import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
 import type { MemberConfiguration } from './member-configuration.ts';
 import { MemoryFile } from './memory-file.ts';
@@ -44,7 +44,7 @@ export interface MemberRecord {
   /** The position of the newest snapshots that damage has made unusable. */
   readonly lostSnapshotPosition?: number | undefined;
   /** The reason why the next start installs the snapshots of another member. */
-  readonly lack?: Lack | undefined;
+  readonly repairCause?: RepairCause | undefined;
   /** The log may lack entries that the member has confirmed. That lasts until it has completed an election. */
   readonly isRejoining: boolean;
   /** Copies of snapshots that may not have reached recording.log. See ADR 161. */
@@ -82,12 +82,15 @@ const commitSlot = AtomicBuffer.allocate(CHECK_OFFSET);
  * reference or a tool has changed them.
  *
  * @param diskId for a directory without a record.
- * @returns a record with `lack` if the member may have promised more than it says.
+ * @returns a record with `repairCause` if the member may have promised more than it says.
  */
 export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId: number): MemberRecord {
   const intact = copies.filter((copy) => copy !== undefined).sort((a, b) => b.generation - a.generation);
   const [known] = intact;
-  const lose = (record: MemberRecord, reason: string): MemberRecord => ({ ...record, lack: { reason, kind: 'LOST' } });
+  const lose = (record: MemberRecord, reason: string): MemberRecord => ({
+    ...record,
+    repairCause: { reason, kind: 'LOST' },
+  });
   if (known === undefined) {
     const isPlausible = plausibleEntries(recordingLog) !== undefined;
     const none = {

@@ -12,8 +12,8 @@ import { type Agent, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import {
   type AgentInvoker,
   createIdleStrategy,
-  type Duty,
   type FileMapper,
+  type Job,
   type MappedFile,
   nodePlatform,
   resolveSettings,
@@ -238,11 +238,11 @@ export class NodeAgent implements Agent {
         total += count;
       }
       if (total === 0 && invoker.isClosed) {
-        duty.close();
+        job.close();
       }
       return total;
     };
-    const duty: Duty = this.schedule.add({ doWork }, { stage: STAGES[part], inner: invoker.agent.schedule });
+    const job: Job = this.schedule.add({ doWork }, { stage: STAGES[part], inner: invoker.agent.schedule });
     this.needsEventLoop &&= part !== 'module';
   }
 

@@ -10,11 +10,11 @@
 import type { Authenticator, AuthorisationService, Subscription } from '@aeron/client';
 import {
   AgentTerminationError,
-  announcedCounterTopic,
+  announcedCounterWaitQueue,
   type CycleTime,
-  type Duty,
+  type Job,
   NS_PER_MS,
-  type Topic,
+  type WaitQueue,
 } from '@aeron/core/internal';
 import { longestParkNs } from '../config/consensus-module-config.ts';
 import { type ConsensusView, createConsensusRules } from '../consensus/consensus-rules.ts';
@@ -86,11 +86,11 @@ export class ActiveMember {
   readonly #toggle: ControlToggle;
   readonly #reserve: StorageReserve;
   readonly #now: CycleTime;
-  readonly #commitTopic: Topic;
+  readonly #commitWaitQueue: WaitQueue;
   #nextSampleNs = 0;
 
-  /** @param slowDuty polls `housekeeping`. The member adds its duties to the same schedule. */
-  constructor(dependencies: MemberDependencies, started: StartedMember, slowDuty: Duty) {
+  /** @param slowJob polls `housekeeping`. The member adds its jobs to the same schedule. */
+  constructor(dependencies: MemberDependencies, started: StartedMember, slowJob: Job) {
     const { shared, state, serviceLink, authenticator, authorisationService } = dependencies;
     const { aeron, config, platform, counters, extension } = shared;
     const { links, inbox, recovered } = started;
@@ -100,9 +100,13 @@ export class ActiveMember {
     this.view = view;
     this.#state = state;
     this.#links = links;
-    this.#now = slowDuty.schedule.now;
-    this.#commitTopic = announcedCounterTopic(aeron.waits.file, aeron.countersReader, counters.commitPosition.id);
-    this.schedule = new MemberSchedule(slowDuty, () => this.#advance());
+    this.#now = slowJob.schedule.now;
+    this.#commitWaitQueue = announcedCounterWaitQueue(
+      aeron.waits.file,
+      aeron.countersReader,
+      counters.commitPosition.id,
+    );
+    this.schedule = new MemberSchedule(slowJob, () => this.#advance());
     const rules = new RuleRunner(view, this.#now, config.leaderHeartbeatIntervalNs, (effect) => {
       events.onEffect(effect);
       timeKeeper.onEffect(effect);
@@ -112,7 +116,7 @@ export class ActiveMember {
     const log = this.#createLogDependencies(dependencies, started, rules);
     this.#logDependencies = log;
     const events = new RuleEvents(log, view);
-    this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceDuty);
+    this.#watch = new LogWatch(log, recovered.commitPosition, this.schedule.advanceJob);
     const maintenance = new Maintenance(log, view, started);
     this.maintenance = maintenance;
     const hasReferencePeer = (): boolean => inbox.hasReferencePeer;
@@ -230,7 +234,7 @@ export class ActiveMember {
     const { schedule } = this;
     inbox.wakes(schedule.addInput(() => inbox.poll(), { repeats: false }));
     serviceLink.wakes(schedule.addInput(() => serviceLink.poll(), { repeats: true }));
-    this.#clients.ingress.duty = schedule.addInput(() => this.#pollIngress(), { repeats: false });
+    this.#clients.ingress.job = schedule.addInput(() => this.#pollIngress(), { repeats: false });
     schedule.addInput(() => archive.poll(), { repeats: true });
     schedule.startTicks(() => rules.submit(TICK), longestParkNs(config));
   }
@@ -252,12 +256,12 @@ export class ActiveMember {
     this.#clients.sendPendingEvents();
     this.#divergence.sendDigests(nowNs);
     workCount += extension?.work(nowNs, view, submit) ?? 0;
-    publishCommitPosition(this.#logDependencies, view, this.#commitTopic);
+    publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
     workCount += this.#queries.poll(nowNs);
     const sentCount = this.#links.sendDue(nowNs);
     // A follower's new position may let it read entries that were committed meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {
-      this.schedule.advanceDuty.wake();
+      this.schedule.advanceJob.wake();
     }
     this.#planNextPass(nowNs);
     return workCount + progressCount + sentCount;
@@ -280,7 +284,7 @@ export class ActiveMember {
     const { reader, extension, serviceLink, clusterClock } = this.#logDependencies;
     const { electionState, moduleState, isAppending } = this.view;
     const { timers } = this.#state;
-    const { advanceDuty } = this.schedule;
+    const { advanceJob } = this.schedule;
     const isSettled =
       electionState === 'CLOSED' &&
       (moduleState === 'ACTIVE' || moduleState === 'SUSPENDED') &&
@@ -292,11 +296,11 @@ export class ActiveMember {
       this.#clients.isIdle &&
       this.#queries.rules.isIdle;
     this.schedule.planNextPass(isSettled);
-    if (this.#links.dueNs < advanceDuty.deadlineNs) {
-      advanceDuty.wakeAt(this.#links.dueNs);
+    if (this.#links.dueNs < advanceJob.deadlineNs) {
+      advanceJob.wakeAt(this.#links.dueNs);
     }
     if (isAppending && timers.size > 0) {
-      advanceDuty.wakeAt(nowNs + Math.max(clusterClock.nsUntil(timers.earliestDeadline), RULES_TICK_NS));
+      advanceJob.wakeAt(nowNs + Math.max(clusterClock.nsUntil(timers.earliestDeadline), RULES_TICK_NS));
     }
   }
 

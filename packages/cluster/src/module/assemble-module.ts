@@ -128,9 +128,9 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const membership =
     resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.membership === undefined) {
-    const { historyId, lack, latestTermId, memberId } = memberFiles.record;
+    const { historyId, repairCause, latestTermId, memberId } = memberFiles.record;
     // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised nothing.
-    const isOwned = lack?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
+    const isOwned = repairCause?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
     checkOwner(given.config.clusterDirectoryName, isOwned ? memberId : undefined, membership.memberId);
     memberFiles.change(membership);
     notice(`member ${membership.memberId} has joined the cluster`);

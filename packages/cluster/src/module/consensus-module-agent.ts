@@ -10,9 +10,9 @@ import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
   AtomicCounter,
-  type Duty,
   DutyCycleTracker,
   isAeronError,
+  type Job,
   type MarkFile,
   Schedule,
   type Task,
@@ -36,8 +36,8 @@ export class ConsensusModuleAgent implements Agent {
   readonly #archiveConfig: ArchiveClientConfig;
   #starting: Task<StartedMember> | undefined;
   #member: ActiveMember | undefined;
-  readonly #slowDuty: Duty;
-  readonly #startDuty: Duty;
+  readonly #slowJob: Job;
+  readonly #startJob: Job;
   #nextSlowWorkNs = Number.NEGATIVE_INFINITY;
   #markFileAtNs = 0;
 
@@ -58,8 +58,8 @@ export class ConsensusModuleAgent implements Agent {
     this.schedule = new Schedule(platform, { tracker });
     this.schedule.interleave(platform.threads);
     aeron.waits.anything.wakes(this.schedule.add({ doWork: () => this.#onSignal() }));
-    this.#slowDuty = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
-    this.#startDuty = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
+    this.#slowJob = this.schedule.add({ doWork: ({ ns }) => this.#slowWork(ns) });
+    this.#startJob = this.schedule.add({ doWork: () => this.#start() }, { stage: 1 });
     const view = () => this.#member?.view;
     const handlers = serviceRequestHandlers({
       config,
@@ -85,7 +85,7 @@ export class ConsensusModuleAgent implements Agent {
     this.#member?.close();
   }
 
-  /** For an event of the driver, and for all topics that have no duty of their own. */
+  /** For an event of the driver, and for all wait queues that have no job of their own. */
   #onSignal(): number {
     const { hasDriverEvents } = this.#dependencies.shared.aeron;
     const workCount = hasDriverEvents ? this.#invokeClient() : 0;
@@ -108,7 +108,7 @@ export class ConsensusModuleAgent implements Agent {
     if (isDue) {
       this.#nextSlowWorkNs = nowNs + SLOW_WORK_INTERVAL_NS;
     }
-    this.#slowDuty.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.isSteady ? longestParkNs(config) : 0);
+    this.#slowJob.wakeAt(this.#nextSlowWorkNs, this.#member?.schedule.isSteady ? longestParkNs(config) : 0);
     if (!isDue) {
       return 0;
     }
@@ -127,14 +127,14 @@ export class ConsensusModuleAgent implements Agent {
   #start(): number {
     const { shared, serviceLink } = this.#dependencies;
     this.#starting ??= this.#newStart();
-    this.#startDuty.poll();
+    this.#startJob.poll();
     const workCount = serviceLink.poll();
     shared.aeron.conductorAgentInvoker?.invoke();
     try {
       const { done, value } = this.#starting.next();
       if (done === true) {
-        this.#startDuty.close();
-        this.#member = new ActiveMember(this.#dependencies, value, this.#slowDuty);
+        this.#startJob.close();
+        this.#member = new ActiveMember(this.#dependencies, value, this.#slowJob);
       }
     } catch (error) {
       if (isAeronError(error, 'TERMINATED')) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the parts of an active member run. Each source of inputs is a duty. After any of them has worked, the
+ * Decides when the parts of an active member run. Each source of inputs is a job. After any of them has worked, the
  * member advances in the same pass. A member that is in the middle of something, such as an election, polls all of them.
  */
-import type { CycleTime, Duty } from '@aeron/core/internal';
+import type { CycleTime, Job } from '@aeron/core/internal';
 
 /** The interval at which the rules get a tick. */
 export const RULES_TICK_NS = 1_000_000;
@@ -15,36 +15,36 @@ const ADVANCE_STAGE = 2;
 
 export class MemberSchedule {
   /** Does what follows from the inputs. */
-  readonly advanceDuty: Duty;
-  /** Whether all work of the member wakes a duty, apart from heartbeats and timeouts. */
+  readonly advanceJob: Job;
+  /** Whether all work of the member wakes a job, apart from heartbeats and timeouts. */
   isSteady = false;
   readonly #now: CycleTime;
-  readonly #slowDuty: Duty;
-  readonly #inputDuties: Duty[] = [];
-  #tickDuty: Duty | undefined;
+  readonly #slowJob: Job;
+  readonly #inputJobs: Job[] = [];
+  #tickJob: Job | undefined;
   #nextTickNs = 0;
   #alertUntilNs = 0;
 
-  /** @param slowDuty does the work that is needed only every few milliseconds. The other duties join its schedule. */
-  constructor(slowDuty: Duty, advance: () => number) {
-    const { schedule } = slowDuty;
+  /** @param slowJob does the work that is needed only every few milliseconds. The other jobs join its schedule. */
+  constructor(slowJob: Job, advance: () => number) {
+    const { schedule } = slowJob;
     this.#now = schedule.now;
-    this.#slowDuty = slowDuty;
-    this.advanceDuty = schedule.add({ doWork: advance }, { stage: ADVANCE_STAGE, repeats: false });
+    this.#slowJob = slowJob;
+    this.advanceJob = schedule.add({ doWork: advance }, { stage: ADVANCE_STAGE, repeats: false });
   }
 
-  /** Adds a source of inputs. @returns the duty that the source must wake when it has work. */
-  addInput(poll: () => number, { repeats }: { readonly repeats: boolean }): Duty {
+  /** Adds a source of inputs. @returns the job that the source must wake when it has work. */
+  addInput(poll: () => number, { repeats }: { readonly repeats: boolean }): Job {
     const doWork = (): number => {
       const workCount = poll();
       if (workCount > 0) {
-        this.advanceDuty.wake();
+        this.advanceJob.wake();
       }
       return workCount;
     };
-    const duty = this.#slowDuty.schedule.add({ doWork }, { stage: INPUT_STAGE, repeats });
-    this.#inputDuties.push(duty);
-    return duty;
+    const job = this.#slowJob.schedule.add({ doWork }, { stage: INPUT_STAGE, repeats });
+    this.#inputJobs.push(job);
+    return job;
   }
 
   /** Calls `onTick` each millisecond. @param slackNs by how much a tick of a steady member may be late. */
@@ -54,20 +54,20 @@ export class MemberSchedule {
       if (isDue) {
         this.#nextTickNs = nowNs + RULES_TICK_NS;
       }
-      duty.wakeAt(this.#nextTickNs, this.isSteady ? slackNs : 0);
-      this.advanceDuty.wake(); // a step without effects may have changed the state
+      job.wakeAt(this.#nextTickNs, this.isSteady ? slackNs : 0);
+      this.advanceJob.wake(); // a step without effects may have changed the state
       return isDue ? onTick() : 0;
     };
-    const duty = this.#slowDuty.schedule.add({ doWork }, { stage: INPUT_STAGE, repeats: false });
-    this.#tickDuty = duty;
+    const job = this.#slowJob.schedule.add({ doWork }, { stage: INPUT_STAGE, repeats: false });
+    this.#tickJob = job;
   }
 
   /** Looks at all inputs in this pass or the next. @param isAlert whether the member goes on polling for a while. */
   wake(isAlert = false): void {
-    for (const duty of this.#inputDuties) {
-      duty.wake();
+    for (const job of this.#inputJobs) {
+      job.wake();
     }
-    this.advanceDuty.wake();
+    this.advanceJob.wake();
     if (isAlert) {
       this.#alertUntilNs = this.#now.ns + ALERT_NS;
     }
@@ -79,11 +79,11 @@ export class MemberSchedule {
     this.isSteady = isSettled && this.#now.ns >= this.#alertUntilNs;
     // Once more afterwards, because the change may have opened an input that was visited earlier in this pass.
     if (!this.isSteady || !wasSteady) {
-      for (const duty of this.#inputDuties) {
-        duty.poll();
+      for (const job of this.#inputJobs) {
+        job.poll();
       }
-      this.#tickDuty?.poll();
-      this.#slowDuty.poll();
+      this.#tickJob?.poll();
+      this.#slowJob.poll();
     }
   }
 }

@@ -18,8 +18,8 @@ import {
 import {
   type AtomicBuffer,
   createIdleStrategy,
-  type Duty,
   isAeronError,
+  type Job,
   type MarkFile,
   MESSAGE_HEADER_LENGTH,
   Schedule,
@@ -262,7 +262,7 @@ const TICK_SLACK_NS = 250_000_000;
 class ServiceAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #dependencies: ServiceDependencies;
   readonly #markFile: MarkFile;
   readonly #life: ServiceLife;
@@ -283,8 +283,8 @@ class ServiceAgent implements Agent {
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
     this.schedule.interleave(aeron.platform.threads);
-    this.#duty = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
-    aeron.waits.anything.wakes(this.#duty);
+    this.#job = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
+    aeron.waits.anything.wakes(this.#job);
   }
 
   /** Whether all further work comes from the consensus module. */
@@ -306,11 +306,11 @@ class ServiceAgent implements Agent {
 
   #step(nowNs: number): number {
     const { aeron, callbacks, link, readers, sessions, tap } = this.#dependencies;
-    const duty = this.#duty;
+    const job = this.#job;
     try {
       this.#life.workCount = 0;
       // A thread that rests ticks when its timer has fired.
-      const isTickDue = nowNs >= this.#nextTickNs && (duty.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
+      const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
       const tickCount = isTickDue || aeron.hasDriverEvents ? this.#tick(nowNs) : 0;
       const inputCount = tickCount + this.#dependencies.requests.poll() + link.flush();
       this.#stepName = this.#task.next().value;
@@ -324,11 +324,11 @@ class ServiceAgent implements Agent {
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
       this.#isResting = inputCount === 0 && this.#isWaiting;
       if (this.#isResting) {
-        duty.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
+        job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
-        duty.wake();
+        job.wake();
       } else {
-        duty.poll();
+        job.poll();
       }
       return workCount;
     } catch (error) {

@@ -245,7 +245,7 @@ export class LogReader {
 
 // A service that applies entries logged under another version can change past results. So it refuses them, or warns.
 
-const TOPIC = 'version';
+const SUBJECT = 'version';
 const UPGRADE_ADVICE =
   'go back to the version of the log, end the cluster with "cluster-tool shutdown", which takes a snapshot, and upgrade all members';
 /** A rolling restart must not go on before the other members could vote on the results. */
@@ -270,10 +270,10 @@ class VersionWatch {
     if (this.#isNewlyReported) {
       this.#isNewlyReported = false;
       this.#readyAtNs = nowNs + VOTE_DURATION_NS;
-      readiness.report(TOPIC, 'it has just begun to apply entries of another version');
+      readiness.report(SUBJECT, 'it has just begun to apply entries of another version');
     } else if (nowNs >= this.#readyAtNs) {
       this.#readyAtNs = Number.POSITIVE_INFINITY;
-      readiness.clear(TOPIC);
+      readiness.clear(SUBJECT);
     }
   }
 

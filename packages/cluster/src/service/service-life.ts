@@ -74,7 +74,7 @@ export class ServiceLife {
     const recovery = readRecoveryFacts(counters, yield* until('AWAIT_CONSENSUS_MODULE', find('RECOVERY_STATE')));
     const counterId = yield* until('AWAIT_CONSENSUS_MODULE', find('COMMIT_POSITION'));
     this.commitPosition = new ReadableCounter(counters, counterId);
-    this.#commitWatch = new CounterWatch(aeron, aeron.waits.anything.agentDuty);
+    this.#commitWatch = new CounterWatch(aeron, aeron.waits.anything.agentJob);
     this.#commitWatch.follow(counterId);
     requests.attach();
     yield* this.#recover(recovery);

@@ -22,23 +22,23 @@ export class Readiness {
   }
 
   /**
-   * The member is not ready until the topic is cleared. Each new reason is printed, so leave out values that change.
+   * The member is not ready until the subject is cleared. Each new reason is printed, so leave out values that change.
    *
    * @param reason completes "not ready, because …".
    */
-  report(topic: string, reason: string): void {
-    if (this.#reasons.get(topic) !== reason) {
-      this.#reasons.set(topic, reason);
+  report(subject: string, reason: string): void {
+    if (this.#reasons.get(subject) !== reason) {
+      this.#reasons.set(subject, reason);
       this.#notice(`not ready, because ${reason}`);
       this.#publish();
     }
   }
 
-  /** No-op if the topic has no problem. */
-  clear(topic: string): void {
-    const reason = this.#reasons.get(topic);
+  /** No-op if the subject has no problem. */
+  clear(subject: string): void {
+    const reason = this.#reasons.get(subject);
     if (reason !== undefined) {
-      this.#reasons.delete(topic);
+      this.#reasons.delete(subject);
       this.#notice(`this problem is over: ${reason}`);
       this.#publish();
     }

@@ -41,14 +41,14 @@ export function forceNewCluster(call: ClusterToolCall, args: readonly string[]):
 }
 
 function force(call: ClusterToolCall, record: MemberRecord, store: MemberFiles['change']): number {
-  const { configuration, lack, latestTermId, memberId, vote } = record;
+  const { configuration, repairCause, latestTermId, memberId, vote } = record;
   const own = configuration?.members.find(({ id }) => id === memberId);
   const advice = 'Choose another member, or restore a backup';
   if (configuration === undefined || own === undefined || latestTermId < 0) {
     return fail(call, `nothing was changed, because this member has never had a log. ${advice}`);
   }
-  if (lack !== undefined && lack.kind !== 'OUTDATED') {
-    return fail(call, `nothing was changed, because this member needs a repair: ${lack.reason}. ${advice}`);
+  if (repairCause !== undefined && repairCause.kind !== 'OUTDATED') {
+    return fail(call, `nothing was changed, because this member needs a repair: ${repairCause.reason}. ${advice}`);
   }
   if (votersOf(configuration, own.id).otherIds.length === 0) {
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
@@ -62,7 +62,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: MemberFiles['
     configuration: { ...configuration, termId, changeTermId: termId, members },
     isRestored: undefined,
     isRejoining: false,
-    lack: undefined,
+    repairCause: undefined,
   });
   describeLoss(call, record, { memberId: own.id, configuration });
   call.print(

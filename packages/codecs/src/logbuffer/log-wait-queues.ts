@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The topics of a log. They lie at the end of its metadata, which the reference does not use. Only our driver has them. */
-import { type AtomicBuffer, NO_TOPIC, TOPIC_LENGTH, Topic, type WakeFile } from '@aeron/core/internal';
+/** The wait queues of a log. They lie at the end of its metadata, which the reference does not use. Only our driver has them. */
+import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {
   LOG_METADATA_CORRELATION_ID_OFFSET,
   LOG_METADATA_PUBLICATION_WINDOW_LENGTH_OFFSET,
   LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET,
-  LOG_METADATA_WAKE_TOPICS_OFFSET,
+  LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET,
 } from './generated/log-metadata.ts';
 
 /**
@@ -14,14 +14,18 @@ import {
  */
 const KINDS = ['data', 'window', 'consumed'] as const;
 
-export function logTopic(file: WakeFile | undefined, metadata: AtomicBuffer, kind: (typeof KINDS)[number]): Topic {
+export function logWaitQueue(
+  file: WakeFile | undefined,
+  metadata: AtomicBuffer,
+  kind: (typeof KINDS)[number],
+): WaitQueue {
   if (file === undefined) {
-    return NO_TOPIC;
+    return NO_WAIT_QUEUE;
   }
   const index = KINDS.indexOf(kind);
-  const offset = LOG_METADATA_WAKE_TOPICS_OFFSET + index * TOPIC_LENGTH;
+  const offset = LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET + index * WAIT_QUEUE_LENGTH;
   const key = metadata.getInt32(LOG_METADATA_CORRELATION_ID_OFFSET) * KINDS.length + index;
-  return new Topic(file, metadata.int32.subarray(offset >> 2, (offset + TOPIC_LENGTH) >> 2), key);
+  return new WaitQueue(file, metadata.int32.subarray(offset >> 2, (offset + WAIT_QUEUE_LENGTH) >> 2), key);
 }
 
 /**

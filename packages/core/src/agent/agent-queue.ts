@@ -3,7 +3,7 @@
  * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents of one thread, the ring queue in
  * agent-queues.ts connects agents of different threads. Commands must be plain data, so that both work.
  */
-import type { Duty } from './schedule.ts';
+import type { Job } from './schedule.ts';
 
 /** Maximum number of commands in a queue, as in the reference. */
 const AGENT_QUEUE_CAPACITY = 1024;
@@ -19,8 +19,8 @@ export interface AgentProxy<Command> {
 /** The receiving end of a queue, polled by the agent in its duty cycle. */
 export interface AgentInbox<Command> {
   readonly isEmpty: boolean;
-  /** Makes each command wake this duty. Call it once. */
-  wakes(duty: Duty): void;
+  /** Makes each command wake this job. Call it once. */
+  wakes(job: Job): void;
   /** Delivers at most `limit` commands. @returns how many were delivered. */
   drain(handler: (command: Command) => void, limit: number): number;
 }
@@ -29,7 +29,7 @@ export interface AgentInbox<Command> {
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
   readonly #commands: Command[] = [];
   readonly #capacity: number;
-  #duty: Duty | undefined;
+  #job: Job | undefined;
 
   constructor(capacity: number = AGENT_QUEUE_CAPACITY) {
     this.#capacity = capacity;
@@ -48,12 +48,12 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
       return false;
     }
     this.#commands.push(command);
-    this.#duty?.wake();
+    this.#job?.wake();
     return true;
   }
 
-  wakes(duty: Duty): void {
-    this.#duty = duty;
+  wakes(job: Job): void {
+    this.#job = job;
   }
 
   drain(handler: (command: Command) => void, limit: number): number {
@@ -82,7 +82,7 @@ export class AgentOutbox<Command> {
   readonly #onFailedOffer: (() => void) | undefined;
   /** Oldest first. */
   readonly #unsent: Command[] = [];
-  #duty: Duty | undefined = undefined;
+  #job: Job | undefined = undefined;
 
   /** @param onFailedOffer called for each offer to a full queue, to count it. */
   constructor(proxy: AgentProxy<Command>, onFailedOffer?: () => void) {
@@ -95,9 +95,9 @@ export class AgentOutbox<Command> {
     return this.#unsent.length > 0 || this.#proxy.isFull;
   }
 
-  /** Names the duty that calls `flush`. It polls after each failed offer, because nothing signals room in the queue. */
-  retriesIn(duty: Duty): void {
-    this.#duty = duty;
+  /** Names the job that calls `flush`. It polls after each failed offer, because nothing signals room in the queue. */
+  retriesIn(job: Job): void {
+    this.#job = job;
   }
 
   /** Sends the command now or, if there is no room, later. */
@@ -132,7 +132,7 @@ export class AgentOutbox<Command> {
       return true;
     }
     this.#onFailedOffer?.();
-    this.#duty?.poll();
+    this.#job?.poll();
     return false;
   }
 }

@@ -11,9 +11,9 @@ import { AeronError, assert } from '../base/aeron-error.ts';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { OneToOneRingBuffer } from '../concurrent/one-to-one-ring-buffer.ts';
 import { RING_BUFFER_TRAILER_LENGTH } from '../concurrent/ring-buffer-descriptor.ts';
-import { NO_TOPIC, type Topic } from '../wake/wait-queue.ts';
+import { NO_WAIT_QUEUE, type WaitQueue } from '../wake/wait-queue.ts';
 import { type AgentInbox, type AgentProxy, ThreadLocalQueue } from './agent-queue.ts';
-import type { Duty } from './schedule.ts';
+import type { Job } from './schedule.ts';
 
 /** `Contents` maps the name of each queue to the type of its commands. */
 export interface AgentQueues<Contents> {
@@ -50,20 +50,23 @@ export function createRingQueueMemory<Contents>(names: readonly (keyof Contents)
 
 export class RingQueues<Contents> implements AgentQueues<Contents> {
   readonly #memory: RingQueueMemory<Contents>;
-  readonly #topicOf: (name: keyof Contents) => Topic;
+  readonly #waitQueueOf: (name: keyof Contents) => WaitQueue;
 
-  /** @param topicOf what wakes the receiving end of a queue. */
-  constructor(memory: RingQueueMemory<Contents>, topicOf: (name: keyof Contents) => Topic = () => NO_TOPIC) {
-    this.#topicOf = topicOf;
+  /** @param waitQueueOf what wakes the receiving end of a queue. */
+  constructor(
+    memory: RingQueueMemory<Contents>,
+    waitQueueOf: (name: keyof Contents) => WaitQueue = () => NO_WAIT_QUEUE,
+  ) {
+    this.#waitQueueOf = waitQueueOf;
     this.#memory = memory;
   }
 
   proxy<N extends keyof Contents>(name: N): AgentProxy<Contents[N]> {
-    return new RingQueueProxy(this.#memoryOf(name), this.#topicOf(name));
+    return new RingQueueProxy(this.#memoryOf(name), this.#waitQueueOf(name));
   }
 
   inbox<N extends keyof Contents>(name: N): AgentInbox<Contents[N]> {
-    return new RingQueueInbox(this.#memoryOf(name), this.#topicOf(name));
+    return new RingQueueInbox(this.#memoryOf(name), this.#waitQueueOf(name));
   }
 
   #memoryOf(name: keyof Contents): SharedArrayBuffer {
@@ -89,11 +92,11 @@ export function createQueueMemory(): SharedArrayBuffer {
 /** The sending end. Create it in one thread only. */
 export class RingQueueProxy<Command> implements AgentProxy<Command> {
   readonly #ring: OneToOneRingBuffer;
-  readonly #topic: Topic;
+  readonly #waitQueue: WaitQueue;
 
-  /** @param topic wakes the thread of the receiving end. */
-  constructor(memory: SharedArrayBuffer, topic = NO_TOPIC) {
-    this.#topic = topic;
+  /** @param waitQueue wakes the thread of the receiving end. */
+  constructor(memory: SharedArrayBuffer, waitQueue = NO_WAIT_QUEUE) {
+    this.#waitQueue = waitQueue;
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
   }
 
@@ -104,7 +107,7 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
   offer(command: Command): boolean {
     const bytes = new TextEncoder().encode(JSON.stringify(command, bigIntToJson));
     const isTaken = this.#ring.offer(COMMAND_TYPE_ID, new AtomicBuffer(bytes), 0, bytes.length);
-    this.#topic.signal();
+    this.#waitQueue.signal();
     return isTaken;
   }
 }
@@ -112,16 +115,16 @@ export class RingQueueProxy<Command> implements AgentProxy<Command> {
 /** The receiving end. Create it in one thread only. */
 export class RingQueueInbox<Command> implements AgentInbox<Command> {
   readonly #ring: OneToOneRingBuffer;
-  readonly #topic: Topic;
+  readonly #waitQueue: WaitQueue;
 
-  /** @param topic that the sending end signals. */
-  constructor(memory: SharedArrayBuffer, topic = NO_TOPIC) {
-    this.#topic = topic;
+  /** @param waitQueue that the sending end signals. */
+  constructor(memory: SharedArrayBuffer, waitQueue = NO_WAIT_QUEUE) {
+    this.#waitQueue = waitQueue;
     this.#ring = new OneToOneRingBuffer(new AtomicBuffer(memory));
   }
 
-  wakes(duty: Duty): void {
-    duty.watch(this.#topic);
+  wakes(job: Job): void {
+    job.watch(this.#waitQueue);
   }
 
   get isEmpty(): boolean {

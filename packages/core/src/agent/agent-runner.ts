@@ -45,7 +45,7 @@ export class AgentRunner {
   readonly #idleStrategy: IdleStrategy;
   readonly #slice = (): void => this.#runSlice();
   readonly #sleeper: Sleeper | undefined;
-  readonly #onRing = (): void => this.wake();
+  readonly #onWake = (): void => this.wake();
   #isParkLong = false;
   #loop: EventLoopOptions | undefined;
   #keepAlive = true;
@@ -177,7 +177,7 @@ export class AgentRunner {
     const { scheduler } = this.#loop as EventLoopOptions;
     this.#isParked = answer > 0 && (answer >= TIMER_RESOLUTION_NS || ++this.#shortParks > SHORT_PARKS_AS_YIELDS);
     if (this.#isParked && this.#sleeper !== undefined) {
-      this.#sleeper.listen(this.#onRing);
+      this.#sleeper.listen(this.#onWake);
       this.#isParked = this.#sleeper.fallAsleep();
       this.#isParkLong = answer > TIMER_RESOLUTION_NS;
     }

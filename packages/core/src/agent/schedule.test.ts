@@ -4,12 +4,12 @@ import { createIdleStrategy } from '../config/idle-strategy-settings.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { runAgent, threadPlatform } from '../threads/run-agent.ts';
 import { Sleeper } from '../wake/sleeper.ts';
-import { namedTopic, WakeFile } from '../wake/wake-file.ts';
+import { namedWaitQueue, WakeFile } from '../wake/wake-file.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { DutyCycleTracker } from './duty-cycle-tracker.ts';
 import {
-  type Duty,
-  type DutyOptions,
+  type Job,
+  type JobOptions,
   REST_DUE,
   REST_POLLING,
   REST_UNSIGNALLED,
@@ -22,46 +22,46 @@ const SECOND = 1e9;
 
 function scene(isWoken = true, options: ScheduleOptions = {}) {
   const world = new SimulatedWorld(1);
-  const topic = namedTopic(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
+  const waitQueue = namedWaitQueue(WakeFile.create(world.platform('host'), '/dev/shm/aeron'), 'sender');
   const clock = { nowNs: 0, nanoTime: () => clock.nowNs };
   const watches = Object.assign(new WatchSet(new Sleeper()), { isWoken, isArming: isWoken });
   const ports = { clock, watches };
   const schedule = new Schedule(ports, options);
   let visits = '';
-  const add = (name: string, work: () => unknown = () => 0, dutyOptions?: DutyOptions, to = schedule): Duty => {
+  const add = (name: string, work: () => unknown = () => 0, jobOptions?: JobOptions, to = schedule): Job => {
     const doWork = (): number => {
       visits += name;
       return Number(work()) || 0;
     };
-    return to.add({ doWork }, dutyOptions);
+    return to.add({ doWork }, jobOptions);
   };
-  /** @returns the names of the visited duties. */
+  /** @returns the names of the visited jobs. */
   const pass = (stepNs = 0): string => {
     visits = '';
     clock.nowNs += stepNs;
     schedule.doWork();
     return visits;
   };
-  return { world, topic, clock, ports, schedule, add, pass };
+  return { world, waitQueue, clock, ports, schedule, add, pass };
 }
 
 describe('a schedule', () => {
-  it('neither visits nor arms a duty for its topics while the duty does not watch', () => {
-    const { add, pass, topic, schedule } = scene();
-    const duty = add('a', undefined, { startsResting: true });
-    duty.isWatching = false;
-    duty.watch(topic);
+  it('neither visits nor arms a job for its wait queues while the job does not watch', () => {
+    const { add, pass, waitQueue, schedule } = scene();
+    const job = add('a', undefined, { startsResting: true });
+    job.isWatching = false;
+    job.watch(waitQueue);
     expect([pass(), schedule.isDue]).toEqual(['a', false]); // the first sweep
-    topic.signal();
-    expect([pass(), duty.hasUnarmed]).toEqual(['', true]);
-    duty.isWatching = true;
-    duty.wake();
-    expect([pass(), duty.hasUnarmed]).toEqual(['a', false]);
-    topic.signal();
+    waitQueue.signal();
+    expect([pass(), job.hasUnarmed]).toEqual(['', true]);
+    job.isWatching = true;
+    job.wake();
+    expect([pass(), job.hasUnarmed]).toEqual(['a', false]);
+    waitQueue.signal();
     expect(pass()).toBe('a');
   });
 
-  it('visits new and woken duties once, in the order of their stages, and no others', () => {
+  it('visits new and woken jobs once, in the order of their stages, and no others', () => {
     const { add, pass, schedule } = scene();
     const late = add('c', undefined, { stage: 2 });
     const early = add('a');
@@ -73,15 +73,15 @@ describe('a schedule', () => {
     expect([schedule.restNs(), pass(), pass()]).toEqual([REST_DUE, 'ac', '']);
   });
 
-  it('visits a duty of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
+  it('visits a job of a later stage in the pass that wakes it, and one of an earlier stage in the next', () => {
     const { add, pass } = scene();
-    const duties = [add('a'), add('c', undefined, { stage: 2 })];
+    const jobs = [add('a'), add('c', undefined, { stage: 2 })];
     pass();
-    add('b', () => duties.map((duty) => duty.wake()), { stage: 1 });
+    add('b', () => jobs.map((job) => job.wake()), { stage: 1 });
     expect([pass(), pass(), pass()]).toEqual(['bc', 'a', '']);
   });
 
-  it('lets busy duties take turns at being first, and repeats only those that want it', () => {
+  it('lets busy jobs take turns at being first, and repeats only those that want it', () => {
     const { add, pass } = scene();
     for (const name of 'abc') {
       add(name, () => 1);
@@ -90,18 +90,18 @@ describe('a schedule', () => {
     expect([pass(), pass(), pass(), pass()]).toEqual(['abcd', 'bca', 'cab', 'abc']);
   });
 
-  it('visits each duty at its earliest deadline, and never after it has closed', () => {
+  it('visits each job at its earliest deadline, and never after it has closed', () => {
     const { world, add, pass, schedule } = scene();
-    const duties = Array.from({ length: 200 }, (_, i) => add(`${i},`));
+    const jobs = Array.from({ length: 200 }, (_, i) => add(`${i},`));
     pass();
-    const times = duties.map((duty) => {
+    const times = jobs.map((job) => {
       const asked = [0, 1].map(() => 1 + ((world.random.nextInt32() >>> 0) % 50));
-      asked.map((time) => duty.wakeAt(time));
+      asked.map((time) => job.wakeAt(time));
       return Math.min(...asked);
     });
-    for (let i = 0; i < duties.length; i += 3) {
-      duties[i]?.wake();
-      duties[i]?.close();
+    for (let i = 0; i < jobs.length; i += 3) {
+      jobs[i]?.wake();
+      jobs[i]?.close();
       times[i] = 0;
     }
     for (let time = 1; time <= 50; time++) {
@@ -116,9 +116,9 @@ describe('a schedule', () => {
     [false, 3 * MS],
   ])('uses the slack of a deadline only in a thread that is woken: %s', (isWoken, restNs) => {
     const { add, pass, schedule } = scene(isWoken);
-    const duty = add('a');
+    const job = add('a');
     pass();
-    duty.wakeAt(3 * MS, 20 * MS);
+    job.wakeAt(3 * MS, 20 * MS);
     expect(schedule.restNs()).toBe(restNs);
   });
 
@@ -138,23 +138,23 @@ describe('a schedule', () => {
     expect(schedule.onWake).toHaveBeenCalledTimes(2);
   });
 
-  it('arms a topic before the visit, so that one visit per signal is enough', () => {
-    const { add, pass, topic } = scene();
+  it('arms a wait queue before the visit, so that one visit per signal is enough', () => {
+    const { add, pass, waitQueue } = scene();
     let signalCount = 0;
-    add('a', () => signalCount-- > 0 && topic.signal()).watch(topic);
+    add('a', () => signalCount-- > 0 && waitQueue.signal()).watch(waitQueue);
     expect([pass(), pass(MS), pass(MS)]).toEqual(['a', 'a', '']);
-    topic.signal();
+    waitQueue.signal();
     expect([pass(), pass()]).toEqual(['a', '']);
     signalCount = 1;
-    topic.signal();
+    waitQueue.signal();
     expect([pass(), pass(), pass()]).toEqual(['a', 'a', '']);
   });
 
   it('arms a watch on demand for one signal', () => {
-    const { add, pass, topic } = scene();
-    const watch = add('a').watch(topic, 'on-demand');
+    const { add, pass, waitQueue } = scene();
+    const watch = add('a').watch(waitQueue, 'on-demand');
     const afterSignal = (): string => {
-      topic.signal();
+      waitQueue.signal();
       return pass();
     };
     expect([pass(), afterSignal()]).toEqual(['a', '']);
@@ -163,19 +163,19 @@ describe('a schedule', () => {
   });
 
   it('polls for a producer that does not signal, as long as that is there', () => {
-    const { add, pass, topic, schedule } = scene();
-    add('a').watch(topic);
-    add('b').watch(topic, 'optional');
+    const { add, pass, waitQueue, schedule } = scene();
+    add('a').watch(waitQueue);
+    add('b').watch(waitQueue, 'optional');
     pass();
-    topic.isAnnounced = false;
+    waitQueue.isAnnounced = false;
     expect([pass(), pass(), schedule.restNs()]).toEqual(['ab', 'a', REST_UNSIGNALLED]);
-    topic.isAnnounced = true;
+    waitQueue.isAnnounced = true;
     expect([pass(), pass()]).toEqual(['a', '']);
   });
 
-  it('polls topics and sockets in a thread that nobody wakes', () => {
-    const { add, pass, topic } = scene(false);
-    add('a').watch(topic);
+  it('polls wait queues and sockets in a thread that nobody wakes', () => {
+    const { add, pass, waitQueue } = scene(false);
+    add('a').watch(waitQueue);
     add('b', undefined, { needsWakeUps: true });
     add('c');
     expect([pass(), pass()]).toEqual(['abc', 'ba']);
@@ -195,11 +195,11 @@ describe('a schedule', () => {
 
   it('rests in the steps of a probe, without a pass until the probe or a deadline asks for one', () => {
     const { add, pass, ports, schedule, clock } = scene();
-    const duty = add('a');
+    const job = add('a');
     let hasWork = false;
     const look = (): boolean => {
       if (hasWork) {
-        duty.wake();
+        job.wake();
       }
       return hasWork;
     };
@@ -209,7 +209,7 @@ describe('a schedule', () => {
       return schedule.prolongRest();
     };
     pass();
-    duty.wakeAt(50 * MS);
+    job.wakeAt(50 * MS);
     expect([schedule.restNs(), after(20 * MS), after(20 * MS), after(10 * MS)]).toEqual([20 * MS, 20 * MS, 10 * MS, 0]);
     expect([pass(), pass(20 * MS)]).toEqual(['a', '']);
     hasWork = true;
@@ -226,7 +226,7 @@ describe('a schedule', () => {
     expect([pass(SECOND - 1), pass(1), pass(), schedule.sweptWorkCount]).toEqual(['', 'ab', '', 1]);
   });
 
-  it('goes on with the later stages after a duty has thrown', () => {
+  it('goes on with the later stages after a job has thrown', () => {
     const { add, pass } = scene();
     add('a', () => {
       throw new Error('broken');
@@ -253,13 +253,13 @@ describe('a schedule', () => {
   });
 
   it('makes its runner sleep until a deadline, a signal, or a wake-up from the event loop', () => {
-    const { world, topic } = scene();
+    const { world, waitQueue } = scene();
     const platform = threadPlatform(world.platform('host'));
-    platform.doorbells && Object.assign(platform.doorbells, { fallbackIntervalMs: Number.POSITIVE_INFINITY });
+    platform.wakePipes && Object.assign(platform.wakePipes, { fallbackIntervalMs: Number.POSITIVE_INFINITY });
     const schedule = new Schedule(platform);
     const doWork = jest.fn(() => 0);
-    const duty = schedule.add({ doWork });
-    duty.watch(topic);
+    const job = schedule.add({ doWork });
+    job.watch(waitQueue);
     const agent = { roleName: 'test', schedule, doWork: () => schedule.doWork() };
     runAgent({ agent, idleStrategy: createIdleStrategy('wake'), errorHandler: jest.fn() }, platform, 'guest');
     const visitsIn = (durationMs: number, act?: () => void): number => {
@@ -271,7 +271,7 @@ describe('a schedule', () => {
       return doWork.mock.calls.length;
     };
     visitsIn(10);
-    expect([visitsIn(300), visitsIn(1, () => topic.signal()), visitsIn(1, () => duty.wake())]).toEqual([0, 1, 1]);
-    expect([visitsIn(4, () => duty.wakeAt(platform.clock.nanoTime() + 5 * MS)), visitsIn(3)]).toEqual([0, 1]);
+    expect([visitsIn(300), visitsIn(1, () => waitQueue.signal()), visitsIn(1, () => job.wake())]).toEqual([0, 1, 1]);
+    expect([visitsIn(4, () => job.wakeAt(platform.clock.nanoTime() + 5 * MS)), visitsIn(3)]).toEqual([0, 1]);
   });
 });

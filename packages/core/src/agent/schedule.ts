@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs only the parts of an agent that have work (ADR 203). Each part is a duty. A pass visits the due duties, stage by stage.
- * A duty that is woken for a later stage runs in the same pass, so a message can cross all stages at once.
+ * Runs only the parts of an agent that have work (ADR 203). Each part is a job. A pass visits the due jobs, stage by stage.
+ * A job that is woken for a later stage runs in the same pass, so a message can cross all stages at once.
  *
- *     wake(), a topic, a socket, a deadline ─▶ due ─▶ visit ─┬─ it has worked, or was woken again ─▶ due
+ *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶ visit ─┬─ it has worked, or was woken again ─▶ due
  *                                                            ├─ it polls ─▶ visited in each pass, between short parks
  *                                                            └─ else ─────▶ rests, and costs nothing
  *
- * The topics of a duty are armed before each visit. So whatever the visit misses is signalled, and no second look is needed.
+ * The wait queues of a job are armed before each visit. So whatever the visit misses is signalled, and no second look is needed.
  *
  * @hot
  */
-import type { Clock, Doorbells, Lag, Threads } from '../platform/ports.ts';
+import type { Clock, Lag, Threads, WakePipes } from '../platform/ports.ts';
 import { NS_PER_MS } from '../platform/time-units.ts';
-import { ASLEEP, type Topic } from '../wake/wait-queue.ts';
+import { ASLEEP, type WaitQueue } from '../wake/wait-queue.ts';
 import { STORE_DELAY_NS, type Watch, type WatchKind, type WatchSet } from '../wake/watch-set.ts';
 import { CachedClock, type CycleTime } from './cached-clock.ts';
 import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
-/** How soon a duty needs its next visit. */
+/** How soon a job needs its next visit. */
 const RESTING = 0;
 const POLLING = 1;
 /** It polls for a producer that does not signal. */
@@ -34,13 +34,13 @@ const LONGEST_REST_NS = 1_000_000_000;
 const DEFAULT_SWEEP_INTERVAL_MS = 1000;
 const NEVER = Number.POSITIVE_INFINITY;
 
-export interface DutyWork {
+export interface JobWork {
   /** Does a bounded amount of work. @returns how much; 0 if there was none. */
   doWork(now: CycleTime): number;
 }
 
-export interface DutyOptions {
-  /** Duties of lower stages run first; default 0. Use small numbers. */
+export interface JobOptions {
+  /** Jobs of lower stages run first; default 0. Use small numbers. */
   readonly stage?: number;
   /** Whether it stays due after a visit with work; default true. If not, it must wake itself when it leaves work behind. */
   readonly repeats?: boolean;
@@ -48,15 +48,15 @@ export interface DutyOptions {
   readonly needsWakeUps?: boolean;
   /** Whether its first visit waits for a wake-up; default false. */
   readonly startsResting?: boolean;
-  /** The schedule that the work runs. The duty is due whenever that one is. */
+  /** The schedule that the work runs. The job is due whenever that one is. */
   readonly inner?: Schedule | undefined;
 }
 
-/** A `ThreadPlatform` has these ports. Without `watches`, all duties with a topic or a socket poll. */
+/** A `ThreadPlatform` has these ports. Without `watches`, all jobs with a wait queue or a socket poll. */
 export interface ScheduleDependencies {
   readonly clock: Pick<Clock, 'nanoTime'>;
   readonly watches?: WatchSet | undefined;
-  readonly doorbells?: Pick<Doorbells, 'fallbackIntervalMs'> | undefined;
+  readonly wakePipes?: Pick<WakePipes, 'fallbackIntervalMs'> | undefined;
 }
 
 export interface ScheduleOptions {
@@ -64,20 +64,20 @@ export interface ScheduleOptions {
   readonly time?: CachedClock;
   /** Gets the durations of the thread's duty cycles, without its long parks. */
   readonly tracker?: DutyCycleTracker;
-  /** Takes what a duty throws. By default that ends the pass, and the next pass begins with the next stage. */
+  /** Takes what a job throws. By default that ends the pass, and the next pass begins with the next stage. */
   readonly onError?: (error: unknown) => void;
 }
 
-/** The duties of one stage that do not rest, in the order of their visits. */
+/** The jobs of one stage that do not rest, in the order of their visits. */
 class Stage {
-  first: Duty | undefined = undefined;
-  last: Duty | undefined = undefined;
+  first: Job | undefined = undefined;
+  last: Job | undefined = undefined;
   length = 0;
 }
 
 /** A part of an agent. It is due when it is new. Apart from the first, the fields are for its schedule. */
-export class Duty {
-  /** While this is false, its topics are not armed again, do not wake it, and do not make it poll. `hasUnarmed` tells what it has missed. */
+export class Job {
+  /** While this is false, its wait queues are not armed again, do not wake it, and do not make it poll. `hasUnarmed` tells what it has missed. */
   isWatching = true;
   /** The earliest time that `wakeAt` was given and that has not come yet. */
   deadlineNs = NEVER;
@@ -85,19 +85,19 @@ export class Duty {
   timerNs = NEVER;
   timerIndex = -1;
   state = RESTING;
-  next: Duty | undefined = undefined;
-  /** During a visit: whether it polls, because one of its topics is not armed. */
+  next: Job | undefined = undefined;
+  /** During a visit: whether it polls, because one of its wait queues is not armed. */
   hasUnarmed = false;
   isSwept = false;
-  watches: readonly DutyWatch[] = [];
+  watches: readonly JobWatch[] = [];
   readonly schedule: Schedule;
   readonly stage: Stage;
-  readonly work: DutyWork;
+  readonly work: JobWork;
   readonly repeats: boolean;
   readonly needsWakeUps: boolean;
   readonly inner: Schedule | undefined;
 
-  constructor(schedule: Schedule, stage: Stage, work: DutyWork, options: DutyOptions) {
+  constructor(schedule: Schedule, stage: Stage, work: JobWork, options: JobOptions) {
     this.schedule = schedule;
     this.stage = stage;
     this.work = work;
@@ -109,23 +109,23 @@ export class Duty {
   /** Asks for a visit as soon as possible. The parameter is for the schedule. */
   wake(state = DUE): void {
     this.isSwept = false;
-    for (let duty: Duty | undefined = this; duty !== undefined && duty.state < state; ) {
-      const { stage, schedule }: Duty = duty;
+    for (let job: Job | undefined = this; job !== undefined && job.state < state; ) {
+      const { stage, schedule }: Job = job;
       const { counts } = schedule;
-      if (duty.state !== RESTING) {
-        counts[duty.state] = (counts[duty.state] as number) - 1;
+      if (job.state !== RESTING) {
+        counts[job.state] = (counts[job.state] as number) - 1;
       } else if (stage.length++ === 0) {
-        stage.first = stage.last = duty;
+        stage.first = stage.last = job;
       } else {
-        stage.last = (stage.last as Duty).next = duty;
+        stage.last = (stage.last as Job).next = job;
       }
       counts[state] = (counts[state] as number) + 1;
-      duty.state = state;
+      job.state = state;
       if (schedule.isRunning) {
-        return; // the end of the pass tells the outer duty
+        return; // the end of the pass tells the outer job
       }
-      duty = schedule.outer;
-      if (duty === undefined) {
+      job = schedule.outer;
+      if (job === undefined) {
         schedule.onWake?.();
       }
     }
@@ -154,12 +154,12 @@ export class Duty {
   }
 
   /**
-   * Makes the signals of a topic wake this duty. It polls while they can't, unless the watch is `optional`.
+   * Makes the signals of a wait queue wake this job. It polls while they can't, unless the watch is `optional`.
    *
    * @cold
    */
-  watch(topic: Topic, kind: WatchKind = 'standing'): Watch {
-    return new DutyWatch(this, topic, kind);
+  watch(waitQueue: WaitQueue, kind: WatchKind = 'standing'): Watch {
+    return new JobWatch(this, waitQueue, kind);
   }
 
   /** Ends the visits, and closes the watches. Idempotent. @cold */
@@ -171,70 +171,70 @@ export class Duty {
   }
 }
 
-class DutyWatch implements Watch {
+class JobWatch implements Watch {
   isWanted = false;
   isArmed = false;
   epoch = -1;
   slot = -1;
-  readonly topic: Topic;
+  readonly waitQueue: WaitQueue;
   readonly kind: WatchKind;
-  #duty: Duty | undefined;
+  #job: Job | undefined;
 
-  constructor(duty: Duty, topic: Topic, kind: WatchKind) {
-    this.#duty = duty;
-    this.topic = topic;
+  constructor(job: Job, waitQueue: WaitQueue, kind: WatchKind) {
+    this.#job = job;
+    this.waitQueue = waitQueue;
     this.kind = kind;
-    duty.watches = duty.watches.concat(this);
-    duty.schedule.watches?.sleeper.add(topic.key, this);
+    job.watches = job.watches.concat(this);
+    job.schedule.watches?.sleeper.add(waitQueue.key, this);
     if (kind !== 'on-demand') {
       this.want();
     }
   }
 
   want(): void {
-    if (!this.isWanted && this.#duty !== undefined) {
+    if (!this.isWanted && this.#job !== undefined) {
       this.isWanted = true;
-      this.#duty.hasUnarmed = true;
-      if (this.#duty.isWatching) {
-        this.#duty.wake();
+      this.#job.hasUnarmed = true;
+      if (this.#job.isWatching) {
+        this.#job.wake();
       }
     }
   }
 
   fire(): void {
-    if (this.isArmed && this.#duty !== undefined) {
+    if (this.isArmed && this.#job !== undefined) {
       this.isArmed = false;
       this.isWanted = this.kind !== 'on-demand';
-      this.#duty.hasUnarmed = true;
-      if (this.#duty.isWatching) {
-        this.#duty.wake();
+      this.#job.hasUnarmed = true;
+      if (this.#job.isWatching) {
+        this.#job.wake();
       }
     }
   }
 
   /** @cold */
   close(): void {
-    const duty = this.#duty;
-    if (duty !== undefined) {
-      this.#duty = undefined;
-      duty.watches = duty.watches.filter((other) => other !== this);
-      duty.schedule.watches?.sleeper.remove(this.topic.key, this);
+    const job = this.#job;
+    if (job !== undefined) {
+      this.#job = undefined;
+      job.watches = job.watches.filter((other) => other !== this);
+      job.schedule.watches?.sleeper.remove(this.waitQueue.key, this);
     }
   }
 }
 
-export class Schedule implements DutyWork {
+export class Schedule implements JobWork {
   /** The time of the current pass. */
   readonly now: CycleTime;
   readonly watches: WatchSet | undefined;
-  /** Set by the runner. Called when a duty needs an earlier pass than the runner was told. */
+  /** Set by the runner. Called when a job needs an earlier pass than the runner was told. */
   onWake: (() => void) | undefined = undefined;
   /** Set by the runner after a long park, which is no part of a duty cycle. */
   hasRested = true;
   /** The number of visits in which only the sweep has found work. Each stands for a wake-up that was lost or forgotten. */
   sweptWorkCount = 0;
-  /** These three are for its duties. `counts` has their number in each state. */
-  outer: Duty | undefined = undefined;
+  /** These three are for its jobs. `counts` has their number in each state. */
+  outer: Job | undefined = undefined;
   isRunning = false;
   readonly counts = new Int32Array(CLOSED);
   readonly #now: { ns: number };
@@ -242,11 +242,11 @@ export class Schedule implements DutyWork {
   readonly #tracker: DutyCycleTracker | undefined;
   readonly #onError: ScheduleOptions['onError'];
   readonly #stages: Stage[] = [];
-  readonly #duties = new Set<Duty>();
+  readonly #jobs = new Set<Job>();
   /** A binary heap. Only the first `#timerCount` are valid, because an array that shrinks allocates when it grows again. */
-  readonly #timers: Duty[] = [];
+  readonly #timers: Job[] = [];
   #timerCount = 0;
-  #visited: Duty | undefined = undefined;
+  #visited: Job | undefined = undefined;
   #firstStage = 0;
   #lag: Lag | undefined = undefined;
   #cycleNs = 0;
@@ -263,30 +263,30 @@ export class Schedule implements DutyWork {
   }
 
   /** @cold */
-  add(work: DutyWork, options: DutyOptions = {}): Duty {
+  add(work: JobWork, options: JobOptions = {}): Job {
     const { stage = 0, inner } = options;
     while (this.#stages.length <= stage) {
       this.#stages.push(new Stage());
     }
-    const duty = new Duty(this, this.#stages[stage] as Stage, work, options);
-    this.#duties.add(duty);
+    const job = new Job(this, this.#stages[stage] as Stage, work, options);
+    this.#jobs.add(job);
     if (inner !== undefined) {
-      inner.outer = duty;
+      inner.outer = job;
     }
     if (options.startsResting !== true) {
-      duty.wake();
+      job.wake();
     }
-    return duty;
+    return job;
   }
 
-  /** Whether a duty is due or polls. This and the next two are for a runner that keeps one timer over many passes. */
+  /** Whether a job is due or polls. This and the next two are for a runner that keeps one timer over many passes. */
   get isDue(): boolean {
     const { counts } = this;
     return counts[DUE] !== 0 || counts[UNSIGNALLED] !== 0 || counts[POLLING] !== 0;
   }
 
   get nextDeadlineNs(): number {
-    return this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs;
+    return this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs;
   }
 
   get nextSweepNs(): number {
@@ -318,10 +318,10 @@ export class Schedule implements DutyWork {
     if (this.#tracker !== undefined && this.#cycleNs > this.#tracker.unremarkableNs) {
       this.#tracker.reportMeasurement(this.#cycleNs);
     }
-    while (this.#timerCount > 0 && (this.#timers[0] as Duty).timerNs <= now.ns) {
-      const duty = this.#timers[0] as Duty;
-      this.#clearTimer(duty);
-      duty.wake();
+    while (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs <= now.ns) {
+      const job = this.#timers[0] as Job;
+      this.#clearTimer(job);
+      job.wake();
     }
     const stages = this.#stages;
     let workCount = 0;
@@ -369,7 +369,7 @@ export class Schedule implements DutyWork {
       return counts[UNSIGNALLED] === 0 ? REST_POLLING : REST_UNSIGNALLED;
     }
     const nowNs = this.#ports.clock.nanoTime();
-    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs - nowNs;
+    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - nowNs;
     this.#cycleNs = nowNs - this.#now.ns;
     return restNs > 0
       ? Math.ceil(Math.min(restNs, this.watches?.probe?.intervalNs ?? LONGEST_REST_NS, LONGEST_REST_NS)) | 0
@@ -382,32 +382,32 @@ export class Schedule implements DutyWork {
     if (probe === undefined || probe.look()) {
       return 0;
     }
-    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Duty).timerNs - this.#ports.clock.nanoTime();
+    const restNs = this.#timerCount === 0 ? NEVER : (this.#timers[0] as Job).timerNs - this.#ports.clock.nanoTime();
     return Math.ceil(Math.max(Math.min(restNs, probe.intervalNs, LONGEST_REST_NS), 0)) | 0;
   }
 
-  /** For a duty whose `timerNs` has become earlier. */
-  setTimer(duty: Duty): void {
-    this.#place(duty, duty.timerIndex < 0 ? this.#timerCount++ : duty.timerIndex);
-    if (duty.timerIndex === 0 && !this.isRunning) {
+  /** For a job whose `timerNs` has become earlier. */
+  setTimer(job: Job): void {
+    this.#place(job, job.timerIndex < 0 ? this.#timerCount++ : job.timerIndex);
+    if (job.timerIndex === 0 && !this.isRunning) {
       if (this.outer === undefined) {
         this.onWake?.();
       } else {
-        this.outer.wakeAt(duty.timerNs);
+        this.outer.wakeAt(job.timerNs);
       }
     }
   }
 
-  /** For a duty that closes. It leaves its stage in the next pass. @cold */
-  remove(duty: Duty): void {
-    if (this.#duties.delete(duty)) {
-      this.counts[duty.state] = (this.counts[duty.state] as number) - 1;
-      duty.state = CLOSED;
-      if (duty.timerIndex >= 0) {
-        this.#clearTimer(duty);
+  /** For a job that closes. It leaves its stage in the next pass. @cold */
+  remove(job: Job): void {
+    if (this.#jobs.delete(job)) {
+      this.counts[job.state] = (this.counts[job.state] as number) - 1;
+      job.state = CLOSED;
+      if (job.timerIndex >= 0) {
+        this.#clearTimer(job);
       }
-      if (duty.inner?.outer === duty) {
-        duty.inner.outer = undefined;
+      if (job.inner?.outer === job) {
+        job.inner.outer = undefined;
       }
     }
   }
@@ -434,8 +434,8 @@ export class Schedule implements DutyWork {
     }
   }
 
-  /** After a pass of an inner schedule: tells the outer duty what is left. */
-  #tellOuter(outer: Duty): void {
+  /** After a pass of an inner schedule: tells the outer job what is left. */
+  #tellOuter(outer: Job): void {
     const { counts } = this;
     let state = DUE;
     while (state > RESTING && counts[state] === 0) {
@@ -444,83 +444,83 @@ export class Schedule implements DutyWork {
     if (state > RESTING) {
       outer.wake(state);
     }
-    if (this.#timerCount > 0 && (this.#timers[0] as Duty).timerNs < outer.timerNs) {
-      outer.wakeAt((this.#timers[0] as Duty).timerNs);
+    if (this.#timerCount > 0 && (this.#timers[0] as Job).timerNs < outer.timerNs) {
+      outer.wakeAt((this.#timers[0] as Job).timerNs);
     }
   }
 
-  /** Visits the duties that are in the stage now. Those that stay take turns at being the first. */
+  /** Visits the jobs that are in the stage now. Those that stay take turns at being the first. */
   #visit(stage: Stage): number {
     const { counts, watches, now } = this;
     const { first } = stage;
     let total = 0;
     for (let left = stage.length; left > 0 && stage.length > 0; left--) {
-      const duty = stage.first as Duty;
-      stage.first = duty.next;
+      const job = stage.first as Job;
+      stage.first = job.next;
       stage.length--;
-      duty.next = undefined;
-      if (duty.state === CLOSED) {
+      job.next = undefined;
+      if (job.state === CLOSED) {
         continue;
       }
-      counts[duty.state] = (counts[duty.state] as number) - 1;
-      duty.state = RESTING;
+      counts[job.state] = (counts[job.state] as number) - 1;
+      job.state = RESTING;
       const isUnsignalled =
-        duty.hasUnarmed && duty.isWatching && (watches?.isArming !== true || !this.#arm(duty, watches));
+        job.hasUnarmed && job.isWatching && (watches?.isArming !== true || !this.#arm(job, watches));
       let workCount = 0;
-      this.#visited = duty;
+      this.#visited = job;
       try {
-        workCount = duty.work.doWork(now);
+        workCount = job.work.doWork(now);
       } catch (error) {
-        this.#onFailed(duty, error);
+        this.#onFailed(job, error);
       }
       total += workCount;
-      if (duty.isSwept) {
-        duty.isSwept = false;
+      if (job.isSwept) {
+        job.isSwept = false;
         this.sweptWorkCount += workCount > 0 ? 1 : 0;
       }
-      if (workCount > 0 && duty.repeats) {
-        duty.wake();
-      } else if ((isUnsignalled && duty.isWatching) || (duty.needsWakeUps && watches?.isWoken !== true)) {
-        duty.wake(UNSIGNALLED);
+      if (workCount > 0 && job.repeats) {
+        job.wake();
+      } else if ((isUnsignalled && job.isWatching) || (job.needsWakeUps && watches?.isWoken !== true)) {
+        job.wake(UNSIGNALLED);
       }
     }
     if (stage.length > 1 && first !== undefined && stage.first === first) {
       stage.first = first.next;
-      stage.last = (stage.last as Duty).next = first;
+      stage.last = (stage.last as Job).next = first;
       first.next = undefined;
     }
     return total;
   }
 
-  /** @returns whether all new work of the duty will be signalled. */
-  #arm(duty: Duty, { sleeper }: WatchSet): boolean {
-    duty.hasUnarmed = false;
-    for (let i = 0; i < duty.watches.length; i++) {
-      const watch = duty.watches[i] as DutyWatch;
+  /** @returns whether all new work of the job will be signalled. */
+  #arm(job: Job, { sleeper }: WatchSet): boolean {
+    job.hasUnarmed = false;
+    for (let i = 0; i < job.watches.length; i++) {
+      const watch = job.watches[i] as JobWatch;
       if (watch.isWanted && !watch.isArmed) {
         if (watch.slot < 0) {
-          watch.slot = sleeper.slotIn(watch.topic.file);
+          watch.slot = sleeper.slotIn(watch.waitQueue.file);
         }
-        const epoch = watch.slot < 0 ? -1 : watch.topic.arm(watch.slot);
+        const epoch = watch.slot < 0 ? -1 : watch.waitQueue.arm(watch.slot);
         watch.isArmed = epoch >= 0;
-        duty.hasUnarmed ||= epoch < 0 && watch.kind !== 'optional';
+        job.hasUnarmed ||= epoch < 0 && watch.kind !== 'optional';
         if (epoch >= 0 && epoch !== watch.epoch) {
           watch.epoch = epoch;
-          this.#lookAgain(duty);
+          this.#lookAgain(job);
         }
       }
     }
-    return !duty.hasUnarmed;
+    return !job.hasUnarmed;
   }
 
-  /** A message without a fence may be on its way: see `Topic`. */
-  #lookAgain(duty: Duty): void {
-    duty.wakeAt(this.#ports.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
+  /** A message without a fence may be on its way: see `WaitQueue`. */
+  #lookAgain(job: Job): void {
+    job.wakeAt(this.#ports.clock.nanoTime() + STORE_DELAY_NS, NS_PER_MS);
   }
 
   /** @cold */
-  #onFailed(duty: Duty, error: unknown): void {
-    duty.poll();
+  #onFailed(job: Job, error: unknown): void {
+    job.poll();
     if (this.#onError === undefined) {
       throw error;
     }
@@ -529,59 +529,59 @@ export class Schedule implements DutyWork {
 
   /** @cold */
   #onSweepTime(): void {
-    const intervalMs = this.#ports.doorbells?.fallbackIntervalMs ?? DEFAULT_SWEEP_INTERVAL_MS;
+    const intervalMs = this.#ports.wakePipes?.fallbackIntervalMs ?? DEFAULT_SWEEP_INTERVAL_MS;
     this.#sweepNs = this.#now.ns + intervalMs * (this.watches?.sleeper.fallbackFactor ?? 1) * NS_PER_MS;
     this.#sweep();
   }
 
-  /** Visits all duties and arms their topics anew, so that a lost wake-up is only late. @cold */
+  /** Visits all jobs and arms their wait queues anew, so that a lost wake-up is only late. @cold */
   #sweep(): void {
-    for (const duty of this.#duties) {
-      const isSwept = duty.state === RESTING && duty.inner === undefined && duty.deadlineNs > this.#now.ns;
-      duty.hasUnarmed = duty.watches.length > 0;
-      for (const watch of duty.watches) {
+    for (const job of this.#jobs) {
+      const isSwept = job.state === RESTING && job.inner === undefined && job.deadlineNs > this.#now.ns;
+      job.hasUnarmed = job.watches.length > 0;
+      for (const watch of job.watches) {
         watch.isArmed = false;
       }
-      duty.wake();
-      duty.isSwept = isSwept;
-      if (duty.inner !== undefined) {
-        duty.inner.#now.ns = this.#now.ns;
-        duty.inner.#sweep();
+      job.wake();
+      job.isSwept = isSwept;
+      if (job.inner !== undefined) {
+        job.inner.#now.ns = this.#now.ns;
+        job.inner.#sweep();
       }
     }
   }
 
-  #clearTimer(duty: Duty): void {
-    const last = this.#timers[--this.#timerCount] as Duty;
-    if (last !== duty) {
-      this.#place(last, duty.timerIndex);
+  #clearTimer(job: Job): void {
+    const last = this.#timers[--this.#timerCount] as Job;
+    if (last !== job) {
+      this.#place(last, job.timerIndex);
     }
-    duty.timerIndex = -1;
-    duty.timerNs = NEVER;
-    duty.deadlineNs = NEVER;
+    job.timerIndex = -1;
+    job.timerNs = NEVER;
+    job.deadlineNs = NEVER;
   }
 
-  /** Puts a duty into the heap, starting at a free index. */
-  #place(duty: Duty, freeIndex: number): void {
+  /** Puts a job into the heap, starting at a free index. */
+  #place(job: Job, freeIndex: number): void {
     const timers = this.#timers;
     let index = freeIndex;
     for (;;) {
       let other = (index - 1) >> 1;
-      if (index === 0 || (timers[other] as Duty).timerNs <= duty.timerNs) {
+      if (index === 0 || (timers[other] as Job).timerNs <= job.timerNs) {
         other = 2 * index + 1;
-        if (other + 1 < this.#timerCount && (timers[other + 1] as Duty).timerNs < (timers[other] as Duty).timerNs) {
+        if (other + 1 < this.#timerCount && (timers[other + 1] as Job).timerNs < (timers[other] as Job).timerNs) {
           other++;
         }
-        if (other >= this.#timerCount || (timers[other] as Duty).timerNs >= duty.timerNs) {
+        if (other >= this.#timerCount || (timers[other] as Job).timerNs >= job.timerNs) {
           break;
         }
       }
-      const moved = timers[other] as Duty;
+      const moved = timers[other] as Job;
       timers[index] = moved;
       moved.timerIndex = index;
       index = other;
     }
-    timers[index] = duty;
-    duty.timerIndex = index;
+    timers[index] = job;
+    job.timerIndex = index;
   }
 }

@@ -478,41 +478,41 @@ export interface Diagnostics {
   subscribe(name: string, listener: (message: unknown) => void): () => void;
 }
 
-/** The end of a doorbell at which one thread sleeps. */
-export interface Doorbell {
-  /** Calls `listener` on the event loop after the bell was rung. Several rings can cause one call. Call it once. */
+/** The end of a wake pipe at which one thread sleeps. */
+export interface WakePipe {
+  /** Calls `listener` on the event loop after a wake-up. Several wake-ups can cause one call. Call it once. */
   listen(listener: () => void): void;
   /** Sets whether listening keeps the process alive; default false. */
   holdProcess(isHeld: boolean): void;
-  /** Lets another thread claim the doorbell. The end of the thread does the same. Idempotent. */
+  /** Lets another thread claim the wake pipe. The end of the thread does the same. Idempotent. */
   close(): void;
 }
 
-/** The end of a doorbell that any number of threads and processes can ring. */
-export interface BellPush {
+/** The end of a wake pipe that any number of threads and processes can write to. */
+export interface WakePipeWriter {
   /** Never blocks and never throws, whatever has become of the sleeper. */
-  ring(): void;
+  wake(): void;
   /** Idempotent. */
   close(): void;
 }
 
-/** Why a wait has ended. `woken`: by the doorbell or a datagram. `event-loop`: the event loop has events to deliver. */
+/** Why a wait has ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver. */
 export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
-/** Wakes sleeping threads, also those of other processes. A doorbell has a path, and the permissions of a file. */
-export interface Doorbells {
+/** Wakes sleeping threads, also those of other processes. A wake pipe has a path, and the permissions of a file. */
+export interface WakePipes {
   /** Interval at which sleepers look for work that was never announced, because its producer was killed. */
   readonly fallbackIntervalMs: number;
-  /** @returns false if the file system can't hold a doorbell at this path. */
+  /** @returns false if the file system can't hold a wake pipe at this path. */
   create(path: string): boolean;
-  /** @returns undefined if another thread has claimed it, if access is denied, or if the path is no doorbell. */
-  claim(path: string): Doorbell | undefined;
-  /** @returns undefined if access is denied, or if the path is no doorbell. */
-  open(path: string): BellPush | undefined;
+  /** @returns undefined if another thread has claimed it, if access is denied, or if the path is no wake pipe. */
+  claim(path: string): WakePipe | undefined;
+  /** @returns undefined if access is denied, or if the path is no wake pipe. */
+  open(path: string): WakePipeWriter | undefined;
   /** Lets another thread run that waits for this core. */
   yieldCore(): void;
   /** Blocks the thread. Timers of the event loop do not end the wait. Undefined if threads can't block. */
-  readonly wait: ((doorbell: Doorbell | undefined, timeoutNs: number) => WaitResult) | undefined;
+  readonly wait: ((wakePipe: WakePipe | undefined, timeoutNs: number) => WaitResult) | undefined;
 }
 
 /** Bytes that authenticate an encrypted message. */
@@ -568,5 +568,5 @@ export interface Platform {
   readonly diagnostics: Diagnostics;
   readonly cryptography: Cryptography;
   /** Undefined where the operating system has none. Everybody polls then. */
-  readonly doorbells: Doorbells | undefined;
+  readonly wakePipes: WakePipes | undefined;
 }

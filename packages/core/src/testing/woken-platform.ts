@@ -6,7 +6,7 @@ import { threadPlatform } from '../threads/run-agent.ts';
 const POLLING_SEED_INTERVAL = 4;
 
 /**
- * For agents that a simulation invokes. Their passes visit only the duties that were woken, as under the idle strategy `wake`. The sweep
+ * For agents that a simulation invokes. Their passes visit only the jobs that were woken, as under the idle strategy `wake`. The sweep
  * is off, so work that nothing announces is never done, and the test fails.
  *
  * @param seed of a random run. With every fourth seed the agents poll instead, as under the other idle strategies.
@@ -16,7 +16,7 @@ export function wokenPlatform(platform: SimulatedPlatform, seed = 1): Platform {
     return platform;
   }
   const woken = threadPlatform(platform);
-  platform.doorbells.fallbackIntervalMs = Number.POSITIVE_INFINITY;
+  platform.wakePipes.fallbackIntervalMs = Number.POSITIVE_INFINITY;
   woken.watches.isWoken = true;
   woken.watches.isArming = true;
   return woken;

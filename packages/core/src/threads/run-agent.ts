@@ -87,10 +87,10 @@ export function runAgent(options: RunAgentOptions, platform: ThreadPlatform, use
 }
 
 function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUse): AgentRunner | ThreadOwnerRunner {
-  const { clock, scheduler, eventLoop, watches, doorbells } = platform;
+  const { clock, scheduler, eventLoop, watches, wakePipes } = platform;
   const { agent, errorHandler, idleStrategy: backoff, countsBytes = false } = options;
   const isWoken = backoff.alias === 'wake';
-  const seesSyncs = isWoken && doorbells?.wait !== undefined;
+  const seesSyncs = isWoken && wakePipes?.wait !== undefined;
   const needsEventLoop = (): boolean =>
     use === 'guest' || (seesSyncs ? eventLoop.isNeededForNetwork : eventLoop.isNeeded) || agent.needsEventLoop === true;
   const hasUnwatchedSockets = (): boolean => needsEventLoop() && eventLoop.wait !== undefined;

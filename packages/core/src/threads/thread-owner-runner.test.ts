@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { FixedIdleStrategy, IDLE_CONTINUE, IDLE_YIELD } from '../agent/idle-strategy.ts';
 import { AgentTerminationError } from '../base/aeron-error.ts';
-import type { Doorbells, WaitResult } from '../platform/ports.ts';
+import type { WaitResult, WakePipes } from '../platform/ports.ts';
 import { Sleeper } from '../wake/sleeper.ts';
 import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 
@@ -48,14 +48,14 @@ function newFixture(
       sleeper: rest && new Sleeper(),
     },
     {
-      doorbells:
+      wakePipes:
         rest &&
         ({
-          wait: (_bell, durationNs) => {
+          wait: (_pipe, durationNs) => {
             wait(durationNs);
             return rest.wait();
           },
-        } as Doorbells),
+        } as WakePipes),
       clock: { nanoTime: () => nowNs, epochMs: () => 0 },
       scheduler: {
         soon: (callback, keepAlive) => {

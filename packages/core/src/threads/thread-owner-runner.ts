@@ -22,7 +22,7 @@ const TIMER_SLACK_NS = 50_000;
 /** Long parks follow each other without a duty cycle for at most this time. */
 const REST_NS = 100_000_000;
 
-type Ports = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'doorbells' | 'files'>>;
+type Ports = Pick<Platform, 'clock' | 'scheduler' | 'threads'> & Partial<Pick<Platform, 'wakePipes' | 'files'>>;
 
 export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
@@ -43,7 +43,7 @@ export class ThreadOwnerRunner {
   readonly #wait: () => ((durationNs: number) => void) | undefined;
   readonly #agent: Agent;
   readonly #sleeper: Sleeper | undefined;
-  readonly #onRing = (): void => this.wake();
+  readonly #onWake = (): void => this.wake();
   readonly #ports: Ports;
   readonly #slice = (): void => this.#runSlice();
   #settle: { resolve(): void; reject(error: Error): void } = { resolve() {}, reject() {} };
@@ -186,7 +186,7 @@ export class ThreadOwnerRunner {
   /** Blocks until there is work, or the time is over. @returns false if the event loop has events to deliver. */
   #sleep(durationNs: number, wait: Datagrams['wait']): boolean {
     const sleeper = this.#sleeper as Sleeper;
-    const waitForAll = this.#ports.doorbells?.wait;
+    const waitForAll = this.#ports.wakePipes?.wait;
     let result: WaitResult = 'woken';
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
     if (waitForAll === undefined) {
@@ -194,7 +194,7 @@ export class ThreadOwnerRunner {
     } else if (sleeper.fallAsleep()) {
       // A pass with cold caches costs much more than asking the schedule.
       for (let parkNs = durationNs, leftNs = REST_NS; parkNs > 0; ) {
-        result = waitForAll(sleeper.doorbell, parkNs);
+        result = waitForAll(sleeper.wakePipe, parkNs);
         leftNs -= parkNs;
         parkNs =
           result === 'timeout' && this.#isParkLong && leftNs > 0 ? (this.#agent.schedule?.prolongRest() ?? 0) : 0;
@@ -217,7 +217,7 @@ export class ThreadOwnerRunner {
   /** Prepares a park on the event loop. @returns its duration, or IDLE_YIELD if there is a signal already. */
   #fallAsleep(durationNs: number): number {
     const sleeper = this.#sleeper;
-    if (sleeper?.doorbell === undefined) {
+    if (sleeper?.wakePipe === undefined) {
       return durationNs;
     }
     if (durationNs < TIMER_RESOLUTION_NS) {
@@ -225,7 +225,7 @@ export class ThreadOwnerRunner {
       return IDLE_YIELD;
     }
     this.#isParkLong = durationNs > TIMER_RESOLUTION_NS;
-    sleeper.listen(this.#onRing);
+    sleeper.listen(this.#onWake);
     return sleeper.fallAsleep() ? durationNs : IDLE_YIELD;
   }
 

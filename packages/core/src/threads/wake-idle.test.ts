@@ -3,7 +3,7 @@ import { BackoffIdleStrategy } from '../agent/idle-strategy.ts';
 import { Schedule } from '../agent/schedule.ts';
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from '../wake/sleeper.ts';
-import { namedTopic, WakeFile } from '../wake/wake-file.ts';
+import { namedWaitQueue, WakeFile } from '../wake/wake-file.ts';
 import { WatchSet } from '../wake/watch-set.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
@@ -13,12 +13,12 @@ const LONGEST_PARK_NS = 100e6;
 function scene(countsBytes: boolean) {
   const world = new SimulatedWorld(1);
   const platform = world.platform('host');
-  const topic = namedTopic(WakeFile.create(platform, '/dev/shm/aeron'), 'sender');
+  const waitQueue = namedWaitQueue(WakeFile.create(platform, '/dev/shm/aeron'), 'sender');
   let nowNs = 0;
   const clock = { nanoTime: () => nowNs, epochMs: () => Math.floor(nowNs / 1e6) };
   const watches = new WatchSet(new Sleeper());
   const schedule = new Schedule({ clock, watches });
-  schedule.add({ doWork: () => 0 }).watch(topic);
+  schedule.add({ doWork: () => 0 }).watch(waitQueue);
   const strategy = new WakeIdleStrategy(
     {
       agent: { roleName: 'test', doWork: () => schedule.doWork(), schedule },
@@ -28,7 +28,7 @@ function scene(countsBytes: boolean) {
       maySpin: true,
       countsBytes,
     },
-    { clock, doorbells: undefined },
+    { clock, wakePipes: undefined },
   );
   /** @returns the last answer of the strategy. */
   const idleFor = (durationNs: number): number => {
@@ -45,7 +45,7 @@ function scene(countsBytes: boolean) {
     let wokenCount = 0;
     for (let i = 0; i < count; i++) {
       idleFor(pauseNs);
-      topic.signal();
+      waitQueue.signal();
       wokenCount += watches.sleeper.takeSignals() ? 1 : 0;
       strategy.idle(length);
     }

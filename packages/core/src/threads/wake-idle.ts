@@ -2,8 +2,8 @@
 /**
  * The idle strategy `wake` for the thread of an agent. Signals and datagrams end each of its parks.
  *
- *     no duty is due ─▶ spin, if that pays ─┬─ a producer wakes nobody ─▶ as `backoff`
- *                                           ├─ a duty polls ────────────▶ parks of up to 1 ms
+ *     no job is due ─▶ spin, if that pays ─┬─ a producer wakes nobody ─▶ as `backoff`
+ *                                           ├─ a job polls ────────────▶ parks of up to 1 ms
  *                                           └─ else ────────────────────▶ one park until the next deadline
  *
  * An agent without a schedule polls.
@@ -45,9 +45,9 @@ export class WakeIdleStrategy implements IdleStrategy {
   readonly #load: HeavyLoad;
   #parkNs = FIRST_PARK_NS;
 
-  constructor(options: WakeIdleOptions, ports: Pick<Platform, 'clock' | 'doorbells'>) {
+  constructor(options: WakeIdleOptions, ports: Pick<Platform, 'clock' | 'wakePipes'>) {
     this.#options = options;
-    this.#spin = new Spin(ports.clock, ports.doorbells);
+    this.#spin = new Spin(ports.clock, ports.wakePipes);
     this.#load = new HeavyLoad(ports.clock);
     options.watches.isWoken = true;
     options.watches.isArming = true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The owner of one doorbell: the thread of an agent, or the schedule of a client. It passes signals on to its watches. */
-import type { Doorbell } from '../platform/ports.ts';
-import { AWAKE, type Berth, type TopicFile } from './wait-queue.ts';
+/** The owner of one wake pipe: the thread of an agent, or the schedule of a client. It passes signals on to its watches. */
+import type { WakePipe } from '../platform/ports.ts';
+import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
 
 const KEYS_PER_FALLBACK_INTERVAL = 200;
 const MAX_FALLBACK_FACTOR = 5;
@@ -16,25 +16,25 @@ export class Sleeper {
   /** Where its state is, so that a pass can look for signals without a call. */
   words: Int32Array = NO_STATE;
   stateIndex = 0;
-  /** By the key of their topic. */
+  /** By the key of their wait queue. */
   readonly #listeners = new Map<number, Listener[]>();
-  #berth: Berth | undefined;
+  #claimedSlot: ClaimedSlot | undefined;
   #mayClaim = true;
   #isListening = false;
 
   /** Undefined before the first `slotIn`, and if none was free. */
-  get doorbell(): Doorbell | undefined {
-    return this.#berth?.doorbell;
+  get wakePipe(): WakePipe | undefined {
+    return this.#claimedSlot?.wakePipe;
   }
 
-  /** Claims a doorbell at the first call. @returns its slot, or -1 if the topics of this file can't wake this sleeper. */
-  slotIn(file: TopicFile | undefined): number {
+  /** Claims a wake pipe at the first call. @returns its slot, or -1 if the wait queues of this file can't wake this sleeper. */
+  slotIn(file: WaitQueueFile | undefined): number {
     if (this.#mayClaim && file !== undefined) {
       this.#mayClaim = false;
-      this.#setBerth(file.claim());
+      this.#setClaimedSlot(file.claim());
     }
-    const berth = this.#berth;
-    return berth !== undefined && berth.file.directory === file?.directory ? berth.slot : -1;
+    const claimedSlot = this.#claimedSlot;
+    return claimedSlot !== undefined && claimedSlot.file.directory === file?.directory ? claimedSlot.slot : -1;
   }
 
   add(key: number, listener: Listener): void {
@@ -50,30 +50,33 @@ export class Sleeper {
     }
   }
 
-  /** Makes the event loop call `onRing` when the doorbell rings. Idempotent. */
-  listen(onRing: () => void): void {
-    if (!this.#isListening && this.#berth !== undefined) {
+  /** Makes the event loop call `onWake` when a producer writes to the wake pipe. Idempotent. */
+  listen(onWake: () => void): void {
+    if (!this.#isListening && this.#claimedSlot !== undefined) {
       this.#isListening = true;
-      this.#berth.doorbell.listen(onRing);
+      this.#claimedSlot.wakePipe.listen(onWake);
     }
   }
 
-  /** From now on a signal rings the doorbell. @returns false if there are signals to take first. */
+  /** From now on a signal writes to the wake pipe. @returns false if there are signals to take first. */
   fallAsleep(): boolean {
-    return this.#berth?.file.fallAsleep(this.#berth.slot) ?? true;
+    return this.#claimedSlot?.file.fallAsleep(this.#claimedSlot.slot) ?? true;
   }
 
   /** Ends the sleep, and fires the watches that were signalled. @returns whether there was a signal. */
   takeSignals(): boolean {
-    return this.words[this.stateIndex] !== AWAKE && this.#berth?.file.takeKeys(this.#berth.slot, this.#fire) === true;
+    return (
+      this.words[this.stateIndex] !== AWAKE &&
+      this.#claimedSlot?.file.takeKeys(this.#claimedSlot.slot, this.#fire) === true
+    );
   }
 
-  /** Stretches the interval of the sweep for many topics, so that it takes a fixed share of the time. */
+  /** Stretches the interval of the sweep for many wait queues, so that it takes a fixed share of the time. */
   get fallbackFactor(): number {
     return Math.min(Math.max(this.#listeners.size / KEYS_PER_FALLBACK_INTERVAL, 1), MAX_FALLBACK_FACTOR);
   }
 
-  /** Fires all watches, for an owner that gives up its doorbell. */
+  /** Fires all watches, for an owner that gives up its wake pipe. */
   fireAll(): void {
     for (const key of this.#listeners.keys()) {
       this.#fire(key);
@@ -83,15 +86,15 @@ export class Sleeper {
   /** Idempotent. */
   close(): void {
     this.#mayClaim = false;
-    this.#berth?.doorbell.close();
-    this.#berth?.file.close();
-    this.#setBerth(undefined);
+    this.#claimedSlot?.wakePipe.close();
+    this.#claimedSlot?.file.close();
+    this.#setClaimedSlot(undefined);
   }
 
-  #setBerth(berth: Berth | undefined): void {
-    this.#berth = berth;
-    this.words = berth?.words ?? NO_STATE;
-    this.stateIndex = berth?.stateIndex ?? 0;
+  #setClaimedSlot(claimedSlot: ClaimedSlot | undefined): void {
+    this.#claimedSlot = claimedSlot;
+    this.words = claimedSlot?.words ?? NO_STATE;
+    this.stateIndex = claimedSlot?.stateIndex ?? 0;
   }
 
   readonly #fire = (key: number): void => {

@@ -3,7 +3,7 @@
  * Decides whether to go on polling when the work has run out. A spin pays if work comes sooner than a wake-up would. After
  * each spin in vain, twice as many are left out. The core is offered to other threads before each poll.
  */
-import type { Clock, Doorbells } from '../platform/ports.ts';
+import type { Clock, WakePipes } from '../platform/ports.ts';
 
 /** Time for polls. What other threads do during a yield is left out, because that is often the awaited work (ADR 164). */
 const SPIN_NS = 50_000;
@@ -20,7 +20,7 @@ const MAX_PAUSE_NS = 10_000_000_000;
 
 export class Spin {
   readonly #clock: Pick<Clock, 'nanoTime'>;
-  readonly #doorbells: Pick<Doorbells, 'yieldCore'> | undefined;
+  readonly #wakePipes: Pick<WakePipes, 'yieldCore'> | undefined;
   #state: 'working' | 'spinning' | 'over' = 'over';
   #endNs = 0;
   #latestEndNs = 0;
@@ -29,9 +29,9 @@ export class Spin {
   #skipCount = 0;
   #skipsLeft = 0;
 
-  constructor(clock: Pick<Clock, 'nanoTime'>, doorbells: Pick<Doorbells, 'yieldCore'> | undefined) {
+  constructor(clock: Pick<Clock, 'nanoTime'>, wakePipes: Pick<WakePipes, 'yieldCore'> | undefined) {
     this.#clock = clock;
-    this.#doorbells = doorbells;
+    this.#wakePipes = wakePipes;
   }
 
   /** Whether the next spin is left out. */
@@ -71,7 +71,7 @@ export class Spin {
       this.#skipsLeft = this.#skipCount;
       return false;
     }
-    this.#doorbells?.yieldCore();
+    this.#wakePipes?.yieldCore();
     const lostNs = this.#clock.nanoTime() - nowNs;
     this.#endNs = Math.min(this.#endNs + lostNs, this.#latestEndNs);
     if (lostNs > LOST_CORE_NS) {

@@ -13,13 +13,13 @@
  * @hot
  */
 import { fullFence } from '../buffer/memory-order.ts';
-import type { Doorbell } from '../platform/ports.ts';
+import type { WakePipe } from '../platform/ports.ts';
 
-/** A claimed doorbell. */
-export interface Berth {
-  readonly file: TopicFile;
+/** A claimed wake pipe. */
+export interface ClaimedSlot {
+  readonly file: WaitQueueFile;
   readonly slot: number;
-  readonly doorbell: Doorbell;
+  readonly wakePipe: WakePipe;
   /** The memory with the state of the sleeper, and its index there. */
   readonly words: Int32Array;
   readonly stateIndex: number;
@@ -30,22 +30,22 @@ export const AWAKE = 0;
 export const ASLEEP = 1;
 export const SIGNALLED = 2;
 
-/** A wake file, as topics and sleepers use it. `WakeFile` describes the calls. */
-export interface TopicFile {
+/** A wake file, as wait queues and sleepers use it. `WakeFile` describes the calls. */
+export interface WaitQueueFile {
   readonly directory: string;
   declareClient(clientId: number): void;
-  claim(): Berth | undefined;
+  claim(): ClaimedSlot | undefined;
   wake(slot: number, key: number): void;
   fallAsleep(slot: number): boolean;
   takeKeys(slot: number, onKey: (key: number) => void): boolean;
   close(): void;
 }
 
-/** Bytes of a topic: a cache line. */
-export const TOPIC_LENGTH = 64;
-/** Number of threads that can sleep on the topics of one driver. Further ones poll. */
+/** Bytes of a wait queue: a cache line. */
+export const WAIT_QUEUE_LENGTH = 64;
+/** Number of threads that can sleep on the wait queues of one driver. Further ones poll. */
 export const SLEEPER_COUNT = 128;
-/** A sleeper learns the keys of the signalled topics. Topics with the same key cause a needless poll. */
+/** A sleeper learns the keys of the signalled wait queues. Wait queues with the same key cause a needless poll. */
 export const KEY_COUNT = 2048;
 
 /** Word indexes: flags and epoch, the token of a producer that signals, and one bit for each sleeper. */
@@ -55,21 +55,21 @@ const SLEEPERS = 2;
 
 const ARMED = 2;
 /** ARMED, and the lowest bit, which asks for a fence. `signal` does nothing while both are clear in the first word. */
-export const TOPIC_FLAGS = 3;
+export const WAIT_QUEUE_FLAGS = 3;
 const EPOCH_STEP = 4;
 const SIGNALS_UNTIL_UNFENCED = 256;
-const NO_WORDS = new Int32Array(TOPIC_LENGTH >> 2);
+const NO_WORDS = new Int32Array(WAIT_QUEUE_LENGTH >> 2);
 
-export class Topic {
+export class WaitQueue {
   /** Undefined if nobody can be woken. */
-  readonly file: TopicFile | undefined;
+  readonly file: WaitQueueFile | undefined;
   readonly key: number = 0;
   readonly #words: Int32Array = NO_WORDS;
   readonly #token: number = 0;
   #unheardCount = 0;
 
-  /** @param token tells apart the topics that use the same memory. Not 0. */
-  constructor(file: TopicFile | undefined, words: Int32Array, key: number, token = 1) {
+  /** @param token tells apart the wait queues that use the same memory. Not 0. */
+  constructor(file: WaitQueueFile | undefined, words: Int32Array, key: number, token = 1) {
     this.file = file;
     this.key = key & (KEY_COUNT - 1);
     this.#words = words;
@@ -90,7 +90,7 @@ export class Topic {
 
   /** Wakes those who wait. Call it after the work is in shared memory. It costs one load while nobody sleeps. */
   signal(): void {
-    if (((this.#words[STATE] as number) & TOPIC_FLAGS) !== 0) {
+    if (((this.#words[STATE] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.#signalFenced();
     }
   }
@@ -106,7 +106,7 @@ export class Topic {
       return -1;
     }
     Atomics.or(words, SLEEPERS + (slot >> 5), 1 << slot);
-    const epoch = Atomics.or(words, STATE, TOPIC_FLAGS) >>> 2;
+    const epoch = Atomics.or(words, STATE, WAIT_QUEUE_FLAGS) >>> 2;
     fullFence();
     return words[TOKEN] === this.#token ? epoch : -1; // such a producer may have joined meanwhile
   }
@@ -118,7 +118,7 @@ export class Topic {
     if ((state & ARMED) === 0) {
       if (++this.#unheardCount >= SIGNALS_UNTIL_UNFENCED) {
         this.#unheardCount = 0;
-        Atomics.compareExchange(words, STATE, state, ((state & ~TOPIC_FLAGS) + EPOCH_STEP) | 0);
+        Atomics.compareExchange(words, STATE, state, ((state & ~WAIT_QUEUE_FLAGS) + EPOCH_STEP) | 0);
       }
       return;
     }
@@ -132,5 +132,5 @@ export class Topic {
   }
 }
 
-/** Stands for every topic of a driver that wakes nobody. It is never announced. */
-export const NO_TOPIC: Topic = new Topic(undefined, NO_WORDS, 0);
+/** Stands for every wait queue of a driver that wakes nobody. It is never announced. */
+export const NO_WAIT_QUEUE: WaitQueue = new WaitQueue(undefined, NO_WORDS, 0);

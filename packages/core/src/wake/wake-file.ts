@@ -1,54 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The folder `wake` in the directory of a driver, which the reference ignores. It has one doorbell for each sleeper, and
+ * The folder `wake` in the directory of a driver, which the reference ignores. It has one wake pipe for each sleeper, and
  * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
  *
- *     version │ named topics │ topics of counters │ ids of clients that signal │ per sleeper: state, signalled keys
+ *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │ per sleeper: state, signalled keys
  */
 
 import { isAeronError } from '../base/aeron-error.ts';
 import type { CountersReader } from '../counters/counters-reader.ts';
-import type { BellPush, MappedFile, Platform } from '../platform/ports.ts';
+import type { MappedFile, Platform, WakePipeWriter } from '../platform/ports.ts';
 import {
   ASLEEP,
   AWAKE,
-  type Berth,
+  type ClaimedSlot,
   KEY_COUNT,
-  NO_TOPIC,
+  NO_WAIT_QUEUE,
   SIGNALLED,
   SLEEPER_COUNT,
-  TOPIC_LENGTH,
-  Topic,
-  type TopicFile,
+  WAIT_QUEUE_LENGTH,
+  WaitQueue,
+  type WaitQueueFile,
 } from './wait-queue.ts';
 
 export const WAKE_DIRECTORY = 'wake';
 
 /** `events`: for all clients. The others: for an agent of the driver. */
-const TOPIC_NAMES = ['events', 'conductor', 'sender', 'receiver', 'native'] as const;
-export type TopicName = (typeof TOPIC_NAMES)[number];
+const WAIT_QUEUE_NAMES = ['events', 'conductor', 'sender', 'receiver', 'native'] as const;
+export type WaitQueueName = (typeof WAIT_QUEUE_NAMES)[number];
 
-/** Also covers the topics in logs. A client that finds another version polls. */
+/** Also covers the wait queues in logs. A client that finds another version polls. */
 const WAKE_FILE_VERSION = 1;
-const COUNTER_TOPIC_COUNT = 512;
+const COUNTER_WAIT_QUEUE_COUNT = 512;
 const CLIENT_COUNT = 1024;
 const KEY_WORDS = KEY_COUNT >> 5;
 /** All in words. */
-const LINE = TOPIC_LENGTH >> 2;
-const CLIENTS = (1 + TOPIC_NAMES.length + COUNTER_TOPIC_COUNT) * LINE;
+const LINE = WAIT_QUEUE_LENGTH >> 2;
+const CLIENTS = (1 + WAIT_QUEUE_NAMES.length + COUNTER_WAIT_QUEUE_COUNT) * LINE;
 const SLEEPERS = CLIENTS + CLIENT_COUNT;
 const SLEEPER_WORDS = LINE + KEY_WORDS;
 const FILE_WORDS = SLEEPERS + SLEEPER_COUNT * SLEEPER_WORDS;
 
-type Ports = Pick<Platform, 'files' | 'mapper' | 'doorbells'>;
+type Ports = Pick<Platform, 'files' | 'mapper' | 'wakePipes'>;
 
-export class WakeFile implements TopicFile {
+export class WakeFile implements WaitQueueFile {
   /** Canonical path of the folder. */
   readonly directory: string;
   readonly #ports: Ports;
   readonly #mapped: MappedFile;
   readonly #words: Int32Array;
-  readonly #pushes = Array.from<BellPush | undefined>({ length: SLEEPER_COUNT });
+  readonly #pushes = Array.from<WakePipeWriter | undefined>({ length: SLEEPER_COUNT });
   #userCount = 1;
 
   private constructor(ports: Ports, directory: string, mapped: MappedFile) {
@@ -58,19 +58,19 @@ export class WakeFile implements TopicFile {
     this.#words = new Int32Array(mapped.memory, mapped.memoryOffset, FILE_WORDS);
   }
 
-  /** @returns undefined if there can be no doorbells here. @throws AeronError STORAGE_SPACE, FILE_ACCESS. */
+  /** @returns undefined if there can be no wake pipes here. @throws AeronError STORAGE_SPACE, FILE_ACCESS. */
   static create(ports: Ports, aeronDirectory: string): WakeFile | undefined {
     const directory = `${ports.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
     ports.files.createDirectories(directory);
     for (let slot = 0; slot < SLEEPER_COUNT; slot++) {
-      if (ports.doorbells?.create(`${directory}/${slot}`) !== true) {
+      if (ports.wakePipes?.create(`${directory}/${slot}`) !== true) {
         return undefined;
       }
     }
     const mapped = ports.mapper.create(`${directory}/wake.dat`, FILE_WORDS * 4, { sparse: false });
     const file = new WakeFile(ports, directory, mapped);
-    for (const name of TOPIC_NAMES) {
-      namedTopic(file, name).isAnnounced = true;
+    for (const name of WAIT_QUEUE_NAMES) {
+      namedWaitQueue(file, name).isAnnounced = true;
     }
     file.#words[0] = WAKE_FILE_VERSION;
     return file;
@@ -79,7 +79,7 @@ export class WakeFile implements TopicFile {
   /** @returns undefined if the driver wakes nobody, or if this process can't take part. */
   static open(ports: Ports, aeronDirectory: string): WakeFile | undefined {
     const directory = `${ports.files.canonical(aeronDirectory)}/${WAKE_DIRECTORY}`;
-    const probe = ports.doorbells?.open(`${directory}/0`);
+    const probe = ports.wakePipes?.open(`${directory}/0`);
     probe?.close();
     const mapped = probe && tryMap(ports, `${directory}/wake.dat`);
     if (
@@ -92,10 +92,10 @@ export class WakeFile implements TopicFile {
     return undefined;
   }
 
-  topicAt(index: number, token?: number): Topic {
+  waitQueueAt(index: number, token?: number): WaitQueue {
     const start = (1 + index) * LINE;
     // The keys count down, because those of logs count up.
-    return new Topic(this, this.#words.subarray(start, start + LINE), ~index, token);
+    return new WaitQueue(this, this.#words.subarray(start, start + LINE), ~index, token);
   }
 
   /** Tells the driver that this client signals. Call it before each command, since clients can share an entry. */
@@ -107,13 +107,13 @@ export class WakeFile implements TopicFile {
     return this.#words[CLIENTS + (clientId & (CLIENT_COUNT - 1))] === ~clientId;
   }
 
-  /** Claims a free doorbell. Its user must close both doorbell and file. @returns undefined if all are in use. */
-  claim(): Berth | undefined {
+  /** Claims a free wake pipe. Its user must close both wake pipe and file. @returns undefined if all are in use. */
+  claim(): ClaimedSlot | undefined {
     for (let slot = 0; slot < SLEEPER_COUNT && this.#userCount > 0; slot++) {
-      const doorbell = this.#ports.doorbells?.claim(`${this.directory}/${slot}`);
-      if (doorbell !== undefined) {
+      const wakePipe = this.#ports.wakePipes?.claim(`${this.directory}/${slot}`);
+      if (wakePipe !== undefined) {
         this.#userCount++;
-        return { file: this, slot, doorbell, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
+        return { file: this, slot, wakePipe, words: this.#words, stateIndex: SLEEPERS + slot * SLEEPER_WORDS };
       }
     }
     return undefined;
@@ -127,8 +127,8 @@ export class WakeFile implements TopicFile {
     const state = SLEEPERS + slot * SLEEPER_WORDS;
     Atomics.or(this.#words, state + LINE + (key >> 5), 1 << key);
     if (Atomics.exchange(this.#words, state, SIGNALLED) === ASLEEP) {
-      this.#pushes[slot] ??= this.#ports.doorbells?.open(`${this.directory}/${slot}`);
-      this.#pushes[slot]?.ring();
+      this.#pushes[slot] ??= this.#ports.wakePipes?.open(`${this.directory}/${slot}`);
+      this.#pushes[slot]?.wake();
     }
   }
 
@@ -167,21 +167,25 @@ export class WakeFile implements TopicFile {
   }
 }
 
-export function namedTopic(file: WakeFile | undefined, name: TopicName): Topic {
-  return file?.topicAt(TOPIC_NAMES.indexOf(name)) ?? NO_TOPIC;
+export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName): WaitQueue {
+  return file?.waitQueueAt(WAIT_QUEUE_NAMES.indexOf(name)) ?? NO_WAIT_QUEUE;
 }
 
-/** Changes of a counter. Its writer announces the topic. If two counters share a topic, readers of the older one poll. */
-export function counterTopic(file: WakeFile | undefined, counters: CountersReader, counterId: number): Topic {
-  const index = TOPIC_NAMES.length + (counterId & (COUNTER_TOPIC_COUNT - 1));
-  return file?.topicAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_TOPIC;
+/** Changes of a counter. Its writer announces the wait queue. If two counters share a wait queue, readers of the older one poll. */
+export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
+  const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));
+  return file?.waitQueueAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_WAIT_QUEUE;
 }
 
 /** For the writer of the counter, who then must signal each change. */
-export function announcedCounterTopic(file: WakeFile | undefined, counters: CountersReader, counterId: number): Topic {
-  const topic = counterTopic(file, counters, counterId);
-  topic.isAnnounced = true;
-  return topic;
+export function announcedCounterWaitQueue(
+  file: WakeFile | undefined,
+  counters: CountersReader,
+  counterId: number,
+): WaitQueue {
+  const waitQueue = counterWaitQueue(file, counters, counterId);
+  waitQueue.isAnnounced = true;
+  return waitQueue;
 }
 
 function tryMap({ mapper }: Ports, path: string): MappedFile | undefined {

@@ -4,7 +4,7 @@ import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { Sleeper } from './sleeper.ts';
 import { Spin } from './spin.ts';
 import { SLEEPER_COUNT } from './wait-queue.ts';
-import { namedTopic, WakeFile } from './wake-file.ts';
+import { namedWaitQueue, WakeFile } from './wake-file.ts';
 import { WatchSet } from './watch-set.ts';
 
 const DIRECTORY = '/dev/shm/aeron';
@@ -12,14 +12,14 @@ const DIRECTORY = '/dev/shm/aeron';
 function scene() {
   const world = new SimulatedWorld(1);
   const producer = world.platform('host');
-  const topic = namedTopic(WakeFile.create(producer, DIRECTORY), 'events');
+  const waitQueue = namedWaitQueue(WakeFile.create(producer, DIRECTORY), 'events');
   const addSleeper = () => {
     const platform = world.platform('host');
     const watches = new WatchSet(new Sleeper());
     watches.isArming = true;
     const schedule = new Schedule({ ...platform, watches });
     const doWork = jest.fn(() => 0);
-    schedule.add({ doWork }).watch(namedTopic(WakeFile.open(platform, DIRECTORY), 'events'));
+    schedule.add({ doWork }).watch(namedWaitQueue(WakeFile.open(platform, DIRECTORY), 'events'));
     /** Runs a pass. @returns the number of visits in it. */
     const pass = (): number => {
       doWork.mockClear();
@@ -37,18 +37,18 @@ function scene() {
   };
   const signal = (count: number): void => {
     for (let i = 0; i < count; i++) {
-      topic.signal();
+      waitQueue.signal();
     }
   };
-  return { world, producer, topic, addSleeper, signal };
+  return { world, producer, waitQueue, addSleeper, signal };
 }
 
-describe('a topic', () => {
-  it('keeps a thread from falling asleep that it has signalled since arming, without a ring', () => {
+describe('a wait queue', () => {
+  it('keeps a thread from falling asleep that it has signalled since arming, without a system call', () => {
     const { producer, addSleeper, signal } = scene();
     const { sleeper, pass } = addSleeper();
     signal(1);
-    expect([sleeper.fallAsleep(), producer.doorbells.ringCount]).toEqual([false, 0]);
+    expect([sleeper.fallAsleep(), producer.wakePipes.wakeCount]).toEqual([false, 0]);
     expect([pass(), sleeper.fallAsleep()]).toEqual([1, true]);
   });
 
@@ -66,19 +66,19 @@ describe('a topic', () => {
     expect(both.map(({ pass }) => pass() === 1)).toEqual([isUnsure, isUnsure]);
   });
 
-  it('rings each sleeper once; one more polls, until a sleeper is killed', () => {
+  it('wakes each sleeper once; one more polls, until a sleeper is killed', () => {
     const { producer, addSleeper, signal } = scene();
     const all = Array.from({ length: SLEEPER_COUNT }, addSleeper);
     expect(all.every(({ sleeper, isPolled }) => sleeper.fallAsleep() && !isPolled())).toBe(true);
     expect(addSleeper().isPolled()).toBe(true);
     all[40]?.platform.crash();
     signal(10);
-    expect(producer.doorbells.ringCount).toBe(SLEEPER_COUNT);
+    expect(producer.wakePipes.wakeCount).toBe(SLEEPER_COUNT);
     expect(addSleeper().isPolled()).toBe(false);
   });
 
   it('works again after the fall-back, whatever was written to its memory', () => {
-    const { world, producer, topic, addSleeper, signal } = scene();
+    const { world, producer, waitQueue, addSleeper, signal } = scene();
     const { platform, pass, isPolled } = addSleeper();
     const { memory, memoryOffset, length } = producer.mapper.map(`${DIRECTORY}/wake/wake.dat`, {
       access: 'read-write',
@@ -87,10 +87,10 @@ describe('a topic', () => {
     for (const garbage of [() => 0, () => -1, () => world.random.nextInt32()]) {
       words.set(words.map(garbage));
       signal(1);
-      world.step(platform.doorbells.fallbackIntervalMs * 1e6);
+      world.step(platform.wakePipes.fallbackIntervalMs * 1e6);
       pass();
       expect(isPolled()).toBe(true);
-      topic.isAnnounced = true;
+      waitQueue.isAnnounced = true;
       pass();
       world.step(1e6);
       pass();

@@ -7,10 +7,10 @@ import { NO_RESPONSE_CORRELATION_ID, type PublicationParams } from '../rules/pub
 import { newStreamCounter } from '../status/driver-counters.ts';
 import {
   checkSharedPublication,
-  grantFor,
   isShareable,
   linkPublication,
   newSession,
+  quotaFor,
   readPublicationParams,
   type Session,
 } from './add-publication.ts';
@@ -19,7 +19,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { IPC_CANONICAL_CHANNEL, IpcPublication } from './ipc-publication.ts';
 import { linkSubscriptions } from './link-subscriptions.ts';
 import { ipcLogParameters } from './log-parameters.ts';
-import type { LogGrant } from './peer-budgets.ts';
+import type { LogQuota } from './peer-budgets.ts';
 import type { AddPublicationRequest } from './steps.ts';
 import { resultOf, type Steps } from './steps.ts';
 
@@ -39,15 +39,15 @@ export function* addIpcPublication(request: AddPublicationRequest, dependencies:
   }
   const session = newSession(request, params, IPC_CANONICAL_CHANNEL, dependencies);
   const logId = { logKind: 'publication', registrationId: correlationId } as const;
-  // Only local subscribers can make this log grow, so its grant does not limit the publisher.
-  const grant = grantFor(params, dependencies);
+  // Only local subscribers can make this log grow, so its quota does not limit the publisher.
+  const quota = quotaFor(params, dependencies);
   let publication: IpcPublication | undefined;
   try {
     const log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse));
-    publication = newPublication(request, params, session, { log, grant }, dependencies);
+    publication = newPublication(request, params, session, { log, quota }, dependencies);
   } finally {
     if (publication === undefined) {
-      grant?.close();
+      quota?.close();
     }
   }
   ipcPublications.add(publication);
@@ -62,7 +62,7 @@ function newPublication(
   { streamId, correlationId: registrationId, clientId, channel, isExclusive }: AddPublicationRequest,
   params: PublicationParams,
   { sessionId, start }: Session,
-  { log, grant }: { readonly log: MappedLog; readonly grant: LogGrant | undefined },
+  { log, quota }: { readonly log: MappedLog; readonly quota: LogQuota | undefined },
   dependencies: ConductorDependencies,
 ): IpcPublication {
   const { clients, config, counters, natives } = dependencies;
@@ -78,7 +78,7 @@ function newPublication(
     );
     const publisherLimit = newCounter(DRIVER_COUNTERS.PUBLISHER_LIMIT);
     const own = { publisherPosition, publisherLimit, logMemory: newCounter(DRIVER_COUNTERS.LOG_MEMORY) };
-    const fields = { ...stream, isExclusive, params, start, log, grant, counters: own };
+    const fields = { ...stream, isExclusive, params, start, log, quota, counters: own };
     return new IpcPublication(fields, dependencies);
   });
 }

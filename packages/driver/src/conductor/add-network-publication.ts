@@ -29,10 +29,10 @@ import { newStreamCounter } from '../status/driver-counters.ts';
 import { flowControlName } from '../strategies/create-flow-control.ts';
 import {
   checkSharedPublication,
-  grantFor,
   isShareable,
   linkPublication,
   newSession,
+  quotaFor,
   readPublicationParams,
 } from './add-publication.ts';
 import { allOrNothing, type Keep } from './all-or-nothing.ts';
@@ -75,12 +75,12 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   const canonicalChannel = sessionScopeOf(channel);
   const session = newSession(request, params, canonicalChannel, dependencies);
   const logId = { logKind: 'publication', registrationId } as const;
-  const grant = grantFor(params, dependencies);
+  const quota = quotaFor(params, dependencies);
   let log: MappedLog | undefined;
   let publication: NetworkPublication | undefined;
   let endpoint: SendEndpointRecord | undefined;
   try {
-    const isBooked = grant !== undefined && params.isSparse;
+    const isBooked = quota !== undefined && params.isSparse;
     log = yield* resultOf(natives.newLog(logId, params.termLength, params.isSparse, isBooked));
     findResponseImage(params, dependencies);
     endpoint = sendEndpoints.find(channel);
@@ -93,13 +93,13 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
     endpoint ??= sendEndpoints.open(channel, registrationId);
     yield* whenOpen(endpoint.status);
     const image = findResponseImage(params, dependencies);
-    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, grant };
+    const spec = { ...request, ...stream, canonicalChannel, flowControl, endpoint, log, quota };
     publication = createNetworkPublication(spec, dependencies);
     answer(request, publication, image, dependencies);
     linkSubscriptions(publication, dependencies);
   } finally {
     if (publication === undefined) {
-      grant?.close();
+      quota?.close();
       if (log !== undefined) {
         natives.free(logId, log);
       }

@@ -9,7 +9,7 @@ import {
   type AtomicCounter,
   type ManagedResource,
   ManagedResources,
-  NO_TOPIC,
+  NO_WAIT_QUEUE,
   NS_PER_MS,
   type Watch,
 } from '@aeron/core/internal';
@@ -39,7 +39,7 @@ export class AeronClient implements ManagedResource {
   constructor(clientId: number, heartbeat: AtomicCounter, dependencies: BaseDependencies) {
     this.clientId = clientId;
     this.isSignalling = dependencies.resources.wakeFile?.isClientDeclared(clientId) === true;
-    this.#polling = this.isSignalling ? undefined : dependencies.duty.watch(NO_TOPIC);
+    this.#polling = this.isSignalling ? undefined : dependencies.job.watch(NO_WAIT_QUEUE);
     dependencies.silentClientCount += this.isSignalling ? 0 : 1;
     this.#livenessTimeoutNs = dependencies.config.clientLivenessTimeoutNs;
     this.#heartbeat = heartbeat;

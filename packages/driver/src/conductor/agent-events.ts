@@ -31,7 +31,7 @@ export class AgentEvents {
     this.#inboxes = [queues.inbox('from-sender'), queues.inbox('from-receiver')];
     this.#dependencies = dependencies;
     for (const inbox of this.#inboxes) {
-      inbox.wakes(dependencies.duty);
+      inbox.wakes(dependencies.job);
     }
   }
 

@@ -9,11 +9,11 @@ import {
   AgentOutbox,
   CachedClock,
   type CountersManager,
-  type Duty,
-  type DutyWork,
   type ErrorHandler,
   isAeronError,
-  namedTopic,
+  type Job,
+  type JobWork,
+  namedWaitQueue,
   Schedule,
   toError,
 } from '@aeron/core/internal';
@@ -47,7 +47,7 @@ export class BaseDependencies {
 
   readonly schedule: Schedule;
   /** Serves the timer tick, the commands of clients and the events of the other agents. */
-  readonly duty: Duty;
+  readonly job: Job;
   readonly streamWakes: StreamWakes;
   readonly timerSlackNs: number;
   readonly clientProxy: ClientProxy;
@@ -70,30 +70,34 @@ export class BaseDependencies {
   /** The last tick at which a client in this process was past its liveness timeout. */
   clientPausedAtNs = Number.NEGATIVE_INFINITY;
 
-  /** @param work of `duty`. */
-  constructor(resources: DriverResources, queues: DriverQueues, work: DutyWork) {
+  /** @param work of `job`. */
+  constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
     const { config, stateMemory, onError } = resources;
     this.resources = resources;
     this.config = config;
     this.counters = resources.counters;
     this.events = resources.events;
     this.onError = onError;
-    this.clientProxy = new ClientProxy(resources.toClients, resources.events, namedTopic(resources.wakeFile, 'events'));
+    this.clientProxy = new ClientProxy(
+      resources.toClients,
+      resources.events,
+      namedWaitQueue(resources.wakeFile, 'events'),
+    );
     const tracker = resources.conductorDutyCycle;
     this.schedule = new Schedule(resources.platform, {
       time: this.clock,
       tracker,
       onError: (error) => this.report(error),
     });
-    this.duty = this.schedule.add(work, { stage: ConductorStage.COMMANDS });
+    this.job = this.schedule.add(work, { stage: ConductorStage.COMMANDS });
     this.streamWakes = streamWakes({ memory: stateMemory }, 'conductor');
     this.timerSlackNs = timerSlackNs(config);
     this.sender = new AgentOutbox(queues.proxy('to-sender'), () => this.increment('SENDER_PROXY_FAILS'));
     this.receiver = new AgentOutbox(queues.proxy('to-receiver'), () => this.increment('RECEIVER_PROXY_FAILS'));
-    this.sender.retriesIn(this.duty);
-    this.receiver.retriesIn(this.duty);
+    this.sender.retriesIn(this.job);
+    this.receiver.retriesIn(this.job);
     this.budgets = new PeerBudgets(resources, this.clock, () => this.logMemories.promisedLength);
-    this.logMemories = new LogMemories(this.budgets.pageLength, () => this.duty.wake());
+    this.logMemories = new LogMemories(this.budgets.pageLength, () => this.job.wake());
     this.natives = new NativeResourceProxy(
       resources,
       queues,

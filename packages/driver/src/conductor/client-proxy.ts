@@ -12,7 +12,7 @@ import {
   type Flyweight,
   IPV4_ADDRESS_LENGTH,
 } from '@aeron/codecs/internal';
-import { AtomicBuffer, type BroadcastTransmitter, NO_TOPIC, type Topic } from '@aeron/core/internal';
+import { AtomicBuffer, type BroadcastTransmitter, NO_WAIT_QUEUE, type WaitQueue } from '@aeron/core/internal';
 import type { DriverEvents } from '../status/driver-events.ts';
 import { logClientMessage } from '../status/driver-events.ts';
 
@@ -27,12 +27,12 @@ type Fields<Name extends EventName> = Omit<EventFlyweights[Name], keyof Flyweigh
 export class ClientProxy {
   readonly #transmitter: BroadcastTransmitter;
   readonly #events: DriverEvents;
-  readonly #topic: Topic;
+  readonly #waitQueue: WaitQueue;
   readonly #buffer = AtomicBuffer.allocate(EVENT_MAX_LENGTH);
   readonly #flyweights = eventFlyweights();
 
-  constructor(transmitter: BroadcastTransmitter, events: DriverEvents, topic = NO_TOPIC) {
-    this.#topic = topic;
+  constructor(transmitter: BroadcastTransmitter, events: DriverEvents, waitQueue = NO_WAIT_QUEUE) {
+    this.#waitQueue = waitQueue;
     this.#transmitter = transmitter;
     this.#events = events;
   }
@@ -47,7 +47,7 @@ export class ClientProxy {
   }
 
   wakeClients(): void {
-    this.#topic.signal();
+    this.#waitQueue.signal();
   }
 
   onError(offendingCommandCorrelationId: number, errorCode: number, message: string): void {

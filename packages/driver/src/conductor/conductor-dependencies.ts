@@ -4,7 +4,7 @@
  * There is one instance. Each part gets it whole and takes what it needs when it needs it, so constructors only store it.
  * Conductor only.
  */
-import { type DutyWork, ManagedResources } from '@aeron/core/internal';
+import { type JobWork, ManagedResources } from '@aeron/core/internal';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 import { Clients } from './aeron-client.ts';
@@ -31,7 +31,7 @@ export class ConductorDependencies extends BaseDependencies {
   readonly receiveEndpoints: ReceiveEndpointRegistry;
   readonly sessionIds: SessionIds;
 
-  constructor(resources: DriverResources, queues: DriverQueues, work: DutyWork) {
+  constructor(resources: DriverResources, queues: DriverQueues, work: JobWork) {
     super(resources, queues, work);
     const { config, onError } = resources;
     const reservedSessionIds = {

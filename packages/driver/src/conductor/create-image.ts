@@ -82,7 +82,7 @@ function* createIfWanted(
   const { isSparse } = oldest.params;
   const correlationId = dependencies.nextId();
   const logId = { logKind: 'image', registrationId: correlationId } as const;
-  const grant = budgets.admit(request.identity, { termLength, isSparse, windowLength: params.receiverWindowLength });
+  const quota = budgets.admit(request.identity, { termLength, isSparse, windowLength: params.receiverWindowLength });
   let freePlace: (() => void) | undefined;
   let image: PublicationImage | undefined;
   try {
@@ -93,12 +93,12 @@ function* createIfWanted(
       natives.free(logId, log);
       return undefined;
     }
-    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, grant, links };
+    const spec = { setup: request, correlationId, endpoint, params, isReliable, isGroup, isSparse, log, quota, links };
     image = newPublicationImage({ ...spec, freePlace }, dependencies);
     return image;
   } finally {
     if (image === undefined) {
-      grant.close();
+      quota.close();
       freePlace?.();
     }
   }
@@ -170,7 +170,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
     const { terms, termLength } = log;
     const flow = new ImageFlow({
       ...parts,
-      grant: spec.grant,
+      quota: spec.quota,
       terms,
       termLength,
       initialTermId,

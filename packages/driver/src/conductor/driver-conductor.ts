@@ -12,7 +12,7 @@ import {
   type CycleTime,
   type ManyToOneRingBuffer,
   NS_PER_MS,
-  namedTopic,
+  namedWaitQueue,
   type Schedule,
 } from '@aeron/core/internal';
 import type { DriverQueues } from '../shared/driver-queues.ts';
@@ -32,7 +32,7 @@ export class DriverConductor implements Agent {
   readonly #clock: Clock;
   readonly #commands: CommandRunner;
   readonly #agentEvents: AgentEvents;
-  /** The parts of the duty that serves commands. Each returns the amount of work done. */
+  /** The parts of the job that serves commands. Each returns the amount of work done. */
   readonly #stages: readonly (() => number)[];
   /** The parts of a timer tick. An error in one part does not affect the others. */
   readonly #tickStages: readonly ((nowNs: number, nowMs: number) => void)[];
@@ -49,8 +49,8 @@ export class DriverConductor implements Agent {
     this.#commands = new CommandRunner(dependencies);
     this.#agentEvents = new AgentEvents(queues, dependencies);
     this.schedule = dependencies.schedule;
-    dependencies.duty.watch(namedTopic(resources.wakeFile, 'conductor'), 'optional');
-    natives.wakes(dependencies.duty);
+    dependencies.job.watch(namedWaitQueue(resources.wakeFile, 'conductor'), 'optional');
+    natives.wakes(dependencies.job);
     if (this.schedule.watches !== undefined) {
       // A Java or C client does not wake the driver, so a sleeping driver must look for its first command now and then.
       // Those wake-ups take most of an idle driver's CPU time, so their interval is twice the slack of the timers.
@@ -138,27 +138,27 @@ export class DriverConductor implements Agent {
   }
 
   #lookForCommand(): boolean {
-    const { resources, duty } = this.#dependencies;
+    const { resources, job } = this.#dependencies;
     const hasCommand = resources.toDriver.producerPosition !== resources.toDriver.consumerPosition;
     if (hasCommand) {
-      duty.wake();
+      job.wake();
     }
     return hasCommand;
   }
 
   #planVisit(now: CycleTime): void {
-    const { duty, clients, resources, logMemories, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
+    const { job, clients, resources, logMemories, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
     if (this.isBusy || logMemories.isWorking || resources.toDriver.size > 0) {
-      duty.poll();
+      job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;
     // A time in the past belongs to a check that waits for a command.
     const dueNs = Math.max(Math.min(nextTickNs, threadCheckNs, logMemories.nextStepNs) + 1, now.ns + NS_PER_MS);
-    if (dueNs < duty.deadlineNs) {
-      duty.wakeAt(dueNs, timerSlackNs);
+    if (dueNs < job.deadlineNs) {
+      job.wakeAt(dueNs, timerSlackNs);
     }
-    if (isTickEarly && nextTickNs + 1 < duty.timerNs) {
-      duty.wakeAt(nextTickNs + 1);
+    if (isTickEarly && nextTickNs + 1 < job.timerNs) {
+      job.wakeAt(nextTickNs + 1);
     }
   }
 

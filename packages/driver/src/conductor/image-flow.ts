@@ -16,7 +16,7 @@ import { MAX_COUNTED_LENGTH, type SharedImageState } from '../shared/shared-imag
 import type { CongestionControl, RebuildProgress } from '../strategies/congestion-control.ts';
 import type { ImageLossDetector } from '../strategies/image-loss-detector.ts';
 import type { LogUse } from './log-memory.ts';
-import type { LogGrant } from './peer-budgets.ts';
+import type { LogQuota } from './peer-budgets.ts';
 import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** Less progress frees no page. */
@@ -27,7 +27,7 @@ const SILENCE_NS = 20_000_000;
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
 /** An image may hold this many bytes for each byte that has arrived. Padding and gaps cost their sender nothing. */
 const HELD_PER_RECEIVED = 4;
-/** The lead of the grant if the sender does not wait for this receiver, as in a multicast group. */
+/** The lead of the quota if the sender does not wait for this receiver, as in a multicast group. */
 const WIDE_LEAD_LENGTH = 2 * 1024 * 1024;
 
 export interface ImageFlowFields {
@@ -42,7 +42,7 @@ export interface ImageFlowFields {
   readonly state: SharedImageState;
   readonly congestionControl: CongestionControl;
   readonly lossDetector: ImageLossDetector;
-  readonly grant?: LogGrant | undefined;
+  readonly quota?: LogQuota | undefined;
 }
 
 /** @source aeron-driver/PublicationImage (trackRebuild) */
@@ -74,12 +74,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   /** Whether the next update reports any progress of the subscribers, so that both ends can give back what they have read. */
   private isReportWanted = false;
   private rttChangeNumber: number;
-  private readonly grant: LogGrant | undefined;
-  /** The end of the grant, as the receiver knows it. */
-  private readonly granted = new Int64Cell();
-  /** How far the grant should be ahead of the highest position. */
+  private readonly quota: LogQuota | undefined;
+  /** The end of the quota, as the receiver knows it. */
+  private readonly quotaEnd = new Int64Cell();
+  /** How far the quota should be ahead of the highest position. */
   private leadLength: number;
-  /** What congestion control wanted for the last status message. The grant may have allowed less. */
+  /** What congestion control wanted for the last status message. The quota may have allowed less. */
   private wantedWindowLength: number;
   /** The time of the last packet by the receiver's clock, and when a search for gaps first saw it. */
   private readonly lastPacket = new Int64Cell();
@@ -104,14 +104,14 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
-    this.grant = fields.grant;
+    this.quota = fields.quota;
     this.leadLength = fields.congestionControl.maxWindowLength;
     this.wantedWindowLength = fields.congestionControl.initialWindowLength;
-    this.granted.value = Number.POSITIVE_INFINITY;
+    this.quotaEnd.value = Number.POSITIVE_INFINITY;
     this.slowest = joinPosition;
-    this.grant?.begin(joinPosition);
-    this.extendGrant(this.wantedWindowLength);
-    this.smWindowLength = Math.min(this.wantedWindowLength, this.granted.value - joinPosition);
+    this.quota?.begin(joinPosition);
+    this.extendQuota(this.wantedWindowLength);
+    this.smWindowLength = Math.min(this.wantedWindowLength, this.quotaEnd.value - joinPosition);
     this.cleaner = new TermCleaner('image', this.terms, joinPosition);
     this.fastestPosition = joinPosition;
     this.rttChangeNumber = fields.state.rttChangeNumber;
@@ -159,10 +159,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);
     const wanted = congestionControl.windowLength;
-    if (this.highest.value + this.leadLength > this.granted.value) {
-      this.extendGrant(wanted);
+    if (this.highest.value + this.leadLength > this.quotaEnd.value) {
+      this.extendQuota(wanted);
     }
-    const window = slowest + wanted <= this.granted.value ? wanted : Math.max(this.granted.value - slowest, 0) | 0;
+    const window = slowest + wanted <= this.quotaEnd.value ? wanted : Math.max(this.quotaEnd.value - slowest, 0) | 0;
     const step = this.isReportWanted ? Math.min(REPORTED_STEP_LENGTH, window >> 2) : window >> 2;
     this.isReportWanted = false;
     const hasWindowChanged = wanted !== this.wantedWindowLength || window > this.smWindowLength;
@@ -239,7 +239,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private advance(now: CycleTime): void {
     const { rebuild, termLength, complete } = this;
     // Reading a hole takes a page, too.
-    const hwm = Math.min(this.highest.value, this.granted.value);
+    const hwm = Math.min(this.highest.value, this.quotaEnd.value);
     const fastest = alignedDown(this.fastestPosition);
     const position = Math.max(complete.value, fastest);
     if (position >= hwm) {
@@ -280,9 +280,9 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   }
 
   /** @cold */
-  private extendGrant(windowLength: number): void {
-    const { grant, state } = this;
-    if (grant === undefined || grant.end === Number.POSITIVE_INFINITY) {
+  private extendQuota(windowLength: number): void {
+    const { quota, state } = this;
+    if (quota === undefined || quota.end === Number.POSITIVE_INFINITY) {
       return;
     }
     const { receivedLength } = state;
@@ -292,10 +292,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.leadLength = isAhead
       ? Math.max(maxWindowLength, Math.min(WIDE_LEAD_LENGTH, this.termLength / 2))
       : maxWindowLength;
-    grant.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
-    if (grant.end !== this.granted.value) {
-      this.granted.value = grant.end;
-      state.grantEnd = grant.end;
+    quota.extend(this.slowest + windowLength, this.highest.value + this.leadLength, maxWindowLength + earned);
+    if (quota.end !== this.quotaEnd.value) {
+      this.quotaEnd.value = quota.end;
+      state.quotaEnd = quota.end;
     }
   }
 

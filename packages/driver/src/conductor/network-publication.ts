@@ -48,7 +48,7 @@ export class NetworkPublication extends Publication<PublicationFlow> {
       ...publisherFlowFields(fields),
       senderPosition: counters.senderPosition,
       state,
-      grant: fields.grant,
+      quota: fields.quota,
     });
     super(fields, flow, dependencies);
     this.endpoint = fields.endpoint;

@@ -20,10 +20,10 @@ import type { ImageFlow } from './image-flow.ts';
 import type { LossTreatment } from './image-strategies.ts';
 import { linksOf, notifyUnavailable, unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
-import type { LogGrant } from './peer-budgets.ts';
+import type { LogQuota } from './peer-budgets.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
-import { StreamDuty, type TrackedStream } from './stream-job.ts';
+import { StreamJob, type TrackedStream } from './stream-job.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
 
@@ -40,7 +40,7 @@ export interface NewImageSpec extends LossTreatment {
   readonly isSparse: boolean;
   readonly log: MappedLog;
   /** Closed with the image. */
-  readonly grant: LogGrant;
+  readonly quota: LogQuota;
   /** Called when its subscriptions no longer poll it. */
   readonly freePlace: () => void;
   /** The matching subscriptions, at least one. */
@@ -89,9 +89,9 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #subscribers: StreamSubscribers;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationImageState>;
-  readonly #duty: StreamDuty;
+  readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #grant: LogGrant;
+  readonly #quota: LogQuota;
   readonly #freePlace: () => void;
   readonly #consumedStepLength: number;
   #timeOfLastStateChangeNs: number;
@@ -116,19 +116,19 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
     this.#counters = fields.counters;
-    this.#duty = new StreamDuty(this, fields.stateIndex, fields.log.metadata, dependencies);
+    this.#job = new StreamJob(this, fields.stateIndex, fields.log.metadata, dependencies);
     this.#consumedStepLength = consumedStepLength(fields.log.metadata);
     this.#timeOfLastStateChangeNs = dependencies.clock.nanoTime();
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
-    const { log, flow: use, isSparse, logMemory: counter, correlationId, grant } = fields;
-    this.#grant = grant;
+    const { log, flow: use, isSparse, logMemory: counter, correlationId, quota } = fields;
+    this.#quota = quota;
     this.#freePlace = fields.freePlace;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
       return true;
     };
     const { logMemories, onError, clock } = dependencies;
-    this.#memory = logMemories.add({ log, use, isSparse, grant, counter, discardAhead, onError }, clock.nanoTime());
+    this.#memory = logMemories.add({ log, use, isSparse, quota, counter, discardAhead, onError }, clock.nanoTime());
   }
 
   get state(): PublicationImageState {
@@ -170,12 +170,12 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.add(link, position);
-    this.#duty.wake();
+    this.#job.wake();
   }
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.#subscribers.remove(link, position);
-    this.#duty.wake();
+    this.#job.wake();
     if (this.#subscribers.isEmpty) {
       this.#isRebuilding = false;
     }
@@ -184,7 +184,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   /** The receiver no longer uses the log, the counters and the shared state. */
   onReceiverReleased(): void {
     this.#isReceiverReleased = true;
-    this.#duty.wake();
+    this.#job.wake();
   }
 
   /** Updates flow control and follows the receiver. */
@@ -196,7 +196,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   onTimeEvent(nowNs: number): void {
     this.#updateFlow();
-    this.#duty.wake();
+    this.#job.wake();
     switch (this.state) {
       case 'INIT':
       case 'ACTIVE':
@@ -215,8 +215,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
 
   close(): void {
     this.#dependencies.logMemories.remove(this.#memory);
-    this.#grant.close();
-    this.#duty.close();
+    this.#quota.close();
+    this.#job.close();
     this.#subscribers.closeAll();
     closeEach(this.#counters, this.#dependencies.onError);
     this.#dependencies.stateSlots.free(this.stateIndex);

@@ -23,10 +23,10 @@ import { closeEach } from './all-or-nothing.ts';
 import { unlinkSubscriptions } from './link-subscriptions.ts';
 import type { LogMemory } from './log-memory.ts';
 import type { PublicationLogStream } from './log-parameters.ts';
-import type { LogGrant } from './peer-budgets.ts';
+import type { LogQuota } from './peer-budgets.ts';
 import type { PublisherFlow, PublisherFlowFields } from './publisher-flow.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';
-import { StreamDuty, type TrackedStream } from './stream-job.ts';
+import { StreamJob, type TrackedStream } from './stream-job.ts';
 import { StreamSubscribers } from './stream-subscribers.ts';
 import type { Subscribable, SubscriptionLink } from './subscription-link.ts';
 
@@ -45,7 +45,7 @@ export interface PublicationFields extends PublicationLogStream {
   /** Absent for IPC. */
   readonly stateIndex?: number;
   /** If a peer has asked for the publication. Closed with it. */
-  readonly grant?: LogGrant | undefined;
+  readonly quota?: LogQuota | undefined;
   /** Closed with the publication. */
   readonly counters: PublisherCounters;
 }
@@ -81,9 +81,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   protected isCorrupt = false;
   readonly #counters: readonly AtomicCounter[];
   readonly #state: StateMachine<PublicationState>;
-  readonly #duty: StreamDuty;
+  readonly #job: StreamJob;
   readonly #memory: LogMemory;
-  readonly #grant: LogGrant | undefined;
+  readonly #quota: LogQuota | undefined;
   #refCount = 0;
   /** Publishers that do not signal their messages. */
   #silentCount = 0;
@@ -110,9 +110,9 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       clock.nanoTime(),
     );
     this.start = fields.start;
-    this.#grant = fields.grant;
+    this.#quota = fields.quota;
     this.stateIndex = fields.stateIndex ?? -1;
-    this.#duty = new StreamDuty(this, this.stateIndex, log.metadata, dependencies);
+    this.#job = new StreamJob(this, this.stateIndex, log.metadata, dependencies);
     this.#counters = Object.values(fields.counters).filter((counter) => counter !== undefined);
     this.#state = new StateMachine<PublicationState>(`publication-${registrationId}`, ALLOWED, 'ACTIVE');
     this.#memory = dependencies.logMemories.add(
@@ -120,7 +120,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
         log,
         use: flow,
         isSparse: params.isSparse,
-        grant: fields.grant,
+        quota: fields.quota,
         counter: fields.counters.logMemory,
         discardAhead: (start, end) => this.#discardAhead(start, end),
         hold: (isHeld) => this.#hold(isHeld),
@@ -194,7 +194,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.add(link, position);
-    this.#duty.wake();
+    this.#job.wake();
     if (this.hasConsumers) {
       this.setConnected(true);
     }
@@ -202,7 +202,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   removeSubscriber(link: SubscriptionLink, position: AtomicCounter): void {
     this.subscribers.remove(link, position);
-    this.#duty.wake();
+    this.#job.wake();
     if (!this.hasConsumers) {
       this.setConnected(false);
     }
@@ -220,7 +220,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
       }
       const workCount = this.flow.update(hasConsumers);
       if (workCount > 0) {
-        this.#duty.window.signal();
+        this.#job.window.signal();
       }
       return workCount;
     } catch (error) {
@@ -231,7 +231,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   onTimeEvent(nowNs: number): void {
     this.track();
-    this.#duty.wake();
+    this.#job.wake();
     switch (this.state) {
       case 'ACTIVE':
         this.attempt(() => this.onActiveTick(nowNs));
@@ -258,8 +258,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   close(): void {
     const { registrationId, log } = this;
     this.dependencies.logMemories.remove(this.#memory);
-    this.#grant?.close();
-    this.#duty.close();
+    this.#quota?.close();
+    this.#job.close();
     this.subscribers.closeAll();
     closeEach(this.#counters, this.dependencies.onError);
     this.dependencies.natives.free({ logKind: 'publication', registrationId }, log);
@@ -282,14 +282,14 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   protected onUnblocked(): void {
     this.dependencies.increment('UNBLOCKED_PUBLICATIONS');
-    this.#duty.data.signal();
+    this.#job.data.signal();
   }
 
   /** Nothing more will be published. */
   protected endStream(): number {
     const position = this.flow.closeLimit();
     putEndOfStreamPosition(this.log.metadata, position);
-    this.#duty.data.signal();
+    this.#job.data.signal();
     return position;
   }
 
@@ -301,7 +301,7 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
     this.#isConnected = value;
     if (isConnected(this.log.metadata) !== value) {
       putIsConnected(this.log.metadata, value);
-      this.#duty.window.signal();
+      this.#job.window.signal();
       this.dependencies.clientProxy.wakeClients();
     }
   }
@@ -317,18 +317,18 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
 
   #discardAhead(start: number, end: number): boolean {
     const isDone = this.flow.discardAhead(this.log, start, end);
-    this.#duty.window.signal(); // a publisher may have found the window closed
+    this.#job.window.signal(); // a publisher may have found the window closed
     return isDone;
   }
 
   #hold(isHeld: boolean): void {
     this.flow.hold(isHeld);
-    this.#duty.window.signal();
+    this.#job.window.signal();
   }
 
   #countSilent(change: number): void {
     this.#silentCount += change;
-    this.#duty.data.isAnnounced = this.#silentCount === 0;
+    this.#job.data.isAnnounced = this.#silentCount === 0;
   }
 
   #onRevoked(nowNs: number): void {

@@ -5,8 +5,8 @@
  *
  * @hot
  */
-import { logTopic } from '@aeron/codecs/internal';
-import type { AtomicBuffer, CycleTime, Duty, Topic } from '@aeron/core/internal';
+import { logWaitQueue } from '@aeron/codecs/internal';
+import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/internal';
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
 /** Up to this number, streams whose clients do not signal are updated in each pass. With more, the idle ones take turns. */
@@ -33,41 +33,41 @@ export interface TrackedStream {
   track(now: CycleTime): number;
 }
 
-export class StreamDuty {
-  readonly data: Topic;
-  readonly window: Topic;
+export class StreamJob {
+  readonly data: WaitQueue;
+  readonly window: WaitQueue;
   readonly #stream: TrackedStream;
   readonly #dependencies: BaseDependencies;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #stateIndex: number;
   readonly #isWatched: boolean;
   #idleVisitCount = 0;
 
   constructor(stream: TrackedStream, stateIndex: number, metadata: AtomicBuffer, dependencies: BaseDependencies) {
     const { resources, schedule } = dependencies;
-    const consumed = logTopic(resources.wakeFile, metadata, 'consumed');
-    this.data = logTopic(resources.wakeFile, metadata, 'data');
-    this.window = logTopic(resources.wakeFile, metadata, 'window');
+    const consumed = logWaitQueue(resources.wakeFile, metadata, 'consumed');
+    this.data = logWaitQueue(resources.wakeFile, metadata, 'data');
+    this.window = logWaitQueue(resources.wakeFile, metadata, 'window');
     this.data.isAnnounced = true;
     this.window.isAnnounced = true;
     consumed.isAnnounced = true; // a client that does not signal makes the conductor poll anyway
     this.#stream = stream;
     this.#dependencies = dependencies;
     this.#stateIndex = stateIndex;
-    this.#duty = schedule.add(this, { stage: ConductorStage.STREAMS });
+    this.#job = schedule.add(this, { stage: ConductorStage.STREAMS });
     this.#isWatched = schedule.watches?.isWoken === true && resources.wakeFile !== undefined;
     if (this.#isWatched) {
-      this.#duty.watch(consumed);
+      this.#job.watch(consumed);
     }
     if (stateIndex >= 0) {
-      dependencies.streamWakes.set(stateIndex, this.#duty);
+      dependencies.streamWakes.set(stateIndex, this.#job);
     }
     dependencies.streamCount++;
   }
 
   /** For a change that the conductor has made. */
   wake(): void {
-    this.#duty.wake();
+    this.#job.wake();
   }
 
   doWork(now: CycleTime): number {
@@ -82,7 +82,7 @@ export class StreamDuty {
     }
     let intervalNs = 0;
     if ((isUnsignalled && (isFew || this.#idleVisitCount < VISITS_UNTIL_IDLE)) || stream.needsPolling) {
-      this.#duty.poll();
+      this.#job.poll();
     } else if (isUnsignalled) {
       intervalNs = IDLE_TURN_NS;
     } else if (this.#stateIndex < 0) {
@@ -90,14 +90,14 @@ export class StreamDuty {
     } else if (stream.hasGap === true) {
       intervalNs = GAP_INTERVAL_NS;
     }
-    if (intervalNs > 0 && now.ns + intervalNs < this.#duty.deadlineNs) {
-      this.#duty.wakeAt(now.ns + intervalNs, isUnsignalled ? 0 : timerSlackNs);
+    if (intervalNs > 0 && now.ns + intervalNs < this.#job.deadlineNs) {
+      this.#job.wakeAt(now.ns + intervalNs, isUnsignalled ? 0 : timerSlackNs);
     }
     return workCount;
   }
 
   close(): void {
-    this.#duty.close();
+    this.#job.close();
     if (this.#stateIndex >= 0) {
       this.#dependencies.streamWakes.set(this.#stateIndex, undefined);
     }

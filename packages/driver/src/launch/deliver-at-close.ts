@@ -10,7 +10,7 @@ import {
   isPublicationRevoked,
   LOG_METADATA_CORRELATION_ID_OFFSET,
   LogBuffers,
-  logTopic,
+  logWaitQueue,
   mapCncFile,
   PUBLICATIONS_DIRECTORY,
   producerPosition,
@@ -47,7 +47,7 @@ export async function deliverAtClose(
   try {
     for (const { log, receipts } of streams) {
       receipts.request();
-      logTopic(wakeFile, log.metadata, 'data').signal();
+      logWaitQueue(wakeFile, log.metadata, 'data').signal();
     }
     let late = lateStreams(streams, counters);
     while (late.size > 0 && clock.nanoTime() < deadlineNs && !hasEnded()) {
@@ -57,7 +57,7 @@ export async function deliverAtClose(
     for (const { log, position } of streams.filter((stream) => !late.has(stream))) {
       if (position === positionOf(log)) {
         putEndOfStreamPosition(log.metadata, position);
-        logTopic(wakeFile, log.metadata, 'data').signal();
+        logWaitQueue(wakeFile, log.metadata, 'data').signal();
       }
     }
     return Array.from(late, ([{ registrationId, position }, problem]) => {

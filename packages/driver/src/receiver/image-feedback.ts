@@ -16,7 +16,7 @@ import {
   STATUS_MESSAGE_END_OF_STREAM_FLAG,
   tryFillGap,
 } from '@aeron/codecs/internal';
-import { type AtomicCounter, type CycleTime, type Duty, Int64Cell } from '@aeron/core/internal';
+import { type AtomicCounter, type CycleTime, Int64Cell, type Job } from '@aeron/core/internal';
 import { IN_CHANGE, NO_CHANGE } from '../shared/shared-image-state.ts';
 import { GAP_RING_CAPACITY } from '../shared/state-table.ts';
 import type { Frame } from './receive-channel-endpoint.ts';
@@ -47,7 +47,7 @@ export class ImageFeedback {
   isSendingEos = false;
   readonly credit = new ReplyCredit();
   readonly #dependencies: ReceiverImageDependencies;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #startPosition: number = 0;
   readonly #sentPosition = new Int64Cell();
   #lastSmChange: number;
@@ -64,9 +64,9 @@ export class ImageFeedback {
   #rejectionReason: string | undefined;
   #responseSessionId: number | undefined;
 
-  /** @param duty of the image. */
-  constructor(dependencies: ReceiverImageDependencies, duty: Duty) {
-    this.#duty = duty;
+  /** @param job of the image. */
+  constructor(dependencies: ReceiverImageDependencies, job: Job) {
+    this.#job = job;
     const { activeTermId, termOffset, termLength, initialTermId } = dependencies.spec;
     const position = computePosition(activeTermId, termOffset, termLength, initialTermId);
     this.#dependencies = dependencies;
@@ -90,7 +90,7 @@ export class ImageFeedback {
   startSendingEos(): void {
     this.isSendingEos = true;
     this.smDeadlineNs = AT_ONCE_NS;
-    this.#duty.wake();
+    this.#job.wake();
   }
 
   /** Stops status messages, because a newer image of the same session sends them. */
@@ -103,7 +103,7 @@ export class ImageFeedback {
     this.#responseSessionId = responseSessionId;
     if (responseSessionId !== undefined) {
       this.smDeadlineNs = AT_ONCE_NS;
-      this.#duty.wake();
+      this.#job.wake();
     }
   }
 
@@ -296,7 +296,7 @@ export class ImageFeedback {
     const term = log.terms[indexByTerm(spec.initialTermId, lossTermId)];
     if (term !== undefined && tryFillGap(log.metadata, term, lossTermId, lossTermOffset, lossLength)) {
       receiver.counters.lossGapFills.incrementRelease();
-      this.#dependencies.dataTopic.signal();
+      this.#dependencies.dataWaitQueue.signal();
     }
   }
 

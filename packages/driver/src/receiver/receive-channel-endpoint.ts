@@ -17,7 +17,7 @@ import {
   SetupFlyweight,
   STATUS_MESSAGE_SEND_SETUP_FLAG,
 } from '@aeron/codecs/internal';
-import { type CycleTime, type DatagramHandler, type Duty, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
+import { type CycleTime, type DatagramHandler, type Job, NS_PER_MS, type SocketAddress } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import type { ImageRefusal } from '../shared/agent-commands.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
@@ -46,7 +46,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   readonly transports: TransportTable;
   readonly dispatcher: DataPacketDispatcher;
   /** Reads the sockets. */
-  readonly duty: Duty;
+  readonly job: Job;
   readonly now: CycleTime;
   readonly #dependencies: ReceiverDependencies;
   readonly #events: DriverEvents;
@@ -65,8 +65,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
     this.channel = channel;
     this.frames = new ControlFrames(receiverId, channel.groupTag ?? dependencies.config.receiverGroupTag);
     this.now = dependencies.time.now;
-    this.duty = dependencies.schedule.add(this, { stage: ReceiverStage.SOCKETS, repeats: false, needsWakeUps: true });
-    this.transports = new TransportTable(command, dependencies, this.duty.wake.bind(this.duty, undefined));
+    this.job = dependencies.schedule.add(this, { stage: ReceiverStage.SOCKETS, repeats: false, needsWakeUps: true });
+    this.transports = new TransportTable(command, dependencies, this.job.wake.bind(this.job, undefined));
     this.dispatcher = new DataPacketDispatcher(this, dependencies.config.streamSessionLimit);
     this.#dependencies = dependencies;
     this.#events = dependencies.events;
@@ -94,7 +94,7 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
         isFull = ((this.#datagramCount - countBefore) | 0) >= limit;
       }
       if (isFull || transport?.secureSocket?.hasBacklog === true) {
-        this.duty.wake();
+        this.job.wake();
       }
       total += length;
     }

@@ -178,7 +178,7 @@ export class ReceiveChannelEndpoints {
       socketSendBufferLength: socket.sendBufferLength,
       socketReceiveBufferLength: socket.receiveBufferLength,
     });
-    endpoint.duty.wake();
+    endpoint.job.wake();
     endpoint.requestAnySetup(transport);
     if (destinationId !== ENDPOINT_ITSELF) {
       this.#images.onDestinationAdded(endpoint, transport);
@@ -200,7 +200,7 @@ export class ReceiveChannelEndpoints {
   }
 
   #forget(endpoint: ReceiveChannelEndpoint): void {
-    endpoint.duty.close();
+    endpoint.job.close();
     this.#endpoints.splice(this.#endpoints.indexOf(endpoint), 1);
   }
 }

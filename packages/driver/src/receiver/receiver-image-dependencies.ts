@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The log and counters of an image, shared by the parts of its receiver half. Created once per image. */
 
-import { logTopic } from '@aeron/codecs/internal';
-import { AtomicCounter, type Topic } from '@aeron/core/internal';
+import { logWaitQueue } from '@aeron/codecs/internal';
+import { AtomicCounter, type WaitQueue } from '@aeron/core/internal';
 import { MappedLog } from '../resources/mapped-log.ts';
 import type { ReceiverImageSpec } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
@@ -18,7 +18,7 @@ export interface ReceiverImageDependencies {
   readonly receiver: ReceiverDependencies;
   readonly log: MappedLog;
   /** Wakes the subscribers. */
-  readonly dataTopic: Topic;
+  readonly dataWaitQueue: WaitQueue;
   readonly state: SharedImageState;
   readonly connections: ImageConnections;
   /** Counter `rcv-hwm`, written by the receiver. */
@@ -52,5 +52,5 @@ export function createImageDependencies(
     naksSent: counter(spec.naksSentCounterId),
   };
   const log = MappedLog.map(resources.mapper, spec.logPath, spec.termLength, receiver.config.filePageSize);
-  return { ...fields, log, dataTopic: logTopic(resources.wakeFile, log.metadata, 'data') };
+  return { ...fields, log, dataWaitQueue: logWaitQueue(resources.wakeFile, log.metadata, 'data') };
 }

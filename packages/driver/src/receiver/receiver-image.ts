@@ -27,7 +27,7 @@ import {
   SETUP_BLOCK_LENGTH,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
-import { type CycleTime, type Duty, Int64Cell, NS_PER_MS } from '@aeron/core/internal';
+import { type CycleTime, Int64Cell, type Job, NS_PER_MS } from '@aeron/core/internal';
 import { MAX_COUNTED_LENGTH, NO_CHANGE, type SharedImageState } from '../shared/shared-image-state.ts';
 import { reportStepLength } from '../shared/stream-wakes.ts';
 import type { ImageConnection } from './image-connections.ts';
@@ -49,7 +49,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly stateIndex: number;
   readonly endpoint: ReceiveChannelEndpoint;
   readonly feedback: ImageFeedback;
-  readonly duty: Duty;
+  readonly job: Job;
   readonly #onDisconnected: (image: ReceiverImage) => void;
   readonly #dependencies: ReceiverImageDependencies;
   readonly #state: SharedImageState;
@@ -59,8 +59,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   readonly #termLength: number;
   readonly #maxWindowLength: number;
   readonly #packetEnd = new Int64Cell();
-  /** The last seen end of the grant. */
-  readonly #grantEnd = new Int64Cell();
+  /** The last seen end of the quota. */
+  readonly #quotaEnd = new Int64Cell();
   /** Version of the conductor's state that was processed last. */
   #conductorChange: number;
   #lastPacketTimeNs = 0;
@@ -85,8 +85,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.sessionId = spec.sessionId;
     this.stateIndex = spec.stateIndex;
     this.endpoint = endpoint;
-    this.duty = receiver.schedule.add(this, { stage: ReceiverStage.IMAGES });
-    this.feedback = new ImageFeedback(dependencies, this.duty);
+    this.job = receiver.schedule.add(this, { stage: ReceiverStage.IMAGES });
+    this.feedback = new ImageFeedback(dependencies, this.job);
     this.#onDisconnected = onDisconnected;
     this.#dependencies = dependencies;
     this.#state = state;
@@ -117,10 +117,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
 
   /** Tells subscribers and conductor of the packets of this pass, and sends the control frames that are due. @returns work count. */
   doWork(now: CycleTime): number {
-    const { feedback, duty } = this;
+    const { feedback, job } = this;
     if (this.#hasNewData) {
       this.#hasNewData = false;
-      this.#dependencies.dataTopic.signal();
+      this.#dependencies.dataWaitQueue.signal();
     }
     const isLazy = this.#dependencies.receiver.schedule.watches?.isWoken === true;
     if (this.#isReportDue || this.#unreportedLength > (isLazy ? reportStepLength(feedback.lastWindowLength) : 0)) {
@@ -131,7 +131,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const change = this.#state.conductorChange(this.#conductorChange);
     const hasChanged = change !== this.#conductorChange;
     // The deadline is infinite in the visit that it has caused.
-    const isTimerSet = duty.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < duty.deadlineNs;
+    const isTimerSet = job.deadlineNs !== Number.POSITIVE_INFINITY && now.ns < job.deadlineNs;
     if (!hasChanged && isTimerSet && now.ns <= feedback.smDeadlineNs && !this.#isEndOfStream) {
       return 0;
     }
@@ -147,7 +147,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   #planVisit(now: CycleTime): void {
-    const { feedback, duty } = this;
+    const { feedback, job } = this;
     let dueNs = this.#lastPacketTimeNs + this.#livenessTimeoutNs;
     if (feedback.smDeadlineNs >= now.ns) {
       dueNs = Math.min(dueNs, feedback.smDeadlineNs);
@@ -155,8 +155,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     if (this.#isEndOfStream && !feedback.isSendingEos) {
       dueNs = Math.min(dueNs, now.ns + NS_PER_MS); // nothing announces that the last gap is filled
     }
-    if (dueNs + 1 < duty.deadlineNs) {
-      duty.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
+    if (dueNs + 1 < job.deadlineNs) {
+      job.wakeAt(dueNs + 1, this.#dependencies.receiver.config.timerSlackNs);
     }
     if (this.#unreportedLength > 0) {
       this.#unreportedLength = 0;
@@ -190,21 +190,21 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
         this.#trackConnection(datagram, this.endpoint.now); // a duplicate shows that its transport is alive
       }
     } else {
-      if (position + length > this.#grantEnd.value) {
-        this.#readGrant();
+      if (position + length > this.#quotaEnd.value) {
+        this.#readQuota();
       }
       this.#onPacket(datagram);
-      if (position + length <= this.#grantEnd.value) {
+      if (position + length <= this.#quotaEnd.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
-        counters.flowControlOverRuns.incrementRelease(); // it becomes a gap, which is asked for when the grant has followed
+        counters.flowControlOverRuns.incrementRelease(); // it becomes a gap, which is asked for when the quota has followed
         this.#isReportDue = true;
       }
       this.#isReportDue ||= position !== this.#packetEnd.value; // it opens or fills a gap
       this.#unreportedLength += covered;
       this.#packetEnd.value = position + covered;
       this.#dependencies.hwmPosition.proposeMaxFrom(this.#packetEnd);
-      this.duty.wake();
+      this.job.wake();
     }
   }
 
@@ -263,7 +263,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   /** Releases the log. Do not use the image afterwards. */
   release(): void {
     this.#dependencies.receiver.counters.images.count--;
-    this.duty.close();
+    this.job.close();
     this.#dependencies.log.unmap();
   }
 
@@ -306,8 +306,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /** @cold */
-  #readGrant(): void {
-    this.#grantEnd.value = this.#state.grantEnd || Number.POSITIVE_INFINITY;
+  #readQuota(): void {
+    this.#quotaEnd.value = this.#state.quotaEnd || Number.POSITIVE_INFINITY;
   }
 
   #isComplete(): boolean {
@@ -340,7 +340,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
     hwmPosition.proposeMaxRelease(position);
     this.#isReportDue = true;
-    this.duty.wake();
+    this.job.wake();
     receiver.counters.heartbeatsReceived.incrementRelease();
   }
 

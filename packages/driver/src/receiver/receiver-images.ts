@@ -39,7 +39,7 @@ export class ReceiverImages {
     try {
       const image = this.#create(spec, endpoint);
       this.#images.push(image);
-      this.wakes.set(image.stateIndex, image.duty);
+      this.wakes.set(image.stateIndex, image.job);
       if (!endpoint.dispatcher.addImage(image)) {
         this.#releaseAt(this.#images.length - 1, image);
       }

@@ -9,8 +9,8 @@ import {
   type Agent,
   CachedClock,
   type CycleTime,
-  type Duty,
   DutyCycleTracker,
+  type Job,
   NS_PER_MS,
   Schedule,
 } from '@aeron/core/internal';
@@ -34,7 +34,7 @@ export class Receiver implements Agent {
   readonly #resources: ReceiverResources;
   readonly #dependencies: ReceiverDependencies;
   readonly #time = new CachedClock();
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #endpoints: ReceiveChannelEndpoints;
   readonly #images: ReceiverImages;
   readonly #handlers: ReturnType<typeof receiverCommandHandlers>;
@@ -52,8 +52,8 @@ export class Receiver implements Agent {
       cycleTimeThresholdNs: config.receiverCycleThresholdNs,
     });
     this.schedule = new Schedule(resources, { time: this.#time, tracker, onError: (error) => this.#onError(error) });
-    this.#duty = this.schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: ReceiverStage.COMMANDS });
-    resources.inbox.wakes(this.#duty);
+    this.#job = this.schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: ReceiverStage.COMMANDS });
+    resources.inbox.wakes(this.#job);
     this.#dependencies = {
       schedule: this.schedule,
       time: this.#time,
@@ -65,7 +65,7 @@ export class Receiver implements Agent {
       newStreams: new Ledger('NEW_STREAMS', counters.newStreamsIgnored),
       events,
       ports: new WildcardPortManager(config.wildcardPortRange, false),
-      outbox: new ConductorOutbox(resources.conductor, counters.conductorProxyFails, roleName, this.#duty),
+      outbox: new ConductorOutbox(resources.conductor, counters.conductorProxyFails, roleName, this.#job),
     };
     this.#images = new ReceiverImages(resources, this.#dependencies);
     this.#endpoints = new ReceiveChannelEndpoints(this.#dependencies, this.#images, resources.endpointLoss);
@@ -97,12 +97,12 @@ export class Receiver implements Agent {
       outbox.flush() + this.#resources.inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) + endpoints.onTimers(now);
     this.#checkReResolutions(now);
     if (endpoints.isAwaitingSockets) {
-      this.#duty.poll();
+      this.#job.poll();
     }
     const sleepingNs = security === undefined ? ENDPOINT_TIMERS_INTERVAL_NS : TICK_MS * NS_PER_MS;
     const dueNs = now.ns + (this.schedule.watches?.isWoken ? sleepingNs : NS_PER_MS);
-    if (dueNs < this.#duty.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
-      this.#duty.wakeAt(dueNs, config.timerSlackNs);
+    if (dueNs < this.#job.deadlineNs && (security !== undefined || !endpoints.isEmpty)) {
+      this.#job.wakeAt(dueNs, config.timerSlackNs);
     }
     return workCount;
   }

@@ -25,7 +25,7 @@ export function createNativeResourceAgent(resources: AgentResources, queues: Dri
     commands: queues.inbox('to-native'),
     answers: queues.proxy('from-native'),
     store: new LogFileStore(resources.platform, resources.config, resources.onError),
-    channels: createChannelDependencies(resources, security, (): void => agent.duty.wake()),
+    channels: createChannelDependencies(resources, security, (): void => agent.job.wake()),
     onDutyCycle:
       security &&
       (() => {

@@ -10,8 +10,8 @@ import {
   AgentOutbox,
   type AgentProxy,
   type CycleTime,
-  type Duty,
   type ErrorHandler,
+  type Job,
   NS_PER_MS,
   type Schedule,
   toError,
@@ -51,7 +51,7 @@ export class NativeResourceAgent implements Agent {
   readonly roleName: string;
   readonly schedule: Schedule;
   /** The socket of a name resolver wakes it, too. */
-  readonly duty: Duty;
+  readonly job: Job;
   readonly #dependencies: NativeResourceDependencies;
   readonly #freeLimit: number;
   /** Failed deletions, oldest first. */
@@ -68,9 +68,9 @@ export class NativeResourceAgent implements Agent {
     this.roleName = roleName;
     this.schedule = dependencies.schedule;
     const needsWakeUps = dependencies.channels.resolver.hasOwnWork !== false;
-    this.duty = this.schedule.add({ doWork: (now) => this.#serve(now) }, { needsWakeUps });
-    dependencies.commands.wakes(this.duty);
-    this.#answers.retriesIn(this.duty);
+    this.job = this.schedule.add({ doWork: (now) => this.#serve(now) }, { needsWakeUps });
+    dependencies.commands.wakes(this.job);
+    this.#answers.retriesIn(this.job);
   }
 
   onStart(): void {
@@ -88,10 +88,10 @@ export class NativeResourceAgent implements Agent {
     const commandCount = commands.drain(this.#onCommand, COMMAND_DRAIN_LIMIT);
     const workCount = commandCount + channels.resolver.doWork() + this.#resolve() + this.#retryDeletions();
     if (this.#toFree.length > 0 || this.#resolutions.length > 0) {
-      this.duty.poll();
+      this.job.poll();
     }
-    if ((onDutyCycle !== undefined || this.duty.needsWakeUps) && now.ns + NS_PER_MS < this.duty.deadlineNs) {
-      this.duty.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
+    if ((onDutyCycle !== undefined || this.job.needsWakeUps) && now.ns + NS_PER_MS < this.job.deadlineNs) {
+      this.job.wakeAt(now.ns + NS_PER_MS, timerSlackNs);
     }
     return workCount;
   }

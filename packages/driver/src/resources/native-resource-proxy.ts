@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor only. */
-import { type AgentInbox, AgentOutbox, type Duty, type SocketAddress } from '@aeron/core/internal';
+import { type AgentInbox, AgentOutbox, type Job, type SocketAddress } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { NameParameter } from '../channels/name-resolver.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -72,10 +72,10 @@ export class NativeResourceProxy {
     return this.#outbox.isApplyingBackPressure;
   }
 
-  /** Makes each answer wake this duty. It also retries the commands that found the queue full. */
-  wakes(duty: Duty): void {
-    this.#answers.wakes(duty);
-    this.#outbox.retriesIn(duty);
+  /** Makes each answer wake this job. It also retries the commands that found the queue full. */
+  wakes(job: Job): void {
+    this.#answers.wakes(job);
+    this.#outbox.retriesIn(job);
   }
 
   /** Sends waiting commands and reads answers. @returns the number of answers. */

@@ -5,12 +5,12 @@ import { AeronError } from '@aeron/core/internal';
 /** Less than the time for which aeron-view shows an error. */
 const REPEAT_MS = 20_000;
 const PAUSE_MS = 1000;
-/** Different texts for each topic. The error log keeps each text for ever. */
+/** The most distinct messages that one subject may log. The error log keeps each text for ever. */
 const TEXTS_MAX = 16;
 const SUSPECTS_MAX = 64;
 const SUSPICION_MS = 3000;
 
-const TOPICS = {
+const SUBJECTS = {
   plain: 'a peer sends without security. Give it keys, or add security=off to the channel',
   encrypted:
     'a peer sends with security, and this channel has none. Set aeron.security.key.file and aeron.security.peers.file here, ' +
@@ -27,7 +27,7 @@ const TOPICS = {
   unsent: "can't send a handshake or a keepalive",
 } as const;
 
-export type Topic = keyof typeof TOPICS;
+export type Subject = keyof typeof SUBJECTS;
 
 interface Suspect {
   readonly address: string;
@@ -38,7 +38,7 @@ interface Suspect {
 
 export class Explanations {
   readonly #onError: (error: Error) => void;
-  readonly #topics = new Map<Topic, { lastMs: number; readonly texts: Map<string, number> }>();
+  readonly #subjects = new Map<Subject, { lastMs: number; readonly texts: Map<string, number> }>();
   readonly #suspects = new Map<string, Suspect>();
 
   constructor(onError: (error: Error) => void) {
@@ -46,15 +46,15 @@ export class Explanations {
   }
 
   /** @param details `name=value` pairs, without the ports of peers, which change. */
-  explain(topic: Topic, nowMs: number, details: string): void {
-    const state = this.#topics.get(topic) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
-    this.#topics.set(topic, state);
+  explain(subject: Subject, nowMs: number, details: string): void {
+    const state = this.#subjects.get(subject) ?? { lastMs: Number.NEGATIVE_INFINITY, texts: new Map<string, number>() };
+    this.#subjects.set(subject, state);
     const text = state.texts.has(details) || state.texts.size < TEXTS_MAX ? details : 'further peers';
     const lastMs = state.texts.get(text);
     if (lastMs === undefined || (nowMs - lastMs >= REPEAT_MS && nowMs - state.lastMs >= PAUSE_MS)) {
       state.lastMs = nowMs;
       state.texts.set(text, nowMs);
-      this.#onError(new AeronError('SECURITY', `${TOPICS[topic]}: ${text}`));
+      this.#onError(new AeronError('SECURITY', `${SUBJECTS[subject]}: ${text}`));
     }
   }
 

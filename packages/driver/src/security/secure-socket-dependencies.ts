@@ -2,7 +2,7 @@
 /** What the secure sockets of one agent share. */
 import type { SECURITY_COUNTERS } from '@aeron/codecs/internal';
 import { type Aead, type AtomicCounter, type Cryptography, NS_PER_MS, type Platform } from '@aeron/core/internal';
-import { Explanations, type Topic } from './explanations.ts';
+import { Explanations, type Subject } from './explanations.ts';
 import { FloodGuard, TokenBucket } from './flood-guard.ts';
 import { Keyring, type Peer } from './keyring.ts';
 import { GUESS_RATE } from './limits.ts';
@@ -124,12 +124,12 @@ export class SecureSocketDependencies {
     }
   }
 
-  explain(topic: Topic, details: string): void {
-    this.explanations.explain(topic, this.nowMs, details);
+  explain(subject: Subject, details: string): void {
+    this.explanations.explain(subject, this.nowMs, details);
   }
 
-  refuse(topic: Topic, details: string): void {
+  refuse(subject: Subject, details: string): void {
     this.counters.refused.increment();
-    this.explain(topic, details);
+    this.explain(subject, details);
   }
 }

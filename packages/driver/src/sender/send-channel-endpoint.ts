@@ -16,7 +16,7 @@ import {
   AtomicBuffer,
   type Clock,
   type DatagramHandler,
-  type Duty,
+  type Job,
   type SocketAddress,
 } from '@aeron/core/internal';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
@@ -38,7 +38,7 @@ export const MAX_RETRANSMIT_LENGTH_PER_POLL = 256 * 1024;
 
 /** Parameters of an endpoint. */
 export interface SendChannelEndpointOptions extends SenderShared {
-  /** The work of its duty. */
+  /** The work of its job. */
   readonly poll: (endpoint: SendChannelEndpoint) => number;
   readonly endpointId: number;
   readonly channel: UdpChannel;
@@ -58,7 +58,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   readonly controlLoss: LossGenerator | undefined;
   readonly sockets: EndpointSockets;
   /** Reads the control socket. */
-  readonly duty: Duty;
+  readonly job: Job;
   isOpen = false;
   readonly #publications: SenderPublication[] = [];
   readonly #publicationsByStream = new Map<number, Map<number, SenderPublication>>();
@@ -97,7 +97,7 @@ export class SendChannelEndpoint implements DestinationSocket {
     this.#lastResolutionNs = options.clock.nanoTime();
     this.#part = new TermRun(options.sockets.data.runLimit);
     const work = { doWork: options.poll.bind(undefined, this) };
-    this.duty = options.schedule.add(work, { stage: SenderStage.CONTROL, repeats: false, needsWakeUps: true });
+    this.job = options.schedule.add(work, { stage: SenderStage.CONTROL, repeats: false, needsWakeUps: true });
   }
 
   /** Sends one datagram. @returns bytes accepted; less than `length` if it must be sent again. */
@@ -192,7 +192,7 @@ export class SendChannelEndpoint implements DestinationSocket {
         break;
       }
     }
-    this.duty.wake(); // the socket may not be empty yet
+    this.job.wake(); // the socket may not be empty yet
     return bytesReceived;
   }
 
@@ -315,7 +315,7 @@ export class SendChannelEndpoint implements DestinationSocket {
   /** @cold */
   close(): void {
     this.isOpen = false;
-    this.duty.close();
+    this.job.close();
     this.sockets.close();
   }
 

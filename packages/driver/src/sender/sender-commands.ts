@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and destinations. Each
- * endpoint and publication is a duty of the sender. A failed command is reported to the conductor and changes nothing.
+ * endpoint and publication is a job of the sender. A failed command is reported to the conductor and changes nothing.
  *
  * @source aeron-driver/SenderProxy
  */
 
-import { ChannelUri, LogBuffers, logTopic } from '@aeron/codecs/internal';
+import { ChannelUri, LogBuffers, logWaitQueue } from '@aeron/codecs/internal';
 import { AeronError, AtomicCounter } from '@aeron/core/internal';
 import { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import {
@@ -153,7 +153,7 @@ export class SenderCommands {
         receiveBufferLength: lengths.socketReceiveBufferLength,
         isUnicastConnected: config.isUnicastConnected,
         ports: this.#ports,
-        onReadable: () => endpoint.duty.wake(),
+        onReadable: () => endpoint.job.wake(),
       }),
       destinations: isMultiDestination
         ? new MultiDestination(controlMode, this.#shared.clock, countIndicator)
@@ -170,7 +170,7 @@ export class SenderCommands {
   #onOpened(endpoint: SendChannelEndpoint): void {
     const { data, control, localAddress } = endpoint.sockets;
     endpoint.isOpen = true;
-    endpoint.duty.wake();
+    endpoint.job.wake();
     this.#shared.outbox.send({
       kind: 'endpoint-opened',
       endpointId: endpoint.endpointId,
@@ -260,7 +260,7 @@ export class SenderCommands {
         state,
         counterValues,
         config,
-        dataTopic: logTopic(wakeFile, log.metadata, 'data'),
+        dataWaitQueue: logWaitQueue(wakeFile, log.metadata, 'data'),
         wakes: streamWakes({ memory: stateMemory }, 'sender'),
         output: new StreamOutput(endpoint, spec.isResponse),
         flowControl: this.#createFlowControl(spec, endpoint),

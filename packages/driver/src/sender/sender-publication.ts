@@ -28,9 +28,9 @@ import {
   AtomicCounter,
   type CachedClock,
   type CycleTime,
-  type Duty,
   Int64Cell,
-  type Topic,
+  type Job,
+  type WaitQueue,
 } from '@aeron/core/internal';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
@@ -63,7 +63,7 @@ export interface SenderPublicationOptions extends SenderShared {
   readonly flowControl: FlowControl;
   readonly counterValues: AtomicBuffer;
   readonly config: SenderConfig;
-  readonly dataTopic: Topic;
+  readonly dataWaitQueue: WaitQueue;
   readonly wakes: StreamWakes;
   /** Called for the first receiver. @returns false to be called again in the next pass. */
   readonly onConnected: (publication: SenderPublication) => boolean;
@@ -90,7 +90,7 @@ export class SenderPublication {
   readonly #receivers: StreamReceivers;
   readonly #lossRepair: LossRepair;
   readonly #receipts: ReceiptRequests;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #wakes: StreamWakes;
   readonly #slackNs: number;
   readonly #reportStepLength: number;
@@ -134,22 +134,22 @@ export class SenderPublication {
     const isWoken = options.schedule.watches?.isWoken === true;
     this.#slackNs = config.timerSlackNs;
     this.#reportStepLength = isWoken ? reportStepLength(spec.publicationWindowLength) : 0;
-    this.#duty = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
-    this.#duty.watch(options.dataTopic);
+    this.#job = options.schedule.add(this, { stage: SenderStage.PUBLICATIONS, repeats: false });
+    this.#job.watch(options.dataWaitQueue);
     this.#wakes = options.wakes;
-    this.#wakes.set(spec.stateIndex, this.#duty);
+    this.#wakes.set(spec.stateIndex, this.#job);
     counters.publicationCount++;
   }
 
   /** @returns bytes of data and heartbeats sent. */
   doWork(now: CycleTime): number {
     const dataSender = this.#dataSender;
-    // A duty that polls comes here in each pass, and there may be thousands of idle streams.
-    if (this.#duty.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
+    // A job that polls comes here in each pass, and there may be thousands of idle streams.
+    if (this.#job.hasUnarmed && now.ns < this.#nextCheckNs && (this.#isMute || dataSender.isWaiting)) {
       return 0;
     }
     if (!this.output.endpoint.isOpen) {
-      this.#duty.poll();
+      this.#job.poll();
       return 0;
     }
     if (this.#setup.isRequested || !this.#setup.hasConnected) {
@@ -166,7 +166,7 @@ export class SenderPublication {
         this.#wakeConductor();
       }
       if (!dataSender.isDrained) {
-        this.#duty.wake();
+        this.#job.wake();
       }
     } else {
       bytesSent = this.#onIdle(now);
@@ -202,10 +202,10 @@ export class SenderPublication {
   }
 
   #planVisit(now: CycleTime, hasSent: boolean, mustPoll: boolean): void {
-    const duty = this.#duty;
+    const job = this.#job;
     const isConnected = this.#setup.hasConnected;
     const heartbeatNs = this.#heartbeats.dueNs;
-    if (duty.hasUnarmed) {
+    if (job.hasUnarmed) {
       const isResting = this.#setup.isResting && !mustPoll;
       const checkNs = Math.min(now.ns + REST_CHECK_INTERVAL_NS, isConnected ? heartbeatNs : Number.POSITIVE_INFINITY);
       this.#nextCheckNs = isResting ? checkNs : Number.NEGATIVE_INFINITY;
@@ -214,15 +214,15 @@ export class SenderPublication {
     }
     this.#nextCheckNs = Number.NEGATIVE_INFINITY;
     if (mustPoll) {
-      duty.poll();
+      job.poll();
     }
     // A time in the past belongs to a frame that is not sent at present.
     let dueNs = heartbeatNs < now.ns ? now.ns + HEARTBEAT_INTERVAL_NS : heartbeatNs;
     if (this.#setup.quietUntilNs >= now.ns) {
       dueNs = Math.min(dueNs, this.#setup.quietUntilNs);
     }
-    if (dueNs + 1 < duty.deadlineNs) {
-      duty.wakeAt(dueNs + 1, this.#slackNs);
+    if (dueNs + 1 < job.deadlineNs) {
+      job.wakeAt(dueNs + 1, this.#slackNs);
     }
   }
 
@@ -325,14 +325,14 @@ export class SenderPublication {
   release(): void {
     this.#receipts.close();
     this.#counters.publicationCount--;
-    this.#duty.close();
+    this.#job.close();
     this.#wakes.set(this.spec.stateIndex, undefined);
     this.#log.close();
   }
 
   #wake(): void {
     this.#nextCheckNs = Number.NEGATIVE_INFINITY;
-    this.#duty.wake();
+    this.#job.wake();
   }
 
   #wakeConductor(): void {

@@ -14,8 +14,8 @@ import {
   type Agent,
   CachedClock,
   type CycleTime,
-  type Duty,
   DutyCycleTracker,
+  type Job,
   NS_PER_MS,
   Schedule,
 } from '@aeron/core/internal';
@@ -37,7 +37,7 @@ export class Sender implements Agent {
   readonly schedule: Schedule;
   readonly #resources: SenderResources;
   readonly #clock = new CachedClock();
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #outbox: ConductorOutbox;
   readonly #counters: SenderCounters;
   readonly #commands: SenderCommands;
@@ -62,15 +62,15 @@ export class Sender implements Agent {
       cycleTimeThresholdNs: config.senderCycleThresholdNs,
     });
     const schedule = new Schedule(resources, { time: this.#clock, tracker, onError: (error) => this.#onError(error) });
-    const duty = schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: SenderStage.COMMANDS });
-    const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName, duty);
+    const job = schedule.add({ doWork: (now) => this.#serveCommands(now) }, { stage: SenderStage.COMMANDS });
+    const outbox = new ConductorOutbox(conductor, counters.conductorProxyFails, roleName, job);
     const shared = { clock: this.#clock, schedule, counters, outbox, events };
     const commands = new SenderCommands(resources, shared, (endpoint) => this.#poll(endpoint));
-    resources.inbox.wakes(duty);
+    resources.inbox.wakes(job);
     this.roleName = roleName;
     this.schedule = schedule;
     this.#resources = resources;
-    this.#duty = duty;
+    this.#job = job;
     this.#outbox = outbox;
     this.#counters = counters;
     this.#commands = commands;
@@ -108,7 +108,7 @@ export class Sender implements Agent {
 
   #serveCommands(now: CycleTime): number {
     const { inbox, config, security } = this.#resources;
-    const duty = this.#duty;
+    const job = this.#job;
     this.#wakes.take();
     const workCount =
       this.#outbox.flush() + inbox.drain(this.#onCommand, COMMAND_DRAIN_LIMIT) + this.#commands.checkSockets();
@@ -117,13 +117,13 @@ export class Sender implements Agent {
       this.#checkReResolution();
     }
     if (this.#commands.isAwaitingSockets) {
-      duty.poll();
+      job.poll();
     }
-    if (this.#reResolutionDeadlineNs + 1 < duty.deadlineNs) {
-      duty.wakeAt(this.#reResolutionDeadlineNs + 1, config.timerSlackNs);
+    if (this.#reResolutionDeadlineNs + 1 < job.deadlineNs) {
+      job.wakeAt(this.#reResolutionDeadlineNs + 1, config.timerSlackNs);
     }
-    if (security !== undefined && now.ns + TICK_MS * NS_PER_MS < duty.deadlineNs) {
-      duty.wakeAt(now.ns + TICK_MS * NS_PER_MS, config.timerSlackNs);
+    if (security !== undefined && now.ns + TICK_MS * NS_PER_MS < job.deadlineNs) {
+      job.wakeAt(now.ns + TICK_MS * NS_PER_MS, config.timerSlackNs);
     }
     return workCount;
   }

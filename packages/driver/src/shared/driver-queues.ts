@@ -11,13 +11,13 @@ import {
   type AgentProxy,
   type AgentQueues,
   type AtomicCounter,
-  type Duty,
   errorToData,
+  type Job,
   NS_PER_MS,
-  namedTopic,
+  namedWaitQueue,
   type RingQueueMemory,
   RingQueues,
-  type TopicName,
+  type WaitQueueName,
 } from '@aeron/core/internal';
 import { Explanations } from '../security/explanations.ts';
 import { isInitiation } from '../security/wire.ts';
@@ -53,7 +53,7 @@ export const QUEUE_NAMES: readonly (keyof QueueContents)[] = [
 export type DriverQueues = AgentQueues<QueueContents>;
 export type DriverQueueMemory = RingQueueMemory<QueueContents>;
 
-const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, TopicName>> = {
+const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, WaitQueueName>> = {
   'to-native': 'native',
   'from-native': 'conductor',
   'to-sender': 'sender',
@@ -65,7 +65,7 @@ const RECEIVING_AGENTS: Readonly<Record<keyof QueueContents, TopicName>> = {
 /** The queues between threads. From now on commands and streams wake the thread that they are for. */
 export function threadQueues(memory: DriverQueueMemory, { stateMemory, wakeFile }: AgentResources): DriverQueues {
   signalStreamWakes(stateMemory, wakeFile);
-  return new RingQueues<QueueContents>(memory, (name) => namedTopic(wakeFile, RECEIVING_AGENTS[name]));
+  return new RingQueues<QueueContents>(memory, (name) => namedWaitQueue(wakeFile, RECEIVING_AGENTS[name]));
 }
 
 // How the sender and the receiver send events and errors to the conductor.
@@ -78,10 +78,10 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
   readonly #role: string;
   #explanations: Explanations | undefined;
 
-  /** @param role of the sending agent, for error messages. @param duty that flushes the outbox. */
-  constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, duty: Duty) {
+  /** @param role of the sending agent, for error messages. @param job that flushes the outbox. */
+  constructor(conductor: AgentProxy<ConductorCommand>, failedOffers: AtomicCounter, role: string, job: Job) {
     super(conductor, () => void failedOffers.increment());
-    this.retriesIn(duty);
+    this.retriesIn(job);
     this.#role = role;
   }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Lets one half of a stream wake the other half. Within a thread that is a call. For another thread it sets a bit for the stream's slot
- * of the state table, and a word for all bits, and signals the topic of the agent.
+ * of the state table, and a word for all bits, and signals the wait queue of the agent.
  *
  * @hot
  */
-import { type Duty, NO_TOPIC, namedTopic, type Topic, type WakeFile } from '@aeron/core/internal';
+import { type Job, NO_WAIT_QUEUE, namedWaitQueue, type WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {
   STREAM_AGENTS,
   type StateSlot,
@@ -20,9 +20,9 @@ const FIRST_BITS = WAKE_SUMMARY_LENGTH >> 2;
 /** The wake-ups of one agent, as one thread sees them. */
 export class StreamWakes {
   /** Ends the sleep of the agent. */
-  topic: Topic = NO_TOPIC;
+  waitQueue: WaitQueue = NO_WAIT_QUEUE;
   /** By slot. Empty unless the agent runs in this thread. */
-  readonly #duties: (Duty | undefined)[] = [];
+  readonly #jobs: (Job | undefined)[] = [];
   readonly #words: Int32Array;
   readonly #summaryIndex: number;
 
@@ -31,23 +31,23 @@ export class StreamWakes {
     this.#summaryIndex = wakeAreaOffset(memory, agent) >> 2;
   }
 
-  /** For the agent. @param duty undefined when the stream is gone. @cold */
-  set(slotIndex: number, duty: Duty | undefined): void {
-    while (this.#duties.length < slotIndex) {
-      this.#duties.push(undefined);
+  /** For the agent. @param job undefined when the stream is gone. @cold */
+  set(slotIndex: number, job: Job | undefined): void {
+    while (this.#jobs.length < slotIndex) {
+      this.#jobs.push(undefined);
     }
-    this.#duties[slotIndex] = duty;
+    this.#jobs[slotIndex] = job;
   }
 
   /** Call it after all changes were written. */
   wake(slotIndex: number): void {
-    const duty = slotIndex < this.#duties.length ? this.#duties[slotIndex] : undefined;
-    if (duty === undefined) {
+    const job = slotIndex < this.#jobs.length ? this.#jobs[slotIndex] : undefined;
+    if (job === undefined) {
       Atomics.or(this.#words, this.#summaryIndex + FIRST_BITS + (slotIndex >> 5), 1 << slotIndex);
       Atomics.store(this.#words, this.#summaryIndex, 1);
-      this.topic.signal();
+      this.waitQueue.signal();
     } else {
-      duty.wake();
+      job.wake();
     }
   }
 
@@ -57,10 +57,10 @@ export class StreamWakes {
     if (words[this.#summaryIndex] === 0 || Atomics.exchange(words, this.#summaryIndex, 0) === 0) {
       return;
     }
-    for (let first = 0; first < this.#duties.length; first += 32) {
+    for (let first = 0; first < this.#jobs.length; first += 32) {
       const index = this.#summaryIndex + FIRST_BITS + (first >> 5);
       for (let bits = words[index] === 0 ? 0 : Atomics.exchange(words, index, 0); bits !== 0; bits &= bits - 1) {
-        this.#duties[first + 31 - Math.clz32(bits & -bits)]?.wake();
+        this.#jobs[first + 31 - Math.clz32(bits & -bits)]?.wake();
       }
     }
   }
@@ -78,7 +78,7 @@ export function streamWakes({ memory }: Pick<StateSlot, 'memory'>, agent: Stream
 /** Call it in each thread of a driver that has several. @cold */
 export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | undefined): void {
   for (const agent of STREAM_AGENTS) {
-    streamWakes({ memory }, agent).topic = namedTopic(file, agent);
+    streamWakes({ memory }, agent).waitQueue = namedWaitQueue(file, agent);
   }
 }
 

@@ -23,7 +23,7 @@ class Fixture {
   room = Number.POSITIVE_INFINITY;
   hwmPosition = 0;
   rebuildPosition = 0;
-  grantedPosition = Number.POSITIVE_INFINITY;
+  positionWithinQuota = Number.POSITIVE_INFINITY;
   readonly detector = new WindowLossDetector(new StaticDelayGenerator(DELAY_NS, RETRY_NS), {
     request: (...gap) => this.#ask('!', ...gap),
     requestAgain: (...gap) => this.#ask('', ...gap),
@@ -53,7 +53,7 @@ class Fixture {
   pass(nowNs: number): string[] {
     this.asked.length = 0;
     const { rebuildPosition } = this;
-    const hwmPosition = Math.min(this.hwmPosition, this.grantedPosition);
+    const hwmPosition = Math.min(this.hwmPosition, this.positionWithinQuota);
     const isCutShort = hwmPosition < this.hwmPosition;
     if (rebuildPosition >= hwmPosition) {
       this.detector.onComplete({ ns: nowNs });
@@ -271,15 +271,15 @@ describe('window loss detector', () => {
     expect(fixture.rebuildPosition).toBe(FRAME);
   });
 
-  it('does not divide a gap where the granted memory ended, because that can be inside a frame', () => {
+  it('does not divide a gap where the quota ended, because that can be inside a frame', () => {
     const fixture = new Fixture();
     fixture.receive(0);
     fixture.hwmPosition = 6 * FRAME;
-    fixture.grantedPosition = 3.5 * FRAME;
+    fixture.positionWithinQuota = 3.5 * FRAME;
     fixture.pass(0);
     expect(fixture.pass(DELAY_NS)).toEqual(['!@1+2.5']);
     fixture.receive(1, 2);
-    fixture.grantedPosition = 100 * FRAME;
+    fixture.positionWithinQuota = 100 * FRAME;
     fixture.pass(2 * DELAY_NS);
     expect(fixture.pass(2 * LONG_NS)).toEqual(['!@3+3']);
   });

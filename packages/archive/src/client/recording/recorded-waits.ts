@@ -5,7 +5,7 @@
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_COUNTER_ID } from '@aeron/core';
-import { counterTopic, NS_PER_MS, type Watch } from '@aeron/core/internal';
+import { counterWaitQueue, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -105,7 +105,7 @@ class CountedRecording {
     this.#session = session;
     this.#recordingId = recordingId;
     this.#counterId = counterId;
-    this.#watch = waits.anything.watch(counterTopic(waits.file, countersReader, counterId), 'on-demand');
+    this.#watch = waits.anything.watch(counterWaitQueue(waits.file, countersReader, counterId), 'on-demand');
     const { clock, scheduler } = client.config.platform;
     const timeoutError = ({ position, options }: Waiter) => notRecordedInTime(recordingId, position, options);
     const onRemoved = (waiter: Waiter): void => {

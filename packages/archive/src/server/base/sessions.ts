@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Work that takes many duty cycles of the conductor. A session that fails ends, and does not affect the others. */
 import type { ErrorHandler } from '@aeron/core';
-import { type Duty, isAeronError, toError } from '@aeron/core/internal';
+import { isAeronError, type Job, toError } from '@aeron/core/internal';
 
 export interface Session {
   /** One step. If it throws, the session has failed. @returns the work count. */
@@ -17,8 +17,8 @@ export interface Session {
 }
 
 export class Sessions {
-  /** The duty that runs them, once the conductor exists. */
-  duty: Duty | undefined;
+  /** The job that runs them, once the conductor exists. */
+  job: Job | undefined;
   readonly #sessions: Session[] = [];
   readonly #onError: ErrorHandler;
 
@@ -33,7 +33,7 @@ export class Sessions {
 
   add(session: Session): void {
     this.#sessions.push(session);
-    this.duty?.wake();
+    this.job?.wake();
   }
 
   doWork(nowNs: number): number {

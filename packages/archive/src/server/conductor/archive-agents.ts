@@ -5,15 +5,15 @@ import type { Agent, CountersReader, ErrorHandler } from '@aeron/core';
 import {
   AgentOutbox,
   type AgentQueues,
-  announcedCounterTopic,
+  announcedCounterWaitQueue,
   CompositeAgent,
   type DutyCycleTracker,
-  NO_TOPIC,
+  NO_WAIT_QUEUE,
   type Platform,
   type RingQueueMemory,
   RingQueues,
   Schedule,
-  type Topic,
+  type WaitQueue,
   type WakeFile,
 } from '@aeron/core/internal';
 import { FileIoCounters } from '../../common/archive-counters.ts';
@@ -89,7 +89,7 @@ export function createSharedAgent(
   return new CompositeAgent([recorder, replayer, conductor], conductor.roleName, dependencies.platform);
 }
 
-/** The queues between threads. A command wakes its receiver, by the topic of a counter that this agent owns. */
+/** The queues between threads. A command wakes its receiver, by the wait queue of a counter that this agent owns. */
 export function threadQueues(
   memory: RingQueueMemory<ArchiveQueueContents>,
   cycles: ServerCounters['cycles'],
@@ -101,9 +101,9 @@ export function threadQueues(
     'from-recorder': cycles.conductor,
     'from-replayer': cycles.conductor,
   };
-  const topicOf = (name: keyof ArchiveQueueContents): Topic => {
+  const waitQueueOf = (name: keyof ArchiveQueueContents): WaitQueue => {
     const counterId = receivers[name]?.maxCycleTime;
-    return counterId === undefined ? NO_TOPIC : announcedCounterTopic(wakeFile, counters, counterId);
+    return counterId === undefined ? NO_WAIT_QUEUE : announcedCounterWaitQueue(wakeFile, counters, counterId);
   };
-  return new RingQueues<ArchiveQueueContents>(memory, topicOf);
+  return new RingQueues<ArchiveQueueContents>(memory, waitQueueOf);
 }

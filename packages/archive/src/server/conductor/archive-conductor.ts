@@ -10,7 +10,7 @@
  * @source aeron-archive/ArchiveConductor
  */
 import { type Agent, AgentTerminationError } from '@aeron/core';
-import { type AgentInbox, type AgentQueues, type Duty, Schedule, type ThreadUse } from '@aeron/core/internal';
+import { type AgentInbox, type AgentQueues, type Job, Schedule, type ThreadUse } from '@aeron/core/internal';
 import { longestParkNs } from '../../config/idle-strategies.ts';
 import { conductorThreadName } from '../../config/thread-names.ts';
 import type { RecorderReply } from '../../recorder/recorder-commands.ts';
@@ -31,7 +31,7 @@ export class ArchiveConductor implements Agent {
   readonly schedule: Schedule;
   /** Whether its last visit found no work, so that a recorder may keep the thread that they own together. */
   isIdle = false;
-  readonly #duty: Duty;
+  readonly #job: Job;
   readonly #archive: ServerOperations;
   readonly #controlSessions: ControlSessions;
   readonly #recorderReplies: AgentInbox<RecorderReply>;
@@ -59,15 +59,15 @@ export class ArchiveConductor implements Agent {
     this.#replayerReplies = queues.inbox('from-replayer');
     const tracker = cycleTracker(aeron.countersReader, counters.cycles.conductor, config.conductorCycleThresholdNs);
     this.schedule = new Schedule(platform, { tracker });
-    const duty = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
-    this.#duty = duty;
-    sessions.duty = duty;
-    aeron.waits.anything.wakes(duty);
-    controlSessions.wakes(duty);
-    this.#recorderReplies.wakes(duty);
-    this.#replayerReplies.wakes(duty);
-    recorder.retriesIn(duty);
-    replayer.retriesIn(duty);
+    const job = this.schedule.add({ doWork: ({ ns }) => this.#visit(ns) }, { stage: 1, needsWakeUps: true });
+    this.#job = job;
+    sessions.job = job;
+    aeron.waits.anything.wakes(job);
+    controlSessions.wakes(job);
+    this.#recorderReplies.wakes(job);
+    this.#replayerReplies.wakes(job);
+    recorder.retriesIn(job);
+    replayer.retriesIn(job);
   }
 
   /** @throws AgentTerminationError when the archive has lost its media driver. */
@@ -93,9 +93,9 @@ export class ArchiveConductor implements Agent {
     this.#controlSessions.announceStorageSpace(nowNs); // not in the tick: a long park may come before the next one
     this.isIdle = workCount === 0 && this.#ownsThread;
     if (sessions.areDormant) {
-      this.#duty.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);
+      this.#job.wakeAt(this.#tickDeadlineNs, this.#tickSlackNs);
     } else {
-      this.#duty.poll();
+      this.#job.poll();
     }
     return workCount;
   }

@@ -17,7 +17,7 @@ import {
 import { type archiveEvents, ChannelUri, Ledger, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
-import { type Duty, toError } from '@aeron/core/internal';
+import { type Job, toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
 import { versionProblem } from '../../common/protocol-version.ts';
@@ -113,10 +113,10 @@ export class ControlSessions {
     return this.#sessions.size;
   }
 
-  /** Makes requests wake the duty that polls. */
-  wakes(duty: Duty): void {
+  /** Makes requests wake the job that polls. */
+  wakes(job: Job): void {
     for (const { subscription, reader } of this.#inputs) {
-      reader.wakes(duty, subscription);
+      reader.wakes(job, subscription);
     }
   }
 

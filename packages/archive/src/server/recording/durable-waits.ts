@@ -68,8 +68,8 @@ class RecordingWaits implements Session {
     this.#recordingId = recordingId;
     this.#onClosed = onClosed;
     this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
-    this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.duty);
-    this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.duty?.wake());
+    this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.job);
+    this.#stopListening = dependencies.platform.files.onSyncEnd(() => dependencies.sessions.job?.wake());
   }
 
   get isDone(): boolean {

@@ -14,7 +14,7 @@ import {
 } from '@aeron/client';
 import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import type { AtomicBuffer, Duty } from '@aeron/core/internal';
+import type { AtomicBuffer, Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { Role } from '../../consensus/states.ts';
 import { copyOf } from '../../protocol/copy-of.ts';
@@ -167,9 +167,9 @@ export class ServiceLink {
     return this.#unsent.length === 0;
   }
 
-  /** Makes the requests of the services wake the duty that polls. */
-  wakes(duty: Duty): void {
-    this.#subscription.wakeSource.wakes(duty);
+  /** Makes the requests of the services wake the job that polls. */
+  wakes(job: Job): void {
+    this.#subscription.wakeSource.wakes(job);
   }
 
   /** Sends what waits, and reads requests. @returns the number of fragments read. */

@@ -4,7 +4,7 @@
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { type Duty, NS_PER_MS, NULL_COUNTER_ID, type Topic } from '@aeron/core/internal';
+import { type Job, NS_PER_MS, NULL_COUNTER_ID, type WaitQueue } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
@@ -26,10 +26,10 @@ export class LogWatch {
 
   /**
    * @param polledPosition the position up to which the module has applied the log.
-   * @param duty calls `poll`. The recorded position wakes it.
+   * @param job calls `poll`. The recorded position wakes it.
    */
-  constructor(dependencies: LogDependencies, polledPosition: number, duty: Duty) {
-    this.#counterWatch = new CounterWatch(dependencies.aeron, duty);
+  constructor(dependencies: LogDependencies, polledPosition: number, job: Job) {
+    this.#counterWatch = new CounterWatch(dependencies.aeron, job);
     this.#dependencies = dependencies;
     this.#polledPosition = polledPosition;
   }
@@ -126,13 +126,13 @@ export class LogWatch {
 }
 
 /** Releases committed entries to the services. They apply the log up to this counter, so it never falls. */
-export function publishCommitPosition(dependencies: LogDependencies, view: ConsensusView, topic: Topic): void {
+export function publishCommitPosition(dependencies: LogDependencies, view: ConsensusView, waitQueue: WaitQueue): void {
   const { counters, memberFiles, syncLevel = 0 } = dependencies;
   if (view.commitPosition > counters.commitPosition.get()) {
     if (syncLevel > 0) {
       memberFiles.noteCommit(view.commitPosition); // first, so that a restart knows all that was answered
     }
     counters.commitPosition.set(view.commitPosition);
-    topic.signal();
+    waitQueue.signal();
   }
 }

@@ -13,7 +13,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { requestInstall } from '../recovery/install-snapshot.ts';
 
-const TOPIC = 'divergence';
+const SUBJECT = 'divergence';
 /** The time that a snapshot waits for a vote that the members who run may be unable to decide. */
 const VOTE_TIMEOUT_NS = 30e9;
 /** The timeout if some members don't vote, or if the cluster shuts down. */
@@ -39,7 +39,7 @@ interface GuardedMember {
 export function* pauseAfterDivergence({ memberFiles, platform, readiness }: ModuleDependencies): Task<void> {
   const count = memberFiles.record.divergence?.count ?? 0;
   if (count > 0) {
-    readiness.report(TOPIC, 'its state has diverged, and no majority has confirmed the rebuilt one');
+    readiness.report(SUBJECT, 'its state has diverged, and no majority has confirmed the rebuilt one');
     const endNs = platform.clock.nanoTime() + Math.min(2 ** count - 2, LONGEST_PAUSE_S) * 1e9;
     yield* until('PAUSE', () => platform.clock.nanoTime() >= endNs || undefined);
   }
@@ -119,7 +119,7 @@ export class DivergenceGuard {
     ) {
       this.#dependencies.memberFiles.change({ divergence: undefined });
       digests.isRebuilding = false;
-      this.#dependencies.readiness.clear(TOPIC);
+      this.#dependencies.readiness.clear(SUBJECT);
     }
     // There is no majority to decide, but this member was wrong last time.
     if (
@@ -193,7 +193,7 @@ export class DivergenceGuard {
     const who = `service ${own.serviceId} has diverged from members ${majority.map(({ memberId }) => memberId).sort()}`;
     const facts = `fromPosition=${digests.agreedBefore(own)} toPosition=${own.logPosition}`;
     const reason = `${who}: ${DIFFERENCES[difference]}: ${facts}`;
-    readiness.report(TOPIC, reason);
+    readiness.report(SUBJECT, reason);
     try {
       const divergence = { logPosition: own.logPosition, count: (memberFiles.record.divergence?.count ?? 0) + 1 };
       memberFiles.change({ divergence }, () => recordingLog.removeSnapshotsAfter(own.startPosition));

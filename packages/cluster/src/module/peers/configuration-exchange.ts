@@ -2,7 +2,7 @@
 /**
  * Brings all members to the newest configuration, and tells a removed member that it must end. See ADR 204.
  *
- * A member sends its configuration when that changes, to a member whose stamp shows another one, and repeatedly to those
+ * A member sends its configuration when that changes, to a member whose trailer shows another one, and repeatedly to those
  * that it has lost touch with. The receiver answers if it knows more.
  */
 import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
@@ -10,7 +10,7 @@ import { AeronError, AgentTerminationError, toError } from '@aeron/core/internal
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
-import type { Lack } from '../../consensus/plan-recovery.ts';
+import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import {
   type MemberConfiguration,
@@ -49,7 +49,7 @@ export class ConfigurationExchange {
   readonly #sentAtNs = new Map<number, number>();
   #repeatAtNs: number;
   /** Set when the log of this member has turned out to be another one than that of the cluster. */
-  #fork: { readonly configuration: MemberConfiguration; readonly lack: Lack } | undefined;
+  #fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
 
   constructor(dependencies: ModuleDependencies, links: MemberLinks) {
     const { platform, roster } = dependencies;
@@ -72,7 +72,7 @@ export class ConfigurationExchange {
   poll(nowNs: number): void {
     if (this.#fork !== undefined) {
       this.#dependencies.memberFiles.change(this.#fork);
-      throw restartRequest(this.#fork.lack.reason);
+      throw restartRequest(this.#fork.repairCause.reason);
     }
     if (this.ending !== undefined && nowNs >= this.ending.atNs) {
       this.#dependencies.notice(this.ending.reason);
@@ -144,7 +144,7 @@ export class ConfigurationExchange {
       if (isNewer && isSettled) {
         const facts = `leadershipTermId=${termId} changeTermId=${heard.changeTermId}`;
         const reason = `its directory has gone back, and it has committed entries with members that had changed by then: ${facts}`;
-        this.#fork = { configuration, lack: { kind: 'LOST', reason } };
+        this.#fork = { configuration, repairCause: { kind: 'LOST', reason } };
       } else if (isNewer) {
         this.owner.adopt(configuration);
       } else {

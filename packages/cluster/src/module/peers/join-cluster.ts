@@ -13,7 +13,7 @@ import { MessageWriter } from '../../protocol/message-writer.ts';
 import type { ConsensusModulePlan } from '../base/consensus-module-options.ts';
 import { configurationOf, senderOf } from './configuration-exchange.ts';
 import { RetriedPublication } from './member-links.ts';
-import { ClusterStamp, hasStamp, OTHER_CONFIGURATION } from './peer-gate.ts';
+import { ClusterTrailer, hasTrailer, OTHER_CONFIGURATION } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 const REPEAT_INTERVAL_NS = 100_000_000;
@@ -101,7 +101,7 @@ function answerReader(
   let membership: StoredMembership | undefined;
   let refusal: string | undefined;
   let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
-  const stamp = new ClusterStamp(config);
+  const trailer = new ClusterTrailer(config);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
     MemberResponse: ({ text }) => {
       refusal = text;
@@ -134,12 +134,12 @@ function answerReader(
   });
   const { onFragment } = new FragmentAssembler((buffer, offset, length) => {
     try {
-      if (hasStamp(buffer, offset, length)) {
+      if (hasTrailer(buffer, offset, length)) {
         router.route(
           buffer,
           offset,
           length,
-          [undefined, OTHER_CONFIGURATION].includes(stamp.difference(buffer, offset, length)),
+          [undefined, OTHER_CONFIGURATION].includes(trailer.difference(buffer, offset, length)),
         );
       }
     } catch (error) {

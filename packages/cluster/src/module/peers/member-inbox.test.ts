@@ -9,9 +9,9 @@ import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { Roster } from '../base/roster.ts';
 import { MemberInbox } from './member-inbox.ts';
-import { ClusterStamp, type StampedSettings } from './peer-gate.ts';
+import { ClusterTrailer, type TrailerSettings } from './peer-gate.ts';
 
-type PeerSettings = StampedSettings & { readonly members: readonly ClusterMember[]; readonly changeTermId: number };
+type PeerSettings = TrailerSettings & { readonly members: readonly ClusterMember[]; readonly changeTermId: number };
 
 const members = planMembers(['a', 'b', 'c']);
 const OWN: PeerSettings = {
@@ -34,16 +34,16 @@ const VOTE_REQUEST = {
 const READ = { leadershipTermId: 1, round: 1, memberId: 1 };
 const UNFRAGMENTED = 0xc0;
 
-/** @param sender its settings; left out for a member of the reference, which sends no stamp. */
+/** @param sender its settings; left out for a member of the reference, which sends no trailer. */
 function encode<Name extends ClusterMessageName>(
   name: Name,
   fields: ClusterMessageFields<Name>,
   sender?: Partial<PeerSettings>,
 ): AtomicBuffer {
   const settings = { ...OWN, ...sender };
-  const stamp = new ClusterStamp(settings);
-  stamp.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
-  const writer = new MessageWriter(sender && stamp.buffer);
+  const trailer = new ClusterTrailer(settings);
+  trailer.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
+  const writer = new MessageWriter(sender && trailer.buffer);
   return writer.buffer.slice(0, writer.encode(name, fields));
 }
 
@@ -111,7 +111,7 @@ describe('the inbox', () => {
 
   it.each<[string, Partial<PeerSettings> | undefined]>([
     ['the same settings', {}],
-    ['no stamp', undefined],
+    ['no trailer', undefined],
     ['another patch version', { appVersion: 5 }],
     ['other endpoints on purpose', { members: planMembers(['a', 'b', 'd']), membersCheck: 'ids' }],
   ])('admits a peer with %s', (_, sender) => {

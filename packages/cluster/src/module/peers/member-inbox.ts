@@ -18,7 +18,7 @@ import {
 } from '@aeron/codecs/cluster';
 import { ChannelUri, type Identity, type Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { type Duty, isAeronError } from '@aeron/core/internal';
+import { isAeronError, type Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type {
   MemberMessage,
@@ -31,7 +31,7 @@ import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
-import { type GateDependencies, hasStamp, PeerGate, stampedHistoryId, stampedWallMs } from './peer-gate.ts';
+import { type GateDependencies, hasTrailer, historyIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -120,7 +120,7 @@ export class MemberInbox {
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
-  /** From the stamp of the current message. */
+  /** From the trailer of the current message. */
   #wallMs: number | undefined;
   #hasHistory = false;
 
@@ -137,8 +137,8 @@ export class MemberInbox {
       if (!this.#gate.admitsSender(buffer, offset, length, header)) {
         return ControlledAction.CONTINUE;
       }
-      this.#wallMs = hasStamp(buffer, offset, length) ? stampedWallMs(buffer, offset, length) : undefined;
-      this.#hasHistory = stampedHistoryId(buffer, offset, length) !== NO_HISTORY;
+      this.#wallMs = hasTrailer(buffer, offset, length) ? wallMsOfTrailer(buffer, offset, length) : undefined;
+      this.#hasHistory = historyIdOfTrailer(buffer, offset, length) !== NO_HISTORY;
       try {
         routeRequest(router, buffer, offset, length, header);
       } catch (error) {
@@ -169,8 +169,8 @@ export class MemberInbox {
   }
 
   /** See `PeerReader.wakes`. */
-  wakes(duty: Duty): void {
-    this.#reader.wakes(duty, this.#subscription);
+  wakes(job: Job): void {
+    this.#reader.wakes(job, this.#subscription);
   }
 
   /** @returns the number of fragments read. */

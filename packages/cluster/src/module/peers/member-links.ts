@@ -13,7 +13,7 @@ import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { MessageWriter } from '../../protocol/message-writer.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { PeerMessage } from './member-inbox.ts';
-import { ClusterStamp } from './peer-gate.ts';
+import { ClusterTrailer } from './peer-gate.ts';
 
 const RETRY_DELAY_NS = 1_000_000_000;
 /** The longest time for which a position is held, and its largest share of the heartbeat interval. */
@@ -32,18 +32,18 @@ export class MemberLinks {
   readonly #strangers = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
   readonly #open: (endpoint: string) => MemberLink;
   readonly #clock: Clock;
-  readonly #stamp: ClusterStamp;
+  readonly #trailer: ClusterTrailer;
   readonly #memberFiles: ModuleDependencies['memberFiles'];
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
-    this.#stamp = new ClusterStamp(dependencies.config);
+    this.#trailer = new ClusterTrailer(dependencies.config);
     this.#memberFiles = dependencies.memberFiles;
-    const writer = new MessageWriter(this.#stamp.buffer);
+    const writer = new MessageWriter(this.#trailer.buffer);
     const { roster } = dependencies;
     this.#open = (endpoint) => new MemberLink(dependencies, endpoint, writer);
     const update = (): void => {
-      this.#stamp.setConfiguration(roster.configuration);
+      this.#trailer.setConfiguration(roster.configuration);
       for (const [memberId, link] of this.#links) {
         if (
           !roster.others.some(({ consensusEndpoint, id }) => id === memberId && consensusEndpoint === link.endpoint)
@@ -79,8 +79,8 @@ export class MemberLinks {
     if (this.#strangers.has(endpoint) || this.#strangers.size < MAX_STRANGER_COUNT) {
       const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
       this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
-      this.#stamp.setWallMs(this.#clock.epochMs());
-      this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+      this.#trailer.setWallMs(this.#clock.epochMs());
+      this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
       link.send(message);
     }
   }
@@ -92,8 +92,8 @@ export class MemberLinks {
       return;
     }
     const nowNs = this.#clock.nanoTime();
-    this.#stamp.setWallMs(this.#clock.epochMs());
-    this.#stamp.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+    this.#trailer.setWallMs(this.#clock.epochMs());
+    this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {

@@ -17,7 +17,7 @@ import { formatDifference } from '../base/compatibility.ts';
 import type { Roster } from '../base/roster.ts';
 
 export interface GateDependencies {
-  readonly config: StampedSettings;
+  readonly config: TrailerSettings;
   readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
   readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
   readonly onError: ErrorHandler;
@@ -46,8 +46,8 @@ export class PeerGate {
   /** The address of the last sender that has a history, but other members or settings than this one. */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
-  readonly #config: StampedSettings;
-  readonly #stamp: ClusterStamp;
+  readonly #config: TrailerSettings;
+  readonly #trailer: ClusterTrailer;
   #otherIds: ReadonlySet<number> = new Set();
   #hasChangedMembers = false;
   readonly #onError: ErrorHandler;
@@ -63,10 +63,10 @@ export class PeerGate {
   constructor({ config, memberFiles, onError, roster }: GateDependencies) {
     this.#memberFiles = memberFiles;
     this.#config = config;
-    this.#stamp = new ClusterStamp(config);
+    this.#trailer = new ClusterTrailer(config);
     this.#onError = onError;
     const update = (): void => {
-      this.#stamp.setConfiguration(roster.configuration);
+      this.#trailer.setConfiguration(roster.configuration);
       this.stranger = undefined;
       this.#otherIds = new Set(roster.others.map(({ id }) => id));
       this.#hasChangedMembers = roster.configuration.changeTermId !== NULL_VALUE;
@@ -80,9 +80,9 @@ export class PeerGate {
     if (this.#refused.has(header.context as Image)) {
       return false;
     }
-    const difference = this.#stamp.difference(buffer, offset, length);
+    const difference = this.#trailer.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
-    if (difference !== undefined && stampedHistoryId(buffer, offset, length) !== NO_HISTORY) {
+    if (difference !== undefined && historyIdOfTrailer(buffer, offset, length) !== NO_HISTORY) {
       this.stranger = (header.context as Image).sourceIdentity;
     }
     return (
@@ -92,16 +92,21 @@ export class PeerGate {
   }
 
   /** @param senderId undefined if the message does not name its sender. */
-  admitsMessage(message: CheckedFields, senderId: number | undefined, isStamped: boolean, header: Header): boolean {
+  admitsMessage(
+    message: CheckedFields,
+    senderId: number | undefined,
+    carriesTrailer: boolean,
+    header: Header,
+  ): boolean {
     const difference =
-      !isStamped && this.#hasChangedMembers
-        ? 'no stamp, like a Java member, but this cluster has changed its members'
+      !carriesTrailer && this.#hasChangedMembers
+        ? 'no trailer, like a Java member, but this cluster has changed its members'
         : this.#difference(message, senderId);
     return this.#judge(difference, header);
   }
 
   #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
-    const found = stampedHistoryId(buffer, offset, length);
+    const found = historyIdOfTrailer(buffer, offset, length);
     const own = this.#memberFiles.record.historyId ?? NO_HISTORY;
     if (found === own || found === NO_HISTORY || own === NO_HISTORY) {
       return true;
@@ -161,7 +166,7 @@ function hasValidNumbers(message: CheckedFields): boolean {
   );
 }
 
-export type StampedSettings = Pick<
+export type TrailerSettings = Pick<
   ConsensusModuleConfig,
   'appVersion' | 'appVersionValidator' | 'clusterId' | 'isAppVersionStrict' | 'membersCheck' | 'timeUnit'
 >;
@@ -178,7 +183,7 @@ const OFFSETS = {
   marker: 36,
   markerEnd: 40,
 } as const;
-const STAMP_LENGTH = 44;
+const TRAILER_LENGTH = 44;
 const MARKER = -0x2c51a3e7;
 /** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
@@ -189,14 +194,14 @@ const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
 
 /**
- * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the stamp
+ * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the trailer
  * follows each message between members. The reference neither reads nor sends it. See ADR 55.
  */
-export class ClusterStamp {
-  readonly buffer = AtomicBuffer.allocate(STAMP_LENGTH);
-  readonly #config: StampedSettings;
+export class ClusterTrailer {
+  readonly buffer = AtomicBuffer.allocate(TRAILER_LENGTH);
+  readonly #config: TrailerSettings;
 
-  constructor(config: StampedSettings) {
+  constructor(config: TrailerSettings) {
     const { appVersion, clusterId, timeUnit } = config;
     this.#config = config;
     this.buffer.putInt32(OFFSETS.clusterId, clusterId);
@@ -221,10 +226,10 @@ export class ClusterStamp {
     this.buffer.putInt64Unaligned(OFFSETS.historyId, historyId);
   }
 
-  /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no stamp. */
+  /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no trailer. */
   difference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
-    const start = offset + length - STAMP_LENGTH;
-    if (!hasStamp(buffer, offset, length)) {
+    const start = offset + length - TRAILER_LENGTH;
+    if (!hasTrailer(buffer, offset, length)) {
       return undefined;
     }
     for (let at = 0; at < OFFSETS.wallMs; at += Int32Array.BYTES_PER_ELEMENT) {
@@ -257,7 +262,7 @@ export class ClusterStamp {
 
 /** @returns how the settings of another member differ, or undefined. */
 export function settingsDifference(
-  own: StampedSettings,
+  own: TrailerSettings,
   found: { readonly clusterId: number; readonly appVersion: number; readonly timeUnit: number },
 ): string | undefined {
   if (found.clusterId !== own.clusterId) {
@@ -272,7 +277,7 @@ export function settingsDifference(
 }
 
 /**
- * The two fields of the stamp that tell configurations apart. Those of a fixed cluster come from settings, which may be
+ * The two fields of the trailer that tell configurations apart. Those of a fixed cluster come from settings, which may be
  * wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the exact
  * term of the last change, plus 1.
  */
@@ -286,8 +291,8 @@ export function versionOf(configuration: MemberConfiguration): [ids: number, end
   return [(changeTermId + 1) & ~SIGN_BIT, hashOf(moves)];
 }
 
-export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): boolean {
-  const start = offset + length - STAMP_LENGTH;
+export function hasTrailer(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  const start = offset + length - TRAILER_LENGTH;
   return (
     start >= offset &&
     buffer.view.getInt32(start + OFFSETS.marker, true) === MARKER &&
@@ -295,15 +300,15 @@ export function hasStamp(buffer: AtomicBuffer, offset: number, length: number): 
   );
 }
 
-/** The wall clock of the sender of a stamped message. */
-export function stampedWallMs(buffer: AtomicBuffer, offset: number, length: number): number {
-  return buffer.getInt64Unaligned(offset + length - STAMP_LENGTH + OFFSETS.wallMs);
+/** The wall clock of the sender of a message with a trailer. */
+export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
+  return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
 }
 
-/** @returns `NO_HISTORY` if the message has no stamp. */
-export function stampedHistoryId(buffer: AtomicBuffer, offset: number, length: number): number {
-  const at = offset + length - STAMP_LENGTH + OFFSETS.historyId;
-  return hasStamp(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
+/** @returns `NO_HISTORY` if the message has no trailer. */
+export function historyIdOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
+  const at = offset + length - TRAILER_LENGTH + OFFSETS.historyId;
+  return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
 }
 
 /** FNV-1a. It finds mistakes, and is no defence against an attacker. */

@@ -12,7 +12,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
-import type { Lack } from '../../consensus/plan-recovery.ts';
+import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import {
   chooseHistory,
   historyText,
@@ -36,8 +36,8 @@ import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 
-/** The topic of `Readiness` from the discovery of a lack until the member has caught up. */
-export const REPAIR_TOPIC = 'repair';
+/** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
+export const REPAIR_SUBJECT = 'repair';
 
 const CLAIMED =
   'this member founds no cluster, because a running one lists its address, and its settings do not name that cluster';
@@ -67,11 +67,11 @@ export function canRepair({ config, roster }: ModuleDependencies): boolean {
 }
 
 /** A running service can't load a snapshot, so this is left to the next start. @returns the error to throw. */
-export function requestInstall(dependencies: ModuleDependencies, lack: Lack): AgentTerminationError {
+export function requestInstall(dependencies: ModuleDependencies, repairCause: RepairCause): AgentTerminationError {
   if (canRepair(dependencies)) {
-    dependencies.memberFiles.change({ lack });
+    dependencies.memberFiles.change({ repairCause });
   }
-  return restartRequest(lack.reason);
+  return restartRequest(repairCause.reason);
 }
 
 /** Stores the id that `chooseHistory` has given. */
@@ -168,43 +168,43 @@ export class Installer {
 
   /**
    * @param logEnd covers all that the member has confirmed. Undefined if that is unknown.
-   * @returns false if an outdated disk is to be used after all. Any other lack is waited out.
+   * @returns false if an outdated disk is to be used after all. With any other cause, the member waits for a repair.
    */
-  *install(lack: Lack, logEnd: LogEnd | undefined): Task<boolean> {
+  *install(repairCause: RepairCause, logEnd: LogEnd | undefined): Task<boolean> {
     const { memberFiles, roster } = this.#disk;
-    const own = { kind: lack.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
-    this.#ownFacts = { hasLostData: lack.kind !== 'EMPTY' || memberFiles.record.isRejoining };
-    const nextSurvey = this.#surveys(lack);
+    const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
+    this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' || memberFiles.record.isRejoining };
+    const nextSurvey = this.#surveys(repairCause);
     for (;;) {
-      this.#checkDirectory(lack);
+      this.#checkDirectory(repairCause);
       const survey = yield* nextSurvey();
-      checkHasSource(this.#disk, lack);
+      checkHasSource(this.#disk, repairCause);
       const settings = consensusSettings(this.#disk, ANY_FORMAT, () => 0);
       const historyId = chooseHistory(this.#identity, roster.repairIds.length, survey);
       const disks = ofHistory(survey.disks, historyId);
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
         const plan = planRejoin(settings, { ...survey, disks }, own);
-        if (plan !== undefined && (yield* this.#carryOut(lack, plan, disks, historyId))) {
+        if (plan !== undefined && (yield* this.#carryOut(repairCause, plan, disks, historyId))) {
           return true;
         }
       }
       // The first survey may end before the streams to the others are connected.
-      if (lack.kind === 'OUTDATED' && survey.waitedMs >= settings.electionTimeoutMs) {
+      if (repairCause.kind === 'OUTDATED' && survey.waitedMs >= settings.electionTimeoutMs) {
         return false;
       }
     }
   }
 
   /** @returns a task that runs the next survey, one in each election timeout. It explains a long wait. */
-  #surveys(lack: Lack | undefined): () => Task<Survey<DiskReport>> {
+  #surveys(repairCause: RepairCause | undefined): () => Task<Survey<DiskReport>> {
     const { config, platform, roster } = this.#disk;
     const startNs = platform.clock.nanoTime();
     let askedNs = Number.NEGATIVE_INFINITY;
     let disks: readonly DiskReport[] = [];
     return function* (this: Installer) {
       if (askedNs - startNs >= 2 * config.electionTimeoutNs) {
-        this.#explainWait(lack, disks);
+        this.#explainWait(repairCause, disks);
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
@@ -221,7 +221,7 @@ export class Installer {
   }
 
   /** Only a new start of the archive creates its directory and its mark file again. */
-  #checkDirectory({ kind }: Lack): void {
+  #checkDirectory({ kind }: RepairCause): void {
     const { config, platform } = this.#disk;
     const path = config.storageDirectoryName;
     if (kind !== 'EMPTY' && path !== undefined && platform.files.kind(path) === 'none') {
@@ -230,7 +230,7 @@ export class Installer {
     }
   }
 
-  #explainWait(lack: Lack | undefined, disks: readonly DiskReport[]): void {
+  #explainWait(repairCause: RepairCause | undefined, disks: readonly DiskReport[]): void {
     const { config, memberFiles, notice, onError, readiness, roster } = this.#disk;
     const silentIds = roster.voters.otherIds.filter((id) => !disks.some(({ memberId }) => memberId === id));
     const ids = new Set(disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY));
@@ -248,20 +248,20 @@ export class Installer {
       const advice =
         'To bring it back into that cluster, start it with empty directories and aeron.cluster.join. For a new cluster, first remove its address from that one';
       onError(new AeronError('CLUSTER_PEER_REFUSED', `${CLAIMED}: sender=${stranger}. ${advice}`));
-    } else if (lack === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
+    } else if (repairCause === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
       const problem = `this member was restored, but the others already have a history: historyIds=${[...ids].map(historyText)}`;
       const advice = 'To join them, give it empty directories. To go back to the backup, restore the others too';
       onError(new AeronError('CLUSTER_PEER_REFUSED', `${problem}. ${advice}`));
-    } else if (lack === undefined || lack.kind === 'EMPTY') {
+    } else if (repairCause === undefined || repairCause.kind === 'EMPTY') {
       notice(
-        `member ${config.clusterMemberId} has ${lack ? 'an empty' : 'a restored or imported'} directory and ${text}`,
+        `member ${config.clusterMemberId} has ${repairCause ? 'an empty' : 'a restored or imported'} directory and ${text}`,
       );
     } else if (silentIds.length > 0 || ids.size > 1) {
-      readiness.report(REPAIR_TOPIC, `its repair ${text}: ${lack.reason}`);
+      readiness.report(REPAIR_SUBJECT, `its repair ${text}: ${repairCause.reason}`);
     } else {
-      const problem = `no member is known to have an intact copy: ${lack.reason}`;
-      readiness.report(REPAIR_TOPIC, problem);
-      const advice = lack.isForeign
+      const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
+      readiness.report(REPAIR_SUBJECT, problem);
+      const advice = repairCause.isForeign
         ? 'give each member its own archive directory'
         : 'restore the cluster from a backup';
       onError(new AeronError('CLUSTER', `${problem}; ${advice}`));
@@ -269,13 +269,18 @@ export class Installer {
   }
 
   /** @returns false if no member has delivered the snapshots. */
-  *#carryOut(lack: Lack, plan: RejoinPlan, disks: readonly DiskReport[], historyId: number): Task<boolean> {
+  *#carryOut(
+    repairCause: RepairCause,
+    plan: RejoinPlan,
+    disks: readonly DiskReport[],
+    historyId: number,
+  ): Task<boolean> {
     const { memberFiles, platform, recordingLog } = this.#disk;
-    if (lack.kind !== 'EMPTY') {
-      memberFiles.change({ lack }); // an archive that has lost recordings may give their ids to the copies
+    if (repairCause.kind !== 'EMPTY') {
+      memberFiles.change({ repairCause }); // an archive that has lost recordings may give their ids to the copies
     }
     const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(this.#disk)];
-    const retiredRecordingIds = lack.isForeign ? [] : yield* ofCluster(this.#disk, oldIds);
+    const retiredRecordingIds = repairCause.isForeign ? [] : yield* ofCluster(this.#disk, oldIds);
     const start = yield* this.#fetch(disks, plan.logPosition);
     if (start === undefined) {
       return false;
@@ -283,7 +288,12 @@ export class Installer {
     const candidateTermId = Math.max(plan.candidateTermId, memberFiles.candidateTermId);
     const vote = { candidateTermId, logPosition: 0, timestamp: Math.floor(platform.clock.epochMs()) };
     const isRejoining = plan.isRejoining || memberFiles.record.isRejoining;
-    const cleared = { lack: undefined, lostSnapshotPosition: undefined, logOrigin: undefined, commitPosition: 0 };
+    const cleared = {
+      repairCause: undefined,
+      lostSnapshotPosition: undefined,
+      logOrigin: undefined,
+      commitPosition: 0,
+    };
     memberFiles.change({ ...cleared, vote, isRejoining, retiredRecordingIds }, () => {
       const { snapshots, logRecordingId: recordingId } = start;
       recordingLog.truncate(NULL_VALUE, 0);
@@ -330,7 +340,7 @@ export class Installer {
 }
 
 /** The only voter of a cluster that has had other members must not begin again with nothing. */
-export function checkHasSource({ roster }: ModuleDependencies, { kind, reason }: Lack): void {
+export function checkHasSource({ roster }: ModuleDependencies, { kind, reason }: RepairCause): void {
   if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
     const advice = 'this member is the only voter, so no other member can repair it: restore it from a backup';
     throw new AeronError('CLUSTER', `${reason}; ${advice}`, { category: 'FATAL' });

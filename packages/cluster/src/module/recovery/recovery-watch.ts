@@ -24,7 +24,7 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from './disk-survey.ts';
-import { canRepair, joinHistory, purgeRetired, REPAIR_TOPIC, requestInstall } from './install-snapshot.ts';
+import { canRepair, joinHistory, purgeRetired, REPAIR_SUBJECT, requestInstall } from './install-snapshot.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
@@ -96,7 +96,7 @@ export class RecoveryWatch {
     if (memberFiles.record.isRejoining) {
       memberFiles.change({ isRejoining: false });
     }
-    readiness.clear(REPAIR_TOPIC);
+    readiness.clear(REPAIR_SUBJECT);
     this.hasRefusedLeader = false;
     this.#joinedPosition = recording.position;
     this.#electionPosition = undefined;
@@ -216,7 +216,7 @@ export class RecoveryWatch {
       // The services have the only intact copy of the state.
       new ControlToggle(counters.controlToggle).tryRequest('SNAPSHOT');
     } else {
-      readiness.report(REPAIR_TOPIC, reason);
+      readiness.report(REPAIR_SUBJECT, reason);
       yield* this.#transferLeadership();
       throw restartRequest(reason); // the start finds the damage again
     }

@@ -46,7 +46,7 @@ import {
   Installer,
   joinHistory,
   type Peers,
-  REPAIR_TOPIC,
+  REPAIR_SUBJECT,
 } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
@@ -161,29 +161,29 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
     yield* polling(archive, stopRecordings(disk));
     const facts = yield* polling(archive, restartOnDamage(archive, inspectDisk(disk)));
     const verdict = judgeDisk(facts);
-    const { lack } = verdict;
-    if (lack !== undefined && installCount === 0) {
-      checkHasSource(disk, lack);
+    const { repairCause } = verdict;
+    if (repairCause !== undefined && installCount === 0) {
+      checkHasSource(disk, repairCause);
     }
     // A member that has copied nothing is empty for good reason: the others have no snapshots.
-    const mayInstall = canRepair(disk) && installCount < (lack?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
-    if (lack !== undefined && mayInstall) {
-      if (lack.kind !== 'EMPTY') {
-        onError(new AeronError('CLUSTER', `this member needs a repair: ${lack.reason}`, { category: 'WARN' }));
-        readiness.report(REPAIR_TOPIC, `it is being repaired: ${lack.reason}`);
+    const mayInstall = canRepair(disk) && installCount < (repairCause?.kind === 'EMPTY' ? 1 : MAX_INSTALL_COUNT);
+    if (repairCause !== undefined && mayInstall) {
+      if (repairCause.kind !== 'EMPTY') {
+        onError(new AeronError('CLUSTER', `this member needs a repair: ${repairCause.reason}`, { category: 'WARN' }));
+        readiness.report(REPAIR_SUBJECT, `it is being repaired: ${repairCause.reason}`);
       }
-      if (verdict.row === 'LOG_DAMAGED' && lack.kind === 'LOST') {
-        memberFiles.change({ lack }); // the log may look whole by now, and its commit file can be lost too
+      if (verdict.row === 'LOG_DAMAGED' && repairCause.kind === 'LOST') {
+        memberFiles.change({ repairCause }); // the log may look whole by now, and its commit file can be lost too
       }
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
-      const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(lack.kind) && !memberFiles.record.isRejoining;
+      const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
       const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: facts.log?.stopPosition ?? 0 } : undefined;
-      if (yield* polling(installer, installer.install(lack, logEnd))) {
+      if (yield* polling(installer, installer.install(repairCause, logEnd))) {
         continue;
       }
-    } else if (lack?.kind === 'LOST' || lack?.kind === 'DAMAGED') {
+    } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
       const advice = 'no other member can repair this: check the disk, and restore the member from a backup';
-      throw new AeronError('CLUSTER', `${lack.reason}; ${advice}`, { category: 'FATAL' });
+      throw new AeronError('CLUSTER', `${repairCause.reason}; ${advice}`, { category: 'FATAL' });
     }
     acceptDisk(disk, facts, verdict);
     if (disk.roster.voters.otherIds.length > 0 && !config.rejoinEnabled && !memberFiles.record.isRestored) {
@@ -206,7 +206,7 @@ function* stopRecordings({ archive, recordingLog }: Disk): Task<void> {
 function acceptDisk(disk: Disk, { unusable }: DiskFacts, { isUnproven, unstoredTerm }: Verdict): void {
   const { memberFiles, platform } = disk;
   const isRejoining = memberFiles.record.isRejoining || (isUnproven === true && canRepair(disk));
-  memberFiles.change({ lack: undefined, isRejoining });
+  memberFiles.change({ repairCause: undefined, isRejoining });
   if (unstoredTerm !== undefined) {
     memberFiles.propose(unstoredTerm.leadershipTermId, unstoredTerm.termBaseLogPosition, platform.clock.epochMs());
   }

@@ -25,7 +25,7 @@ import {
 import { ChannelUri, Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
-import { AeronError, type Duty, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
 import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
@@ -62,8 +62,8 @@ interface IngressStream {
 export class Ingress {
   readonly #dependencies: ModuleDependencies;
   readonly #requests: ClientRequests;
-  /** The duty that polls it. */
-  duty: Duty | undefined;
+  /** The job that polls it. */
+  job: Job | undefined;
   #streams: IngressStream[] = [];
 
   constructor(dependencies: ModuleDependencies, requests: ClientRequests) {
@@ -92,7 +92,7 @@ export class Ingress {
         subscription: undefined,
       });
     }
-    this.duty?.wake();
+    this.job?.wake();
   }
 
   /** @returns the number of fragments read. */
@@ -103,14 +103,14 @@ export class Ingress {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
         this.#await(stream, nowNs);
-        this.duty?.poll();
+        this.job?.poll();
       } else {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
     if (this.#requests.isHeldUp) {
       this.#requests.isHeldUp = false;
-      this.duty?.poll();
+      this.job?.poll();
     }
     return count;
   }
@@ -135,8 +135,8 @@ export class Ingress {
     try {
       stream.pending ??= stream.add();
       stream.subscription = stream.pending.poll(nowNs);
-      if (stream.subscription !== undefined && this.duty !== undefined) {
-        stream.reader.wakes(this.duty, stream.subscription);
+      if (stream.subscription !== undefined && this.job !== undefined) {
+        stream.reader.wakes(this.job, stream.subscription);
       }
     } catch (error) {
       // The port may be in use for a moment. Without ingress a leader would serve nobody.

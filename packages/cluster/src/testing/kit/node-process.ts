@@ -30,7 +30,7 @@ import { planContainer } from '../../service/container-options.ts';
 import type { ServiceObserver } from '../../service/service-observer.ts';
 import { findClusterCounter } from '../../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
-import { Duty } from './polled-agent.ts';
+import { PolledAgent } from './polled-agent.ts';
 import type { Timeline } from './timeline.ts';
 
 /** The period in which Linux enforces a CPU limit. */
@@ -188,9 +188,9 @@ export class NodeProcess {
     return name === 'service' ? ofClients : () => ofClients() + busy.driver - files.pendingSyncCount;
   }
 
-  /** @returns a function that ends the duty. */
+  /** @returns a function that ends the job. */
   #schedule(name: PartName, invoker: Pick<AgentInvoker, 'invoke'> | undefined, news: () => number): () => void {
-    const { duties } = this.#timeline;
+    const { polledAgents } = this.#timeline;
     const work = (): number => {
       if (this.paused.has(name) || this.#isThrottled() || (name !== 'service' && this.#isHeld())) {
         return 0;
@@ -201,9 +201,9 @@ export class NodeProcess {
       }
       return workCount;
     };
-    const duty = new Duty({ work, news });
-    duties.add(duty);
-    return this.#platform.process.own(() => duties.delete(duty));
+    const polledAgent = new PolledAgent({ work, news });
+    polledAgents.add(polledAgent);
+    return this.#platform.process.own(() => polledAgents.delete(polledAgent));
   }
 
   #countWork(name: PartName): void {

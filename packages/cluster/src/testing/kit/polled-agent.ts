@@ -8,20 +8,20 @@
 const MAX_SLEEP_MS = 20;
 const SLEEP_FACTOR = 4;
 
-export interface DutyDependencies {
+export interface PolledAgentDependencies {
   /** One duty cycle. @returns the work count. */
   readonly work: () => number;
   /** A number that changes when there may be new work. Work that it misses only waits for the end of the sleep. */
   readonly news: () => number;
 }
 
-export class Duty {
-  readonly #dependencies: DutyDependencies;
+export class PolledAgent {
+  readonly #dependencies: PolledAgentDependencies;
   #seenNews = 0;
   #sleepMs = 0;
   #dueMs = 0;
 
-  constructor(dependencies: DutyDependencies) {
+  constructor(dependencies: PolledAgentDependencies) {
     this.#dependencies = dependencies;
   }
 

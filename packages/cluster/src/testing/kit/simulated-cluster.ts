@@ -14,7 +14,7 @@ import { type ClusterMember, formatClusterMembers, formatIngressEndpoints } from
 import { planMembers } from '../../launcher/port-plan.ts';
 import { ControlToggle } from '../../module/base/control-toggle.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import { Duty } from './polled-agent.ts';
+import { PolledAgent } from './polled-agent.ts';
 import { FAULTS, type FaultName, type FaultOptions, runFaults } from './random-faults.ts';
 import { ServiceHistory } from './service-history.ts';
 import { type NodeSetup, SimulatedNode } from './simulated-node.ts';
@@ -216,7 +216,7 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
       notice: (_, text) => notice(text),
       platform: wokenPlatform(this.world.platform(CLIENT_HOST), this.world.seed),
       threadingMode: 'INVOKER',
-    }).then(({ invoker }) => this.#timeline.duties.add(new Duty({ work: () => invoker.invoke(), news })));
+    }).then(({ invoker }) => this.#timeline.polledAgents.add(new PolledAgent({ work: () => invoker.invoke(), news })));
     await this.#clientDriver;
     const egressChannel = `aeron:udp?endpoint=${CLIENT_HOST}:0`;
     return ClusterClient.connect({

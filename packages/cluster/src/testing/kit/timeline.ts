@@ -2,7 +2,7 @@
 /** Virtual time: runs the duty cycles of all agents, moves the clocks, and resumes whoever waits. */
 import { NS_PER_MS } from '@aeron/core/internal';
 import { type MemoryPool, SimulatedWorld } from '@aeron/core/testing';
-import type { Duty } from './polled-agent.ts';
+import type { PolledAgent } from './polled-agent.ts';
 
 /** While nobody has work, steps grow up to this length. */
 const MAX_STEP_MS = 16;
@@ -14,7 +14,7 @@ const nextTurn = setImmediate;
 export class Timeline {
   readonly world: SimulatedWorld;
   readonly trace: string[] = [];
-  readonly duties = new Set<Duty>();
+  readonly polledAgents = new Set<PolledAgent>();
   /** The number of times that a script was resumed. */
   resumeCount = 0;
   /** Shortest step while the cluster is calm. Heartbeats are most of the work then, and long steps bundle them. */
@@ -102,8 +102,8 @@ export class Timeline {
 
   #isAnyDue(): boolean {
     const { nowMs } = this;
-    for (const duty of this.duties) {
-      if (duty.isDue(nowMs)) {
+    for (const polledAgent of this.polledAgents) {
+      if (polledAgent.isDue(nowMs)) {
         return true;
       }
     }
@@ -113,9 +113,9 @@ export class Timeline {
   #step(): void {
     const { nowMs } = this;
     let workCount = 0;
-    for (const duty of this.duties) {
-      if (duty.isDue(nowMs)) {
-        workCount += duty.run(nowMs, this.#busyStepMs);
+    for (const polledAgent of this.polledAgents) {
+      if (polledAgent.isDue(nowMs)) {
+        workCount += polledAgent.run(nowMs, this.#busyStepMs);
       }
     }
     this.#stepMs = workCount > 0 ? this.#busyStepMs : Math.min(2 * this.#stepMs, MAX_STEP_MS);

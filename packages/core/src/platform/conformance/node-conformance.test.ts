@@ -21,7 +21,7 @@ import {
 } from './host-conformance.ts';
 import { mapperConformance } from './mapper-conformance.ts';
 import type { MakeSubject } from './subjects.ts';
-import { doorbellsConformance } from './wake-pipes-conformance.ts';
+import { wakePipesConformance } from './wake-pipes-conformance.ts';
 
 const mmapIoModule = process.env['AERON_TEST_MMAP_IO'] ?? 'mmap-io';
 const hasSharedMemory = process.platform === 'linux';
@@ -73,7 +73,7 @@ for (const transport of ['batch', 'offload'] as const) {
 hostConformance('node', make);
 diagnosticsConformance('node', make);
 if (process.platform === 'linux') {
-  doorbellsConformance('node', make);
+  wakePipesConformance('node', make);
 }
 namesConformance('node', make);
 threadsConformance('node', make, {

@@ -13,7 +13,7 @@ import {
 } from './host-conformance.ts';
 import { mapperConformance } from './mapper-conformance.ts';
 import type { Subject } from './subjects.ts';
-import { doorbellsConformance } from './wake-pipes-conformance.ts';
+import { wakePipesConformance } from './wake-pipes-conformance.ts';
 
 function makeSubject(directory: string): Subject {
   const world = new SimulatedWorld(1);
@@ -43,6 +43,6 @@ mapperConformance('sim, shared memory', () => makeSubject('/dev/shm/test'));
 datagramsConformance('sim', make);
 hostConformance('sim', make);
 diagnosticsConformance('sim', make);
-doorbellsConformance('sim', make);
+wakePipesConformance('sim', make);
 namesConformance('sim', make);
 threadsConformance('sim', make, { echo: 'echo', failing: 'failing' });

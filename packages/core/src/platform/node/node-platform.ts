@@ -13,7 +13,7 @@ import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
 import type { FileAccess } from './native/file-access.ts';
 import { NodeCryptography } from './node-cryptography.ts';
-import { nodeDoorbells } from './node-wake-pipes.ts';
+import { nodeWakePipes } from './node-wake-pipes.ts';
 import { NodeThreads } from './threads.ts';
 
 /** Options of the ports. */
@@ -34,7 +34,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     files: new NodeFiles(options.fileAccess),
     mapper: chooseMapper(options.mapping, options.fileAccess),
     datagrams,
-    doorbells: nodeDoorbells(datagrams instanceof BatchTransport ? datagrams.readiness : undefined, options.fileAccess),
+    wakePipes: nodeWakePipes(datagrams instanceof BatchTransport ? datagrams.readiness : undefined, options.fileAccess),
     names: new NodeNames(),
     threads: new NodeThreads(),
     host: new NodeHost(),

@@ -1,42 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import type { Doorbell, Doorbells, Platform, WaitResult } from '../ports.ts';
+import type { Platform, WaitResult, WakePipe, WakePipes } from '../ports.ts';
 import { nodePlatform } from './node-platform.ts';
 
 const LONG_NS = 300e9;
 
-(process.platform === 'linux' ? describe : describe.skip)('real doorbells', () => {
+(process.platform === 'linux' ? describe : describe.skip)('real wake pipes', () => {
   let directory: string;
   let platform: Platform;
-  let doorbells: Doorbells;
+  let wakePipes: WakePipes;
 
   beforeEach(() => {
-    directory = mkdtempSync(`${tmpdir()}/doorbells-`);
+    directory = mkdtempSync(`${tmpdir()}/wake-pipes-`);
     platform = nodePlatform({ datagrams: { transport: 'batch' } });
-    doorbells = platform.doorbells as Doorbells;
-    doorbells.create(`${directory}/bell`);
+    wakePipes = platform.wakePipes as WakePipes;
+    wakePipes.create(`${directory}/pipe`);
   });
 
   afterEach(() => rmSync(directory, { recursive: true }));
 
   /** The event loop of the test runner can have events of its own. */
   async function wait(
-    doorbell: Doorbell | undefined,
+    wakePipe: WakePipe | undefined,
     timeoutNs: number,
     before?: () => void,
   ): Promise<WaitResult | undefined> {
     await new Promise(setImmediate);
     before?.();
-    const result = doorbells.wait?.(doorbell, timeoutNs);
-    return result === 'event-loop' ? wait(doorbell, timeoutNs, before) : result;
+    const result = wakePipes.wait?.(wakePipe, timeoutNs);
+    return result === 'event-loop' ? wait(wakePipe, timeoutNs, before) : result;
   }
 
-  it('end one wait for a ring', async () => {
-    const [doorbell, push] = [doorbells.claim(`${directory}/bell`), doorbells.open(`${directory}/bell`)];
-    expect(await wait(doorbell, LONG_NS, () => push?.ring())).toBe('woken');
-    expect(await wait(doorbell, 1000)).toBe('timeout');
-    doorbell?.close();
+  it('end one wait for a wake-up', async () => {
+    const [wakePipe, push] = [wakePipes.claim(`${directory}/pipe`), wakePipes.open(`${directory}/pipe`)];
+    expect(await wait(wakePipe, LONG_NS, () => push?.wake())).toBe('woken');
+    expect(await wait(wakePipe, 1000)).toBe('timeout');
+    wakePipe?.close();
     push?.close();
   });
 
@@ -52,19 +52,19 @@ const LONG_NS = 300e9;
     const file = platform.files.open(`${directory}/file`, 'create');
     const ended = new Promise<void>((resolve) => platform.files.onSyncEnd(resolve));
     const sync = file.startSync();
-    expect(doorbells.wait?.(undefined, LONG_NS)).toBe('event-loop');
+    expect(wakePipes.wait?.(undefined, LONG_NS)).toBe('event-loop');
     await ended;
     expect(sync.state).toBe('done');
     file.close();
   });
 
   it('can be read by those who may write them, and by nobody else', () => {
-    const { mode } = statSync(`${directory}/bell`);
+    const { mode } = statSync(`${directory}/pipe`);
     expect(mode & 0o444).toBe((mode & 0o222) << 1);
   });
 
   it('do not follow a link, which another user may have planted', () => {
-    symlinkSync(`${directory}/bell`, `${directory}/link`);
-    expect(doorbells.open(`${directory}/link`)).toBeUndefined();
+    symlinkSync(`${directory}/pipe`, `${directory}/link`);
+    expect(wakePipes.open(`${directory}/link`)).toBeUndefined();
   });
 });

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Doorbells as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
+/** Wake pipes as FIFOs. The sleeper holds a lock on its FIFO, which the kernel releases however the sleeper ends. */
 import { chmodSync, closeSync, constants, fstatSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
-import type { BellPush, Doorbell, Doorbells, WaitResult } from '../ports.ts';
+import type { WaitResult, WakePipe, WakePipes, WakePipeWriter } from '../ports.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import { tryLock } from './file-lock.ts';
 import { bindKoffi } from './native/bind-koffi.ts';
@@ -11,7 +11,7 @@ import { POLLIN } from './native/native-sockets.ts';
 
 const WRITE_BITS = 0o222;
 /** Word indexes of three `struct pollfd`. The upper half of the second word holds the result. */
-const BELL = 0;
+const PIPE = 0;
 const SOCKETS = 2;
 const EVENT_LOOP = 4;
 /** `ppoll` ignores it. */
@@ -25,12 +25,12 @@ export interface PolledSockets {
   isQuiet: boolean;
 }
 
-export function nodeDoorbells(sockets: PolledSockets | undefined, access?: FileAccess): Doorbells | undefined {
+export function nodeWakePipes(sockets: PolledSockets | undefined, access?: FileAccess): WakePipes | undefined {
   const native = nativeCalls();
-  return native && new NodeDoorbells(native, sockets, access);
+  return native && new NodeWakePipes(native, sockets, access);
 }
 
-class NodeDoorbells implements Doorbells {
+class NodeWakePipes implements WakePipes {
   readonly fallbackIntervalMs = 1000;
   readonly #native: NativeCalls;
   readonly #sockets: PolledSockets | undefined;
@@ -50,13 +50,13 @@ class NodeDoorbells implements Doorbells {
     if (this.#native.mkfifo(path, file & WRITE_BITS) !== 0) {
       return false;
     }
-    // Only writers may read, because a reader can take a ring away from the sleeper.
+    // Only writers may read, because a reader can take a wake-up away from the sleeper.
     const writers = (ignoresUmask ? file : statSync(path).mode) & WRITE_BITS;
     chmodSync(path, writers | (writers << 1));
     return true;
   }
 
-  claim(path: string): Doorbell | undefined {
+  claim(path: string): WakePipe | undefined {
     const fifo = Fifo.open(path, this.#native);
     if (fifo === undefined || tryLock(fifo.descriptor) === 'locked') {
       return fifo;
@@ -65,7 +65,7 @@ class NodeDoorbells implements Doorbells {
     return undefined;
   }
 
-  open(path: string): BellPush | undefined {
+  open(path: string): WakePipeWriter | undefined {
     return Fifo.open(path, this.#native);
   }
 
@@ -73,10 +73,10 @@ class NodeDoorbells implements Doorbells {
     this.#native.yieldCore();
   }
 
-  readonly wait = (doorbell: Doorbell | undefined, timeoutNs: number): WaitResult => {
-    const fifo = doorbell as Fifo | undefined;
+  readonly wait = (wakePipe: WakePipe | undefined, timeoutNs: number): WaitResult => {
+    const fifo = wakePipe as Fifo | undefined;
     const polled = this.#polled;
-    polled[BELL] = fifo?.descriptor ?? NO_DESCRIPTOR;
+    polled[PIPE] = fifo?.descriptor ?? NO_DESCRIPTOR;
     polled[SOCKETS] = this.#sockets?.prepareWait() ?? NO_DESCRIPTOR;
     this.#timespec[0] = timeoutNs / NS_PER_SECOND;
     this.#timespec[2] = timeoutNs % NS_PER_SECOND;
@@ -87,14 +87,14 @@ class NodeDoorbells implements Doorbells {
     if (count <= 0) {
       return count === 0 ? 'timeout' : 'event-loop'; // the event loop delivers the signal that has interrupted the call
     }
-    if (polled[BELL + 1] !== POLLIN) {
+    if (polled[PIPE + 1] !== POLLIN) {
       fifo?.drain();
     }
     return polled[EVENT_LOOP + 1] === POLLIN ? 'woken' : 'event-loop';
   };
 }
 
-// An open FIFO, as either end of a doorbell.
+// An open FIFO, as either end of a wake pipe.
 
 /** Every writer is also a reader. So opening never blocks, and writing never raises SIGPIPE. */
 const OPEN_FLAGS = constants.O_RDWR | constants.O_NONBLOCK | constants.O_NOFOLLOW | constants.O_NOCTTY;
@@ -103,7 +103,7 @@ const CLOSED = -1;
 /** The content means nothing. */
 const BYTES = new Uint8Array(1024);
 
-class Fifo implements Doorbell, BellPush {
+class Fifo implements WakePipe, WakePipeWriter {
   descriptor: number;
   readonly #native: NativeCalls;
   #socket: Socket | undefined;
@@ -129,7 +129,7 @@ class Fifo implements Doorbell, BellPush {
   }
 
   /** A write fails only if the FIFO is full, and then the sleeper wakes anyway. */
-  ring(): void {
+  wake(): void {
     this.#native.write(this.descriptor, BYTES, 1);
   }
 
@@ -166,7 +166,7 @@ class Fifo implements Doorbell, BellPush {
   }
 }
 
-// The system calls of doorbells, through koffi. They are loaded on first use, in each thread.
+// The system calls of wake pipes, through koffi. They are loaded on first use, in each thread.
 
 /** Results are those of the C library: -1 means a failure. */
 export interface NativeCalls {

@@ -24,8 +24,8 @@ export class SimulatedHost {
   receivedCount = 0;
   /** Wall clock of this host, epoch ms. */
   readonly epochMs: () => number;
-  /** By path. A claimed doorbell has `onRing`. */
-  readonly doorbells = new Map<string, { onRing: (() => void) | undefined }>();
+  /** By path. A claimed wake pipe has `onWake`. */
+  readonly wakePipes = new Map<string, { onWake: (() => void) | undefined }>();
   readonly #nowNs: () => number;
   readonly #clock: { skewMs: number };
   readonly #processes = new Map<number, SimulatedProcess>();

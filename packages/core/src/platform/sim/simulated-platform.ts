@@ -29,7 +29,7 @@ import { SIMULATED_PAGE_SIZE, SimulatedMapper } from './simulated-mapper.ts';
 import type { SimulatedNameService } from './simulated-names.ts';
 import { type BufferBounds, SimulatedSocket } from './simulated-socket.ts';
 import { type SimulatedThreadFunction, SimulatedThreads } from './simulated-threads.ts';
-import { SimulatedDoorbells } from './simulated-wake-pipes.ts';
+import { SimulatedWakePipes } from './simulated-wake-pipes.ts';
 
 /** What all processes of a world share. */
 export interface SharedDependencies {
@@ -65,7 +65,7 @@ export class SimulatedPlatform implements Platform {
   readonly host: Host;
   readonly cryptography: Cryptography;
   readonly scheduler: Scheduler;
-  readonly doorbells: SimulatedDoorbells;
+  readonly wakePipes: SimulatedWakePipes;
   readonly diagnostics: Diagnostics = new SimulatedDiagnostics();
 
   constructor(
@@ -85,7 +85,7 @@ export class SimulatedPlatform implements Platform {
     this.names = { lookup: (host) => shared.names.lookup(host) };
     this.scheduler = new SimulatedScheduler(owner, shared, options.minTimerMs);
     this.files = new SimulatedFiles(owner, this.scheduler);
-    this.doorbells = new SimulatedDoorbells(owner, this.scheduler);
+    this.wakePipes = new SimulatedWakePipes(owner, this.scheduler);
     this.threads = new SimulatedThreads(owner, this.scheduler, shared.threadFunctions, shared.newLag);
     const offered = new Map<string, SharedArrayBuffer>();
     this.host = {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The doorbells of a simulated process. A ring takes one turn of the sleeper's event loop. */
-import type { BellPush, Doorbell, Doorbells, Scheduler } from '../ports.ts';
+/** The wake pipes of a simulated process. A wake-up takes one turn of the sleeper's event loop. */
+import type { Scheduler, WakePipe, WakePipes, WakePipeWriter } from '../ports.ts';
 import { canonicalPath } from './sim-path.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
-export class SimulatedDoorbells implements Doorbells {
+export class SimulatedWakePipes implements WakePipes {
   /** With Infinity, a lost wake-up is lost for good. Set it before the process sleeps for the first time. */
   fallbackIntervalMs = 1000;
-  /** How often this process has rung: the system calls that a real one would have made. */
-  ringCount = 0;
-  /** Whether its rings get lost, as if it were killed just before each. */
+  /** How often this process has written to a wake pipe: the system calls that a real one would have made. */
+  wakeCount = 0;
+  /** Whether its wake-ups get lost, as if it were killed just before each. */
   losesRings = false;
   readonly wait = undefined;
   readonly #process: SimulatedProcess;
@@ -21,17 +21,17 @@ export class SimulatedDoorbells implements Doorbells {
   }
 
   create(path: string): boolean {
-    this.#process.host.doorbells.set(canonicalPath(path), { onRing: undefined });
+    this.#process.host.wakePipes.set(canonicalPath(path), { onWake: undefined });
     return true;
   }
 
-  claim(path: string): Doorbell | undefined {
-    const bell = this.#process.host.doorbells.get(canonicalPath(path));
-    if (bell === undefined || bell.onRing !== undefined) {
+  claim(path: string): WakePipe | undefined {
+    const pipe = this.#process.host.wakePipes.get(canonicalPath(path));
+    if (pipe === undefined || pipe.onWake !== undefined) {
       return undefined;
     }
     let listener: (() => void) | undefined;
-    bell.onRing = () => this.#scheduler.soon(() => listener?.());
+    pipe.onWake = () => this.#scheduler.soon(() => listener?.());
     return {
       listen: (added) => {
         listener = added;
@@ -39,23 +39,23 @@ export class SimulatedDoorbells implements Doorbells {
       holdProcess: () => undefined,
       close: this.#process.own(() => {
         listener = undefined;
-        bell.onRing = undefined;
+        pipe.onWake = undefined;
       }),
     };
   }
 
-  open(path: string): BellPush | undefined {
-    let bell = this.#process.host.doorbells.get(canonicalPath(path));
-    const ring = (): void => {
-      this.ringCount++;
+  open(path: string): WakePipeWriter | undefined {
+    let pipe = this.#process.host.wakePipes.get(canonicalPath(path));
+    const wake = (): void => {
+      this.wakeCount++;
       if (!this.losesRings) {
-        bell?.onRing?.();
+        pipe?.onWake?.();
       }
     };
     const close = (): void => {
-      bell = undefined;
+      pipe = undefined;
     };
-    return bell && { ring, close };
+    return pipe && { wake, close };
   }
 
   yieldCore(): void {

@@ -54,8 +54,8 @@ const CHANGERS: typeof WRITERS = {
         create(platform, join(folder, name));
         expect([name, modeOf(join(folder, name))]).toEqual([name, file]);
       }
-      if (platform.doorbells?.create(join(folder, 'bell'))) {
-        expect(modeOf(join(folder, 'bell'))).toBe(file);
+      if (platform.wakePipes?.create(join(folder, 'pipe'))) {
+        expect(modeOf(join(folder, 'pipe'))).toBe(file);
       }
       fs.chmodSync(victim, 0o604);
       platform.files.write(victim, CONTENT);
