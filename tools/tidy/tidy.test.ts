@@ -42,6 +42,9 @@ describe('tidy', () => {
     ['a.ts', '// The leader gives way.', 'leadership transfer'],
     ['a.ts', 'function onHandOver() {}', 'leadership transfer'],
     ['a.ts', 'const PUBLIC_DOORS = [];', 'entry point'],
+    ['a.ts', 'const slowDuty = 0;', 'job'],
+    ['a.ts', 'const dataTopic = 0;', 'wait queue'],
+    ['a.ts', '// Rings the doorbell.', 'wake pipe'],
     ['a.ts', 'const wiring = {};', 'dependencies'],
     ['a.ts', 'interface LogContext {}', 'Dependencies'],
     ['a.ts', 'type Services = Pick<A, B>;', 'Dependencies'],
@@ -53,7 +56,7 @@ describe('tidy', () => {
   });
 
   it.each([
-    'closeAll(doorbell, Object.seal(a));',
+    'closeAll(outdoors, dutyCycle, Object.seal(a));',
     'stepDownIfStalled(member);',
     'interface ThreadContext {}',
     "type Ports = Pick<Platform, 'clock'>;",
@@ -61,14 +64,35 @@ describe('tidy', () => {
     expect(findingsFor('packages/core/src/a.ts', body)).toEqual([]);
   });
 
-  it('finds cycles between the folders of the cluster', () => {
-    const files = [
-      parseSource('packages/cluster/src/module/a.ts', `${LICENCE}import { b } from '../backup/b.ts';`),
-      parseSource('packages/cluster/src/backup/c.ts', `${LICENCE}import { d } from '../module/log/d.ts';`),
-    ];
-    expect(tidy(files).map((finding) => finding.message)).toEqual([
-      'import cycle: packages/cluster/src/module/ → packages/cluster/src/backup/ → packages/cluster/src/module/',
+  it.each([
+    ['driver/src/conductor/a.ts', "import { b } from '../sender/b.ts';", []],
+    ['driver/src/sender/a.ts', "import { b } from '../conductor/b.ts';", ['layers']],
+    ['driver/src/sender/a.ts', "import type { B } from '../conductor/b.ts';", ['layers']],
+    ['driver/src/sender/a.test.ts', "import { b } from '../conductor/b.ts';", []],
+    ['cluster/src/module/a.ts', "import { b } from './log/b.ts';", []],
+    ['cluster/src/module/log/a.ts', "import { b } from '../b.ts';", ['layers']],
+    ['codecs/src/protocol/generated/a.ts', "import { b } from '../../uri/b.ts';", ['layers']],
+  ])('lets a folder import only those that ARCHITECTURE lists below it: %s %s', (path, body, expected) => {
+    expect(findingsFor(`packages/${path}`, body)).toEqual(expected);
+  });
+
+  it('compares the folders of a package with those that ARCHITECTURE lists', () => {
+    const paths = ['index', 'stray', 'snapshot/a', 'monitor/a', 'http/a', 'unknown/a'];
+    expect(tidy(paths.map((path) => parseSource(`packages/view/src/${path}.ts`, LICENCE)))).toMatchObject([
+      { message: 'a listed folder does not exist: packages/view/src/bin' },
+      { path: 'packages/view/src/stray.ts', rule: 'layers' },
+      { path: 'packages/view/src/unknown', rule: 'layers' },
     ]);
+  });
+
+  it.each([
+    ['tests/system/a.test.ts', 'void (a && b());', ['void']],
+    ['tests/system/a.test.ts', 'void b();', []],
+    ['tests/system/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", ['timeouts']],
+    ['tests/interop/a.ts', "start({ clientLivenessTimeoutNs: '1s' });", ['timeouts']],
+    ['tests/sim/a.test.ts', "start({ 'aeron.image.liveness.timeout': '1s' });", []],
+  ])('refuses hidden conditions and impatient tests: %s %s', (path, body, expected) => {
+    expect(findingsFor(path, body)).toEqual(expected);
   });
 
   it.each([

@@ -39,9 +39,6 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,
 ];
 
-/** The folders that must not import each other's values in a cycle. */
-const LAYERED_FOLDER = /^packages\/cluster\/src\/[^/]+\//;
-
 export const imports: Rule = (files) => {
   const findings: Finding[] = [];
   for (const file of files) {
@@ -56,7 +53,7 @@ export const imports: Rule = (files) => {
       }
     }
   }
-  return [...findings, ...cycles(importEdges(files)), ...cycles(folderEdges(files))];
+  return [...findings, ...cycles(importEdges(files))];
 };
 
 function problemWith(file: SourceFile, owner: string, specifier: string): string | undefined {
@@ -105,27 +102,14 @@ function countsTypes(from: string): boolean {
 }
 
 /** From each file to the files that it imports. */
-function importEdges(files: readonly SourceFile[], withTypes = countsTypes): Edges {
+function importEdges(files: readonly SourceFile[]): Edges {
   const edges = new Map<string, string[]>();
   for (const file of files) {
     const targets = importsOf(file).flatMap(({ specifier, typeOnly }) => {
       const target = posix.join(posix.dirname(file.path), specifier);
-      return specifier.startsWith('.') && (!typeOnly || withTypes(file.path)) ? [target] : [];
+      return specifier.startsWith('.') && (!typeOnly || countsTypes(file.path)) ? [target] : [];
     });
     edges.set(file.path, targets);
-  }
-  return edges;
-}
-
-function folderEdges(files: readonly SourceFile[]): Edges {
-  const edges = new Map<string, string[]>();
-  const shipped = files.filter(({ isTest }) => !isTest);
-  for (const [path, targets] of importEdges(shipped, () => false)) {
-    const [folder] = LAYERED_FOLDER.exec(path) ?? [];
-    if (folder !== undefined) {
-      const others = targets.flatMap((target) => LAYERED_FOLDER.exec(target) ?? []).filter((each) => each !== folder);
-      edges.set(folder, [...new Set([...(edges.get(folder) ?? []), ...others])]);
-    }
   }
   return edges;
 }

@@ -23,6 +23,12 @@ interface Check {
 
 const CHECKS: readonly Check[] = [
   {
+    rule: 'void',
+    message: 'a condition is hidden in void (…); write it as an if',
+    alsoInTests: true,
+    isViolated: (node) => ts.isVoidExpression(node) && ts.isParenthesizedExpression(node.expression),
+  },
+  {
     rule: 'spread',
     message: 'a literal is spread inside a literal; list its properties directly',
     alsoInTests: true,

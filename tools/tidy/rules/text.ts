@@ -3,7 +3,7 @@
 import type { Finding, Rule } from '../source-files.ts';
 
 const LICENCE = '// SPDX-License-Identifier: Apache-2.0';
-const FILE_LINES_ADVISED = 400;
+const FILE_LINES_ADVISED = 500;
 const FILE_LINES_LIMIT = 700;
 const IMPORTS_ADVISED = 25;
 
@@ -12,6 +12,8 @@ interface TextRule {
   readonly pattern: RegExp;
   readonly message: string;
   readonly alsoInTests: boolean;
+  /** Default: all files. */
+  readonly paths?: RegExp;
 }
 
 const PATTERNS: readonly TextRule[] = [
@@ -40,6 +42,14 @@ const PATTERNS: readonly TextRule[] = [
     message: 'a time without its unit in the name',
     alsoInTests: false,
   },
+  {
+    name: 'timeouts',
+    pattern:
+      /'aeron\.[a-z.]*(liveness|unblock|connection|receiver|heartbeat|session|driver)\.timeout':|(Liveness|Unblock|Connection|Heartbeat)TimeoutNs:/,
+    message: 'a test in real time takes its liveness timeouts from tests/support/timeouts.ts',
+    alsoInTests: true,
+    paths: /^tests\/(?!sim\/|golden\/|support\/timeouts\.ts$)/,
+  },
 ];
 
 export const text: Rule = (files) => {
@@ -54,7 +64,7 @@ export const text: Rule = (files) => {
       findings.push({ path: file.path, line: first + 1, rule: 'licence', message: `the first line is ${LICENCE}` });
     }
     for (const rule of PATTERNS) {
-      if (file.isTest && !rule.alsoInTests) {
+      if ((file.isTest && !rule.alsoInTests) || rule.paths?.test(file.path) === false) {
         continue;
       }
       const index = lines.findIndex((line) => rule.pattern.test(line));

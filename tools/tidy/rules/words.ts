@@ -9,6 +9,11 @@ const RETIRED_WORDS: readonly (readonly [retired: RegExp, standard: string])[] =
     /\b(hand(s|ed|ing)? ?overs?|g[ia]v(e|es|en|ing) way|resign(s|ed|ation)?|(?<!quick )succession)\b/,
     'leadership transfer, or "step down" if the leader chooses no other',
   ],
+  [/\bdut(y(?![\s*/]*cycle)|ies)\b/, 'job. Only a "duty cycle" keeps the word'],
+  [/\bdoor ?bells?\b/, 'wake pipe'],
+  [/\bberths?\b/, 'claimed slot'],
+  [/\bpumps?\b/, 'session runner'],
+  [/\b((wake|data|counter|log) topics?|topic\.(arm|signal))\b/, 'wait queue'],
   [/\bdoors?\b/, 'entry point'],
   [/\b(wiring|surroundings)\b/, 'dependencies'],
 ];

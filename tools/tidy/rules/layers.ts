@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A folder imports only the folders below it, types included. docs/ARCHITECTURE.md lists the folders of each package from
+ * the bottom up. This rule reads those lists, so that they can't go out of date.
+ */
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { readPackages } from '../../bootstrap/packages.cjs';
+import { type Finding, importsOf, lineOf, type Rule, type SourceFile } from '../source-files.ts';
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const ARCHITECTURE = 'docs/ARCHITECTURE.md';
+/** Where the entry points are. It is above all folders. */
+const TOP = '.';
+
+interface Package {
+  readonly source: string;
+  readonly entryPoints: readonly string[];
+  /** From the bottom up. */
+  readonly folders: readonly string[];
+}
+
+const PACKAGES: readonly Package[] = readPackages(ROOT).map(({ name, folder, entryPoints }) => ({
+  source: `${folder}/src`,
+  entryPoints: entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`),
+  folders: [...listedFolders(name), TOP],
+}));
+
+export const layers: Rule = (files) =>
+  PACKAGES.flatMap((owner) => {
+    const own = files.filter(({ path }) => path.startsWith(`${owner.source}/`) && !path.endsWith('.test.ts'));
+    const isWholePackage = own.some(({ path }) => owner.entryPoints.includes(path));
+    return [...own.flatMap((file) => upwardImports(owner, file)), ...(isWholePackage ? misplaced(owner, own) : [])];
+  });
+
+/** The first column of the table below the heading "### Folders of `name`". */
+function listedFolders(name: string): string[] {
+  const sections = readFileSync(`${ROOT}/${ARCHITECTURE}`, 'utf8').split(/^#+ /m);
+  const section = sections.find((each) => each.startsWith(`Folders of \`${name}\``)) ?? '';
+  return [...section.matchAll(/^\| `([^`]+)` \|/gm)].map(([, folder = '']) => folder);
+}
+
+/** Generated code and the fixtures of tests belong to the folder that contains them. */
+function folderOf({ source }: Package, path: string): string {
+  return posix.dirname(posix.relative(source, path)).replace(/\/(generated|fixtures)$/, '');
+}
+
+function upwardImports(owner: Package, file: SourceFile): Finding[] {
+  const folder = folderOf(owner, file.path);
+  const level = owner.folders.indexOf(folder);
+  return importsOf(file).flatMap(({ specifier, node }) => {
+    const target = folderOf(owner, posix.join(posix.dirname(file.path), specifier));
+    if (!specifier.startsWith('.') || level < 0 || owner.folders.indexOf(target) <= level) {
+      return [];
+    }
+    const message = `the folder ${folder} imports from ${target}, which ${ARCHITECTURE} lists above it: ${specifier}`;
+    return [{ path: file.path, line: lineOf(file, node), rule: 'layers', message }];
+  });
+}
+
+/** The list and the package must have the same folders, and only entry points lie outside of them. */
+function misplaced(owner: Package, files: readonly SourceFile[]): Finding[] {
+  const finding = (path: string, message: string): Finding => ({ path, line: 1, rule: 'layers', message });
+  const found = new Set(files.map(({ path }) => folderOf(owner, path)));
+  return [
+    ...[...found]
+      .filter((folder) => !owner.folders.includes(folder))
+      .map((folder) => finding(`${owner.source}/${folder}`, `${ARCHITECTURE} does not list this folder`)),
+    ...owner.folders
+      .filter((folder) => !found.has(folder))
+      .map((folder) => finding(ARCHITECTURE, `a listed folder does not exist: ${owner.source}/${folder}`)),
+    ...files
+      .filter(({ path }) => folderOf(owner, path) === TOP && !owner.entryPoints.includes(path))
+      .map(({ path }) => finding(path, 'only entry points lie outside of the folders')),
+  ];
+}
