@@ -118,7 +118,9 @@ describe('tidy', () => {
 
   describe('exports', () => {
     const findings = (...files: readonly [path: string, body: string][]): string[] =>
-      tidy(files.map(([path, body]) => parseSource(path, LICENCE + body))).map(({ message }) => message);
+      tidy(files.map(([path, body]) => parseSource(path, LICENCE + body)))
+        .filter(({ rule }) => rule === 'exports')
+        .map(({ message }) => message);
     const DECLARATION = ['packages/core/src/a.ts', 'export const a = 1;'] as const;
 
     it('need a user outside of tests', () => {

@@ -6,7 +6,7 @@ import { CountersReader, isAeronError } from '@aeron/core';
 import { ManyToOneRingBuffer, type Platform, threadWatches } from '@aeron/core/internal';
 import { type SimulatedPlatform, type SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { type DriverOptions, MediaDriver, type MediaDriverOptions } from '@aeron/driver';
-import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/interleaved-driver';
+import { launchWithRingQueues, type SteppedDriver } from '@aeron/driver/testing/ring-queue-driver';
 import { ClientTimeouts } from '../model/client-timeouts.ts';
 import { expectThat } from '../model/expect.ts';
 

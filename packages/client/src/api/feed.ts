@@ -137,7 +137,7 @@ function pollOf(subscription: Subscription, onMessage: (message: Message) => voi
   return () => subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
 }
 
-// Decides which messages of a feed a subscriber gets, and in which order: see feed.ts for how its streams are connected.
+// Decides which messages of a feed a subscriber gets, and in which order.
 //
 //     waiting ──snapshot that contains all missed updates──▶ synchronised ──new image──▶ waiting
 //     holds updates                                          passes updates on

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as any other batch:
- * see packed-messages.ts. Types and ranges are checked once, not per message.
+ * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as any other batch.
+ * Types and ranges are checked once, not per message.
  *
  * @hot
  */
