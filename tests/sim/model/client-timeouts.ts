@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How many client timeouts one driver must count. In two cases the driver's timing decides, so the result is a range. */
+/** How many client timeouts one driver must count. In three cases the driver's timing decides, so the result is a range. */
 
-/** The command with which a client has closed. */
-interface CloseCommand {
+/** The last command of a client that has closed or stopped. */
+interface LastCommand {
   /** Position of its end in the ring of commands. */
   readonly position: number;
   /** Earliest time at which the client's last heartbeat may be too old. */
@@ -13,8 +13,8 @@ export class ClientTimeouts {
   readonly #livenessTimeoutNs: number;
   #knownCount = 0;
   readonly #firstRequestTimesNs: number[] = [];
-  #unreadCloses: CloseCommand[] = [];
-  #lateCloseCount = 0;
+  #unreadCommands: LastCommand[] = [];
+  #lateCommandCount = 0;
 
   constructor(livenessTimeoutNs: number) {
     this.#livenessTimeoutNs = livenessTimeoutNs;
@@ -30,23 +30,26 @@ export class ClientTimeouts {
     this.#firstRequestTimesNs.push(firstRequestNs);
   }
 
-  /** A client has written its close command, which ends at `position`. Its last heartbeat is not older than `aliveAtNs`. */
-  onClosed(position: number, aliveAtNs: number): void {
-    this.#unreadCloses.push({ position, deadlineNs: aliveAtNs + this.#livenessTimeoutNs });
+  /** A client has written its last command, which ends at `position`. Its last heartbeat is not older than `aliveAtNs`. */
+  onLastCommand(position: number, aliveAtNs: number): void {
+    this.#unreadCommands.push({ position, deadlineNs: aliveAtNs + this.#livenessTimeoutNs });
   }
 
-  /** The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a timeout. */
+  /**
+   * The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a timeout. A late
+   * request registers a client again that has timed out, and that client then times out a second time.
+   */
   beforeDutyCycle(readPosition: number, nowNs: number): void {
-    const unread = this.#unreadCloses.filter(({ position }) => position > readPosition);
-    this.#unreadCloses = unread.filter(({ deadlineNs }) => deadlineNs >= nowNs);
-    this.#lateCloseCount += unread.length - this.#unreadCloses.length;
+    const unread = this.#unreadCommands.filter(({ position }) => position > readPosition);
+    this.#unreadCommands = unread.filter(({ deadlineNs }) => deadlineNs >= nowNs);
+    this.#lateCommandCount += unread.length - this.#unreadCommands.length;
   }
 
   range(wasDiskFullSince: (timeNs: number) => boolean): { min: number; max: number } {
     const accepted = this.#firstRequestTimesNs.filter((sentNs) => !wasDiskFullSince(sentNs));
     return {
       min: this.#knownCount + accepted.length,
-      max: this.#knownCount + this.#firstRequestTimesNs.length + this.#lateCloseCount,
+      max: this.#knownCount + this.#firstRequestTimesNs.length + this.#lateCommandCount,
     };
   }
 }

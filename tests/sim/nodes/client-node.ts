@@ -191,7 +191,7 @@ export class ClientNode {
     }
     void this.aeron.close();
     if (this.isServed) {
-      this.driver.clientTimeouts.onClosed(this.driver.commandPosition, this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
+      this.#noteLastCommand();
     }
     this.#forget();
   }
@@ -208,6 +208,10 @@ export class ClientNode {
     this.subscribers = this.subscribers.filter((other) => other !== subscriber);
   }
 
+  #noteLastCommand(): void {
+    this.driver.clientTimeouts.onLastCommand(this.driver.commandPosition, this.lastInvokedNs - KEEP_ALIVE_INTERVAL_NS);
+  }
+
   #countTimeout(): void {
     const asked = this.pending.filter(({ refusal }) => refusal === undefined);
     if (!this.isServed || (!this.isKnown && asked.length === 0)) {
@@ -215,6 +219,9 @@ export class ClientNode {
     }
     if (this.isKnown) {
       this.driver.clientTimeouts.onStopped();
+      if (this.pending.length > 0) {
+        this.#noteLastCommand();
+      }
     } else {
       this.driver.clientTimeouts.onStoppedUnanswered(Math.min(...asked.map(({ sentNs }) => sentNs)));
     }
