@@ -139,6 +139,23 @@ console.log('ends');
     });
   });
 
+  it('a wait keeps a program alive that invokes its client, also after an image has arrived during another wait', async () => {
+    await onStage(async (stage) => {
+      const directory = stage.newDirectory();
+      await stage.startDriver(directory);
+      const text = `${connected(directory, 'useConductorAgentInvoker: true')}
+const subscription = await aeron.addSubscription('aeron:ipc', 1);
+const waits = [subscription.waitForImage(), subscription.waitForImage()];
+await aeron.addPublication('aeron:ipc', 1);
+await Promise.all(waits);
+const lonely = await aeron.addPublication('aeron:ipc', 2);
+await lonely.waitForSubscriber({ timeoutMs: ${SHORT_MS} }).catch(({ code }) => console.log(code));
+await aeron.close();
+`;
+      expect(await program(stage.folder, text).ended).toMatchObject({ code: 0, stdout: 'TIMEOUT\n' });
+    });
+  });
+
   mistake('ending without closing the client', async () => {
     await onStage(async (stage) => {
       const directory = stage.newDirectory();

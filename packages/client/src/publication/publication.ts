@@ -9,7 +9,7 @@
 import {
   checkedPartsLength,
   isConnected,
-  LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET,
+  LOG_METADATA_WAIT_QUEUES_OFFSET,
   type LogBuffers,
   logWaitQueue,
   PublicationLog,
@@ -287,7 +287,7 @@ export abstract class Publication {
       result = this.#offer(message, offset, length, second, secondOffset, secondLength, supplier) | 0;
     }
     // The first step of `signal`, inline: V8 inlines only a limited amount of code into the caller's loop.
-    if (((log.metadataWords[LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
+    if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalled(result);
     }
     // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is inlined, as

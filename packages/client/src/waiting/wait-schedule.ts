@@ -49,6 +49,8 @@ export class WaitSchedule {
   #isStarted = false;
   #isInPass = false;
   #hasYielded = false;
+  /** Whether a listener of the application has cut the last pass short. */
+  #hasThrown = false;
 
   constructor(ports: WaitPorts, file?: WakeFile) {
     const { clock, wakePipes } = ports;
@@ -186,15 +188,18 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    this.#wantsHeldTurn = false;
+    // The pass after an exception only completes the one that was cut short, so the jobs that are due may need one more.
+    this.#wantsHeldTurn = this.#hasThrown;
+    this.#hasThrown = true;
     this.#isInPass = true;
     try {
       this.#sleeper.takeSignals();
       this.schedule.doWork();
+      this.#hasThrown = false;
     } finally {
       // Jobs are left over if a listener of the application has thrown.
       this.#isInPass = false;
-      if (this.#wantsHeldTurn && this.schedule.isDue) {
+      if ((this.#wantsHeldTurn || this.#hasThrown) && this.schedule.isDue) {
         this.#requestTurn(true);
       }
       this.#planNextPass();
@@ -358,7 +363,8 @@ export class WakeSource {
       return 0;
     };
     const job = this.waits.schedule.add({ doWork }, { stage: SOURCE_STAGE, startsResting: true });
-    job.isWatching = this.#sleeping.length > 0;
+    // Arming claims the wake pipe. `canBeWoken` comes first, so that somebody listens to it.
+    job.isWatching = this.#sleeping.length > 0 && this.waits.canBeWoken;
     this.#job = job;
     return job;
   }

@@ -89,6 +89,25 @@ describe('Waiter', () => {
     }
   });
 
+  it('keeps the process alive for what is due after a callback has thrown', async () => {
+    const loop = new ManualLoop();
+    const { anything } = new WaitSchedule({ clock: loop, scheduler: loop });
+    const waiter = new Waiter(anything);
+    let isResumed = false;
+    const throwOnce = (): void => {
+      waiter.yieldTurn(() => {
+        isResumed = true;
+      });
+      throw new Error('of a listener');
+    };
+    waiter.yieldTurn(throwOnce);
+    await expect(loop.turn()).rejects.toThrow('of a listener');
+    while (!isResumed) {
+      expect(loop.keepsAlive).toBe(true);
+      await loop.turn();
+    }
+  });
+
   it('calls nothing after cancel, and otherwise only the last callback', async () => {
     const loop = new ManualLoop();
     const waiter = new Waiter(new WaitSchedule({ clock: loop, scheduler: loop }).anything, {
