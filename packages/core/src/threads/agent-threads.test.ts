@@ -2,6 +2,7 @@
 import { SimulatedWorld } from '../platform/sim/simulated-world.ts';
 import { type PlayedThread, PlayedThreads } from '../testing/played-thread.ts';
 import { AgentThreads } from './agent-threads.ts';
+import { serveAgentThread } from './server-thread.ts';
 
 const NAMES = ['recorder', 'replayer', 'cleaner'];
 const SECOND_NS = 1_000_000_000;
@@ -110,6 +111,19 @@ describe('AgentThreads', () => {
     expect(errors).toEqual(['disk is gone']);
   });
 
+  it('closes without an error if an agent has ended itself just before', async () => {
+    const { threads, recorder, replayer, cleaner, errors } = await started();
+    const error = { name: 'AgentTerminationError', message: 'disk is gone', code: 'TERMINATED' as const };
+    recorder.emit({ kind: 'error', error });
+    const closed = threads.close();
+    recorder.emit({ kind: 'closed', error });
+    recorder.exit(0);
+    end(replayer);
+    end(cleaner);
+    await closed;
+    expect(errors).toEqual(['disk is gone']);
+  });
+
   it('terminates a thread that does not end within 5 s', async () => {
     const { world, threads, recorder, replayer, cleaner } = await started();
     const closed = threads.close().catch((error: unknown) => error);
@@ -129,5 +143,31 @@ describe('AgentThreads', () => {
     threads.holdProcess(!isHeld);
     threads.holdProcess(isHeld);
     expect(spawned.map(({ isProcessHeld }) => isProcessHeld)).toEqual([isHeld, isHeld, isHeld]);
+  });
+});
+
+describe('the thread of an agent', () => {
+  it('ends after its start if it was told to close during it', async () => {
+    const posted: unknown[] = [];
+    let send: (message: unknown) => void = () => undefined;
+    const context = {
+      data: undefined,
+      post: (message: unknown) => posted.push(message),
+      onMessage: (listener: typeof send) => {
+        send = listener;
+      },
+      onExit: () => undefined,
+      close: () => undefined,
+    };
+    void serveAgentThread(context, async () => {
+      send({ kind: 'close' });
+      let close = (): void => undefined;
+      const closed = new Promise<void>((resolve) => {
+        close = resolve;
+      });
+      return { closed, close: async () => close(), closeNow: close };
+    });
+    await turn();
+    expect(posted).toMatchObject([{ kind: 'ready' }, { kind: 'closed' }]);
   });
 });

@@ -71,7 +71,10 @@ export class AgentThreads {
     let problem: unknown;
     for (const thread of this.#threads) {
       await thread.close().catch((error: unknown) => {
-        problem ??= error;
+        // An agent that has ended itself is closed, and has passed its error to the handler.
+        if (!isAeronError(error, 'TERMINATED')) {
+          problem ??= error;
+        }
       });
     }
     if (problem !== undefined) {

@@ -41,11 +41,13 @@ export async function serveServerThread<Data, Message>(
   const post = (message: FromThread): void => context.post(message);
   let server: StartedServer['server'] | undefined;
   let threads: RelayedThreads | undefined;
+  let isCloseWanted = false;
   let onDone: (() => void) | undefined;
   context.onMessage((message) => {
     const received = message as ToThread;
     switch (received.kind) {
       case 'close':
+        isCloseWanted = true;
         void server?.close();
         break;
       case 'fail':
@@ -78,6 +80,9 @@ export async function serveServerThread<Data, Message>(
     // After a crash of the thread, its sockets and files would stay open in the process, and its clients would wait.
     context.onExit(() => started.server.closeNow());
     post({ kind: 'ready', info: started.info });
+    if (isCloseWanted) {
+      void server.close();
+    }
   } catch (error) {
     post({ kind: 'failed', error: errorToData(error) });
     context.close();
