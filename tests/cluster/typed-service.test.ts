@@ -98,7 +98,7 @@ it('a member with keys serves clients and backups with a trusted key, and no oth
   const peers = [await freeAddress()];
   const member = start(peers, 0, 1, memberKeys);
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });
-  await expect(connect(counter, { peers, connectTimeoutMs: 2000 })).rejects.toThrow();
+  await expect(connect(counter, { peers, connectTimeoutMs: 2000, messageTimeoutNs: '2s' })).rejects.toThrow();
   expect(await client.add(undefined, { timeoutMs: LIMIT_MS })).toBe(1);
   await expect(connect(counter, { peers, aeronDirectoryName: folder, ...clientKeys })).rejects.toThrow('runs already');
 

@@ -5,7 +5,7 @@ import {
   LOG_METADATA_CORRELATION_ID_OFFSET,
   LOG_METADATA_PUBLICATION_WINDOW_LENGTH_OFFSET,
   LOG_METADATA_RECEIVER_WINDOW_LENGTH_OFFSET,
-  LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET,
+  LOG_METADATA_WAIT_QUEUES_OFFSET,
 } from './generated/log-metadata.ts';
 
 /**
@@ -23,7 +23,7 @@ export function logWaitQueue(
     return NO_WAIT_QUEUE;
   }
   const index = KINDS.indexOf(kind);
-  const offset = LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET + index * WAIT_QUEUE_LENGTH;
+  const offset = LOG_METADATA_WAIT_QUEUES_OFFSET + index * WAIT_QUEUE_LENGTH;
   const key = metadata.getInt32(LOG_METADATA_CORRELATION_ID_OFFSET) * KINDS.length + index;
   return new WaitQueue(file, metadata.int32.subarray(offset >> 2, (offset + WAIT_QUEUE_LENGTH) >> 2), key);
 }

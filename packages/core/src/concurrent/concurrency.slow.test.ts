@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { AtomicBuffer } from '../buffer/atomic-buffer.ts';
+import { problemOfStressMessage, stressLength, writeStressMessage } from '../testing/stress-messages.ts';
 import type { StressTask } from '../testing/stress-thread.ts';
-import { problemOfStressMessage, stressLength, writeStressMessage } from '../testing/stress-thread.ts';
 import {
   BROADCAST_TAIL_OFFSET,
   BROADCAST_TRAILER_LENGTH,

@@ -61,7 +61,7 @@ export const logMetadata = offsets(
     isDeliveredAtClose: i32.at(3800).about('Not in the reference: 1 if a closing driver waits for this stream.'),
     identityLength: i32.at(3804).about('Not in the reference: the length of the next field.'),
     identity: bytes(96).at(3808).about('Not in the reference: who publishes the stream, in ASCII (ADR 190).'),
-    wakeWaitQueues: bytes(192).at(3904).about('Not in the reference: who sleeps until this log changes (ADR 110).'),
+    waitQueues: bytes(192).at(3904).about('Not in the reference: who sleeps until this log changes (ADR 110).'),
   },
   { doc: 'Metadata of a log buffer.', source: 'aeron-client/LogBufferDescriptor' },
 );

@@ -102,7 +102,7 @@
  *  3808 |                                        identity (96 bytes)                                        |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
- *  3904 |                                    wakeWaitQueues (192 bytes)                                     |
+ *  3904 |                                      waitQueues (192 bytes)                                       |
  *       |                                                ...                                                |
  *       +------------------------+------------------------+------------------------+------------------------+
  * ```
@@ -179,4 +179,4 @@ export const LOG_METADATA_IDENTITY_LENGTH_OFFSET = 3804;
 /** Not in the reference: who publishes the stream, in ASCII (ADR 190). */
 export const LOG_METADATA_IDENTITY_OFFSET = 3808;
 /** Not in the reference: who sleeps until this log changes (ADR 110). */
-export const LOG_METADATA_WAKE_WAIT_QUEUES_OFFSET = 3904;
+export const LOG_METADATA_WAIT_QUEUES_OFFSET = 3904;
