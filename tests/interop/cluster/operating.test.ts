@@ -3,7 +3,7 @@
 
 import { ClusterTool } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
-import { LONG_TIMEOUT_MS } from '../../support/timeouts.ts';
+import { LONG_TIMEOUT_MS, SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { until } from '../../support/until.ts';
 import { CountingClient } from './support/counting-client.ts';
 import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.ts';
@@ -49,7 +49,8 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
 
   await nodes.kill(OURS);
   nodes.wipe(OURS);
-  await nodes.startNode(OURS);
+  // The Java member tells nothing about its disk, so the empty member waits out the timeouts of a leader and of a ballot.
+  await nodes.startNode(OURS, ofKind('ours', SHORT_TIMEOUTS.leader));
   await client.ask('with a new disk');
   await untilLevel(nodes);
 }, 300_000);
