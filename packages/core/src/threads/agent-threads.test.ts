@@ -165,7 +165,7 @@ describe('the thread of an agent', () => {
       const closed = new Promise<void>((resolve) => {
         close = resolve;
       });
-      return { closed, close: async () => close(), closeNow: close };
+      return { closed, close: async () => close(), closeNow: close, keepAlive: true, wake: () => undefined };
     });
     await turn();
     expect(posted).toMatchObject([{ kind: 'ready' }, { kind: 'closed' }]);
