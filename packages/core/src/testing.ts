@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for tests: the simulated platform and seeded random numbers. */
 
-export { SeededRandom } from './base/seeded-random.ts';
 export { changesDisk } from './platform/sim/disk-faults.ts';
 export type { UnsyncedFate } from './platform/sim/inode.ts';
 export { MemoryPool } from './platform/sim/memory.ts';
 export type { DatagramInFlight, LinkModel } from './platform/sim/network-model.ts';
+export { SeededRandom } from './platform/sim/seeded-random.ts';
 export type { SimulatedHost } from './platform/sim/simulated-host.ts';
 export type { SimulatedPlatform } from './platform/sim/simulated-platform.ts';
 export { SimulatedWorld } from './platform/sim/simulated-world.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Random SBE schemas that sbe-tool accepts, with names that are likely to clash in TypeScript. */
-import { SeededRandom } from '../../../packages/core/src/base/seeded-random.ts';
+import { SeededRandom } from '../../../packages/core/src/platform/sim/seeded-random.ts';
 
 const UNSIGNED = ['uint8', 'uint16', 'uint32', 'uint64'];
 const PRIMITIVES = [...UNSIGNED, 'char', 'int8', 'int16', 'int32', 'int64', 'float', 'double'];

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requirements for every implementation of the mapping port. */
-import { SeededRandom } from '../../base/seeded-random.ts';
+
 import type { MapOptions, MappedFile } from '../ports.ts';
+import { SeededRandom } from '../sim/seeded-random.ts';
 import { codeOf, isOnWindows, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 
 const PAGES = 4;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Failures of a simulated disk: chosen calls, forbidden paths, or calls at random. */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import { systemError } from './system-error.ts';
 
 /**

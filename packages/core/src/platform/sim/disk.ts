@@ -3,11 +3,12 @@
  * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced and names
  * whose directory was synced are still there; the rest may be lost.
  */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import type { FileMode } from '../ports.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
 import { Inode, type UnsyncedFate } from './inode.ts';
 import type { MemoryPool } from './memory.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import { parentPath } from './sim-path.ts';
 import { systemError } from './system-error.ts';
 import { Volume, type VolumeOptions } from './volume.ts';

@@ -3,9 +3,10 @@
  * A simulated file without its name: the content, which part of it has reached the disk, and the disk space it takes. In a power
  * failure each sector that was not synced is kept or lost on its own.
  */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import { FileContent, type PinnedRange } from './file-content.ts';
 import { copyOf } from './memory.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;

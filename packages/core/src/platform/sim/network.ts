@@ -2,7 +2,7 @@
 /**
  * The network between simulated hosts. It carries datagrams in virtual time over links that lose, delay, duplicate and reorder them, and has partitions.
  */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../ports.ts';
 import { NS_PER_SECOND } from '../time-units.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -16,6 +16,7 @@ import {
   type LinkModel,
   type NetworkCounts,
 } from './network-model.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import type { SimulatedSocket } from './simulated-socket.ts';
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The real primitives with seeded random bytes. All processes of a world report the nonces that they use. */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import { NodeCryptography } from '../node/node-cryptography.ts';
 import { encrypt } from '../node/portable-aead.ts';
 import type { Aead } from '../ports.ts';
+import type { SeededRandom } from './seeded-random.ts';
 
 /** Finds a nonce that is used twice with one key. The counter of a key must rise. */
 export class NonceLedger {

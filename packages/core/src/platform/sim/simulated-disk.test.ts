@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { SeededRandom } from '../../base/seeded-random.ts';
+
 import { codeOf, pattern } from '../conformance/subjects.ts';
+import { SeededRandom } from './seeded-random.ts';
 import type { SimulatedPlatform } from './simulated-platform.ts';
 import { SimulatedWorld } from './simulated-world.ts';
 

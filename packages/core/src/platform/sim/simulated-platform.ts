@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ports of a simulated process. */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import type {
   Clock,
   Cryptography,
@@ -22,6 +22,7 @@ import type {
 import { NS_PER_MS } from '../time-units.ts';
 import type { EventQueue, SimulatedEvent } from './event-queue.ts';
 import type { SimulatedNetwork } from './network.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import { type NonceLedger, SimulatedCryptography } from './simulated-cryptography.ts';
 import { SimulatedFiles } from './simulated-files.ts';
 import type { SimulatedProcess } from './simulated-host.ts';

@@ -6,9 +6,10 @@
  * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each of them fall behind the others, as if
  * it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
  */
-import type { SeededRandom } from '../../base/seeded-random.ts';
+
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
+import type { SeededRandom } from './seeded-random.ts';
 import type { SimulatedProcess } from './simulated-host.ts';
 
 /** The share of the stages with work before which an agent begins to lag. */

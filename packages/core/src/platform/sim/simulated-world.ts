@@ -7,13 +7,13 @@
  * In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
  */
 
-import { SeededRandom } from '../../base/seeded-random.ts';
 import type { NetworkInterface } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { SimulatedDisk, type UnsyncedFate } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 import type { MemoryPool } from './memory.ts';
 import { SimulatedNetwork } from './network.ts';
+import { SeededRandom } from './seeded-random.ts';
 import { NonceLedger } from './simulated-cryptography.ts';
 import { SimulatedHost } from './simulated-host.ts';
 import { SimulatedNameService } from './simulated-names.ts';
