@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks whether a driver keeps the process of its application alive. It does unless `unref` was called. */
-import { onStage } from '../support/stage.ts';
+import { join } from 'node:path';
+import { Aeron } from '@aeron/client';
+import { onStage, PROGRAMS } from '../support/stage.ts';
 import { until } from '../support/until.ts';
 import { variants } from '../support/variants.ts';
 
@@ -34,3 +36,21 @@ describe.each(
     });
   });
 });
+
+// A process that exits ends its threads wherever they are, and koffi aborts the process if that happens while it binds a function.
+it.each(['SHARED', 'DEDICATED'])(
+  'the threads of a driver bind all native calls before they are ready: %s',
+  async (mode) => {
+    await onStage(async (stage) => {
+      const aeronDirectoryName = stage.newDirectory();
+      const env = { ...process.env, NODE_OPTIONS: `--require=${join(PROGRAMS, 'late-binding.cjs')}` };
+      const program = stage.start(join(PROGRAMS, 'hold.mjs'), [aeronDirectoryName, mode, '-', 'ref'], { env });
+      await until(() => program.stdout === 'launched\n', 'the launch');
+      await using aeron = await Aeron.connect({ aeronDirectoryName });
+      const subscription = await aeron.addSubscription('aeron:ipc', 1);
+      await (await aeron.addPublication('aeron:ipc', 1)).offerAsync('one');
+      await subscription.messages().next();
+      expect(program.stderr).toBe('');
+    });
+  },
+);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Advisory file locks by flock(2), which Node has no call for. */
-import { bindKoffi } from './native/bind-koffi.ts';
+import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { win32 } from './native/win32.ts';
 
 const LOCK_EXCLUSIVE = 2;
@@ -14,11 +14,10 @@ interface Koffi {
 
 type Lock = (descriptor: number) => 'locked' | 'busy' | 'unsupported';
 
-let loaded: Lock | undefined;
+const loaded = boundOnce(load);
 
 export function tryLock(descriptor: number): ReturnType<Lock> {
-  loaded ??= load();
-  return loaded(descriptor);
+  return loaded()(descriptor);
 }
 
 function load(): Lock {

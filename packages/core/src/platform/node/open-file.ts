@@ -5,7 +5,7 @@ import type { FileSync, OpenFile } from '../ports.ts';
 import type { BackgroundSyncs } from './background-syncs.ts';
 import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './mapping/reserve-space.ts';
-import { bindKoffi } from './native/bind-koffi.ts';
+import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
 
 /** Closes its descriptor in `close`. */
@@ -105,14 +105,14 @@ interface Koffi {
 const SOURCE_LENGTH_MIN = 64 * 1024;
 const IS_SUPPORTED = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch);
 
-let write: DirectWrite | Error | undefined;
+const directWrite = boundOnce(() => (IS_SUPPORTED ? bindKoffi(bind) : new Error('this platform has no direct write')));
 
 /** Writes nothing where the call is not available. @throws RangeError if the range is not inside of `source`. */
 const tryDirectWrite: DirectWrite = (descriptor, source, offset, length, position) => {
   if (!IS_SUPPORTED || source.length < SOURCE_LENGTH_MIN) {
     return 0;
   }
-  write ??= bindKoffi(bind);
+  const write = directWrite();
   return typeof write === 'function' ? write(descriptor, source, offset, length, position) : 0;
 };
 
@@ -146,12 +146,14 @@ const WHENCE_BY_PLATFORM: Readonly<Record<string, { readonly data: number; reado
 /** Unit of `blocks` in the file's metadata, bytes. */
 const BLOCK_LENGTH = 512;
 
-let seek: Seek | Error | undefined;
+const boundSeek = boundOnce((): Seek | Error =>
+  bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)')),
+);
 
 /** @returns undefined if the platform or the file system does not support it; see `OpenFile.nextHole`. */
 function seekInFile(descriptor: number, position: number, what: 'data' | 'hole'): number | undefined {
   const whence = WHENCE_BY_PLATFORM[process.platform];
-  seek ??= bindKoffi((koffi: SeekingKoffi) => koffi.load(null).func('int64_t lseek(int, int64_t, int)'));
+  const seek = boundSeek();
   if (whence === undefined || seek instanceof Error) {
     return undefined;
   }

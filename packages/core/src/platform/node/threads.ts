@@ -7,6 +7,7 @@ import { isMainThread, parentPort, Worker, workerData } from 'node:worker_thread
 import type { ThreadContext, ThreadHandle, Threads } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isDebugged } from './host.ts';
+import { bindAllNow } from './native/bind-koffi.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -82,6 +83,7 @@ export function nodeThreadContext(): ThreadContext {
   if (port === null) {
     throw new Error('this module must run in a worker thread');
   }
+  bindAllNow();
   const listeners: ((message: unknown) => void)[] = [];
   return {
     data: workerData,

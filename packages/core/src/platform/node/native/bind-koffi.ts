@@ -19,6 +19,29 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
   }
 }
 
+const bindings: (() => unknown)[] = [];
+
+/** @returns a function that calls `load` at its first use in a thread, or at `bindAllNow`, and then keeps the result. */
+export function boundOnce<Bound extends object>(load: () => Bound): () => Bound {
+  let loaded: Bound | undefined;
+  const get = (): Bound => {
+    loaded ??= load();
+    return loaded;
+  };
+  bindings.push(get);
+  return get;
+}
+
+/**
+ * For a worker thread, before it reports that it is ready. From then on the process can exit, which ends the thread wherever it is.
+ * koffi aborts the process if that happens while it binds a function.
+ */
+export function bindAllNow(): void {
+  for (const get of bindings) {
+    get();
+  }
+}
+
 // Loads a module that may be missing, or may not support this machine. Works in ESM and CommonJS.
 
 const here = import.meta.url ?? __filename;

@@ -3,7 +3,7 @@
  * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread, so that other providers work without
  * koffi.
  */
-import { bindKoffi } from './bind-koffi.ts';
+import { bindKoffi, boundOnce } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
 import { win32 } from './win32.ts';
 
@@ -39,13 +39,8 @@ interface Koffi {
   os: { errno: Readonly<Record<string, number>> };
 }
 
-let loaded: NativeMemory | Error | undefined;
-
 /** @returns the functions, or the reason why they can't be used on this machine. */
-export function nativeMemory(): NativeMemory | Error {
-  loaded ??= load();
-  return loaded;
-}
+export const nativeMemory = boundOnce(load);
 
 /** Length of a memory page in bytes. The usual length on this platform if the C library can't be called. */
 export function pageSize(): number {

@@ -4,7 +4,7 @@
  * space ends below 2^53. Frequent calls take views instead, because a large number has to be allocated.
  */
 import { getSystemErrorName } from 'node:util';
-import { bindKoffi } from './bind-koffi.ts';
+import { bindKoffi, boundOnce } from './bind-koffi.ts';
 import { cancelCloseAtThreadEnd, closeAtThreadEnd } from './thread-end.ts';
 
 /** Results are those of the C library: -1 means a failure. Call `errno` directly afterwards. */
@@ -39,13 +39,8 @@ interface Koffi {
 
 const ARCHITECTURES: ReadonlySet<string> = new Set(['x64', 'arm64']);
 
-let loaded: NativeSockets | Error | undefined;
-
 /** @returns the functions, or the reason why they can't be used on this machine. */
-export function nativeSockets(): NativeSockets | Error {
-  loaded ??= load();
-  return loaded;
-}
+export const nativeSockets = boundOnce(load);
 
 /** Converts 22 to `EINVAL`. */
 function errorName(errno: number): string {

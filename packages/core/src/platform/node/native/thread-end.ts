@@ -4,7 +4,7 @@
  * more. But Node still calls native cleanup hooks, each with one argument. See ADR 178.
  */
 import { isMainThread } from 'node:worker_threads';
-import { bindKoffi } from './bind-koffi.ts';
+import { bindKoffi, boundOnce } from './bind-koffi.ts';
 
 type Call = (...values: unknown[]) => unknown;
 
@@ -25,7 +25,7 @@ interface Hooks {
 const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
 const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
-let loaded: Hooks | Error | undefined;
+const loaded = boundOnce(load);
 
 /** Closes the descriptor when this thread ends. Call `cancelCloseAtThreadEnd` before closing it yourself. */
 export function closeAtThreadEnd(descriptor: number): void {
@@ -47,13 +47,17 @@ export function unmapAtThreadEnd(address: bigint, length: number): (() => void) 
 
 /** @returns undefined on the main thread, which ends with the process, and where the hooks are not known to work. */
 function hooks(): Hooks | undefined {
+  const found = loaded();
+  return found instanceof Error ? undefined : found;
+}
+
+function load(): Hooks | Error {
   const { platform, arch, versions } = process;
   const isNode = !('deno' in versions || 'bun' in versions || 'electron' in versions);
   if (isMainThread || platform !== 'linux' || !['x64', 'arm64'].includes(arch) || !isNode) {
-    return undefined;
+    return new Error('this thread needs no hooks for its end, or has none');
   }
-  loaded ??= bindKoffi(bind);
-  return loaded instanceof Error ? undefined : loaded;
+  return bindKoffi(bind);
 }
 
 function bind(koffi: Koffi): Hooks {
