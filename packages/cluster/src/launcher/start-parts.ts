@@ -82,7 +82,7 @@ export async function startRestartable(plan: () => Starts): Promise<Part> {
     }
   };
   const closed = run();
-  closed.catch(() => undefined);
+  closed.catch(() => undefined); // a failure may come before the owner awaits `closed`, which still rejects
   const close = (): Promise<void> => {
     isClosing = true;
     onClose();
