@@ -6,6 +6,7 @@
  */
 
 export type { FaultName, FaultOptions } from './testing/kit/random-faults.ts';
+export { simulateWork } from './testing/kit/service-thread.ts';
 export {
   type ServiceSimulation,
   type ServiceSimulationOptions,

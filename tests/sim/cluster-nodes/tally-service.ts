@@ -2,6 +2,7 @@
 /** A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots. */
 
 import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
+import { simulateWork } from '@aeron/cluster/testing';
 import type { AtomicBuffer } from '@aeron/core';
 import { AgentTerminationError } from '@aeron/core';
 
@@ -18,7 +19,9 @@ class TallyService implements ClusteredService {
     }
   }
 
-  /** Clients send `index padding`, with increasing indexes. The first service answers `index count`. */
+  /** Clients send `index padding`, with increasing indexes. The first service answers `index count`.
+   * A number in place of the padding is the time that the message takes, in ms.
+   */
   onSessionMessage(
     session: ClientSession | undefined,
     time: number,
@@ -45,6 +48,7 @@ class TallyService implements ClusteredService {
     }
     state.lastIndexes[session.id] = first;
     state.messages++;
+    simulateWork(second || 0);
     if (this.#cluster.random() < 0.3) {
       this.#cluster.offer(`${serviceId} ${++state.offered}`);
     }

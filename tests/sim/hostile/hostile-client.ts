@@ -80,6 +80,7 @@ export class HostileClient {
   /** By the stream id of the replies, which is also the correlation id. */
   readonly #requests = new Map<number, RawStream>();
   readonly #sessions = new Map<number, HostileSession>();
+  readonly #unreadIds = new Set<number>();
   #nextId = FIRST_HOSTILE_ID;
   #nowMs = 0;
   #keepAliveMs = 0;
@@ -164,6 +165,21 @@ export class HostileClient {
     for (const session of move === 'calls' ? random.shuffle([...this.#sessions.values()]).slice(0, 3) : []) {
       times(session.stream.isIdle ? 3 : 0, () => this.#call(session.stream, session, this.#options.payload(session)));
     }
+  }
+
+  /**
+   * Sends valid calls as fast as its streams take them, on all sessions. From then on it reads none of their answers.
+   *
+   * @returns whether it has a session.
+   */
+  flood(count: number, payload: () => Uint8Array): boolean {
+    const sessions = [...this.#sessions].filter(([, { stream }]) => stream.isIdle);
+    times(sessions.length === 0 ? 0 : count, () => {
+      const [id, session] = this.#random.pick(sessions);
+      this.#unreadIds.add(id);
+      this.#call(session.stream, session, payload());
+    });
+    return sessions.length > 0;
   }
 
   readonly #send = (bytes: Uint8Array, target: SocketAddress): void =>
@@ -266,7 +282,7 @@ export class HostileClient {
         break;
       case FrameType.DATA:
         // It never reads the replies of every fourth session.
-        if (word(16) % 4 !== 0) {
+        if (word(16) % 4 !== 0 && !this.#unreadIds.has(word(16))) {
           acknowledge(word(20), word(8) + (word(0) === 0 ? 0 : length));
         }
         if (word(0) > HEADER_LENGTH + 8 && bytes[5] === FLAGS.WHOLE) {

@@ -3,6 +3,7 @@
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { HostileScene } from '../../hostile/hostile-scene.ts';
+import { expectThat } from '../../model/expect.ts';
 import type { createTally } from '../tally-service.ts';
 import { ACCIDENTS, type AccidentKind } from './accidents.ts';
 import { FAULTS, type Fault, type FaultKind, MAX_CLOCK_STEP_MS, skewed } from './faults.ts';
@@ -30,11 +31,27 @@ const HOSTILE_MOVE_COUNT = 30;
 const HOSTILE_PAUSE_MS = 250;
 /** The hostile client has this much time before the first fault. */
 const HOSTILE_LEAD_MS = 2500;
+/** Its valid calls are 3 s of work. They go on during the first faults. */
+const FLOOD_COUNT = 300;
+const FLOOD_CALL_MS = 10;
+const FLOOD_LEAD_MS = 500;
+const LIGHT_CALL_MS = 1000;
 
 /** Messages of the hostile client. Their indexes rise, and stay below those of the honest clients. */
-function tallyPayloads({ random }: TallyCluster): () => Uint8Array {
-  let count = 0;
-  return () => Buffer.from(`${(++count / 1e6 - 1).toFixed(6)} `.padEnd(random.pick([16, 16, 7000, 40_000]), 'x'));
+class TallyPayloads {
+  #count = 0;
+
+  padded(length: number): Uint8Array {
+    return Buffer.from(this.#index().padEnd(length, 'x'));
+  }
+
+  costly(durationMs: number): Uint8Array {
+    return Buffer.from(this.#index() + durationMs);
+  }
+
+  #index(): string {
+    return `${(++this.#count / 1e6 - 1).toFixed(6)} `;
+  }
 }
 
 export class Script {
@@ -48,6 +65,7 @@ export class Script {
   readonly #hostile: HostileScene | undefined;
   /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
   readonly #damaged = new Map<SimulatedNode, unknown>();
+  readonly #payloads = new TallyPayloads();
   #highestPosition = 0;
   #isRemovalOver: (() => boolean) | undefined;
 
@@ -57,7 +75,8 @@ export class Script {
     this.load = new Load(cluster, plan);
     this.#supervisor = new Supervisor(cluster);
     this.#vandal = new Vandal(cluster.random.fork());
-    this.#hostile = plan.hasHostileClient ? new HostileScene(cluster, hasKeys, tallyPayloads(cluster)) : undefined;
+    const payload = () => this.#payloads.padded(cluster.random.pick([16, 16, 7000, 40_000]));
+    this.#hostile = plan.hasHostileClient ? new HostileScene(cluster, hasKeys, payload) : undefined;
   }
 
   get #commitPosition(): number {
@@ -79,6 +98,7 @@ export class Script {
     if (this.#hostile !== undefined) {
       this.#count('hostile client');
       await this.#cluster.advance(HOSTILE_LEAD_MS);
+      await this.#flood(this.#hostile);
     }
     let isHealthy = this.#plan.accident === undefined || (await this.#runAccident(this.#plan.accident));
     for (let round = 1; round <= this.#plan.roundCount; round++) {
@@ -107,6 +127,15 @@ export class Script {
     this.#hostile?.stop();
     await this.#compareStates();
     this.#supervisor.stop();
+  }
+
+  async #flood({ client }: HostileScene): Promise<void> {
+    if (client.flood(FLOOD_COUNT, () => this.#payloads.costly(FLOOD_CALL_MS))) {
+      this.#count('flood of valid calls');
+      await this.#cluster.advance(FLOOD_LEAD_MS);
+      const isAnswered = await this.load.isAnsweredWithin(LIGHT_CALL_MS);
+      expectThat(isAnswered, () => `a light call waits behind the hostile client: limitMs=${LIGHT_CALL_MS}`);
+    }
   }
 
   /** @returns whether the cluster has recovered. Otherwise the first faults meet the accident, or its repair. */

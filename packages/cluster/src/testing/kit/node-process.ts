@@ -31,6 +31,7 @@ import type { ServiceObserver } from '../../service/service-observer.ts';
 import { findClusterCounter } from '../../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../../status/cluster-counters.ts';
 import { PolledAgent } from './polled-agent.ts';
+import { ServiceThread } from './service-thread.ts';
 import type { Timeline } from './timeline.ts';
 
 /** The period in which Linux enforces a CPU limit. */
@@ -151,21 +152,26 @@ export class NodeProcess {
       async () => this.#invoked('module', invokeServer(await assembleModule(await modulePlan))),
       ...services.map(({ service, observer }, serviceId) => async () => {
         const { appVersionValidator } = (await modulePlan).config;
+        const { platform } = await modulePlan;
+        const thread = new ServiceThread(platform.clock);
         const plan = await planContainer({
           ...common,
+          platform: Object.create(platform, { clock: { value: thread.clock, enumerable: true } }),
           service,
           serviceId,
           ...(appVersionValidator && { appVersionValidator }),
         });
         const container = invokeServer(await assembleContainer({ ...plan, observer }));
-        return endingOnlyByFailure(this.#invoked('service', container));
+        return endingOnlyByFailure(
+          this.#invoked('service', container, { invoke: () => thread.run(container.invoker) }),
+        );
       }),
     ];
   }
 
-  #invoked(name: PartName, part: InvokedPart): Part {
+  #invoked(name: PartName, part: InvokedPart, invoker: Pick<AgentInvoker, 'invoke'> = part.invoker): Part {
     this.#platform.process.assertAlive();
-    const unschedule = this.#schedule(name, part.invoker, this.#newsFor(name));
+    const unschedule = this.#schedule(name, invoker, this.#newsFor(name));
     part.closed.then(unschedule, unschedule);
     return part;
   }
