@@ -24,6 +24,8 @@ export interface PendingCallsOwner<Call> {
   /** With a scheduler, a timer ends overdue calls. Without one, the owner calls `expire`. */
   readonly scheduler?: Scheduler;
   timeoutError(call: Call): Error;
+  /** Called when the deadline of a call has passed. The call goes on if this moves the deadline into the future. */
+  extend?(call: Call): void;
   /** Called when a call leaves the table, for whatever reason. */
   onRemoved?(call: Call): void;
 }
@@ -128,6 +130,9 @@ export class PendingCalls<Call extends PendingCall> {
     let earliestNs = Number.POSITIVE_INFINITY;
     this.#nextDeadlineNs = earliestNs; // a rejection may add calls
     for (const call of this.all()) {
+      if (nowNs >= call.deadlineNs) {
+        this.#owner.extend?.(call);
+      }
       if (nowNs >= call.deadlineNs) {
         this.fail(call, this.#owner.timeoutError(call));
       } else {

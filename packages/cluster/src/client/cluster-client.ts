@@ -59,7 +59,7 @@ export interface ClusterClientEvents {
 export interface ClusterWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
-  /** The default is the message timeout of the client. */
+  /** Default: the message timeout. For a request, that begins anew with each answer to an earlier one of this client. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -344,7 +344,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       isRepeatable = isQuery,
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
-    const limits = { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength: 0 };
+    const isPatient = options.timeoutMs === undefined;
+    const limits = { signal, timeoutMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
     return this.#link.aeron.waits.turns.pass(this.addRequest(message, match, limits));
   }
 

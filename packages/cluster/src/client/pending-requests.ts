@@ -5,6 +5,7 @@
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AnswerProgress } from './answer-progress.ts';
 import type { ClusterMessage } from './egress-stream.ts';
 
 /** Limits the repetitions of a request that makes the service close the session. */
@@ -37,6 +38,8 @@ interface RequestPort {
 export interface RequestLimits {
   readonly signal: AbortSignal | undefined;
   readonly timeoutMs: number;
+  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
+  readonly isPatient: boolean;
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   /** Called each time that the request has been sent. */
@@ -52,7 +55,17 @@ export class PendingRequests {
   readonly #calls: PendingCalls<PendingRequest>;
   readonly #unsent = new RequestList();
   readonly #sentWithPredicate = new RequestList();
-  readonly #onAnswer = (key: RequestKey, answer: unknown): void => this.#calls.take(key)?.resolve(answer);
+  readonly #progress = new AnswerProgress();
+  readonly #onAnswer = (key: unknown, answer: unknown): void => {
+    const request = this.#calls.take(key);
+    if (request !== undefined) {
+      this.#answeredSequence = Math.min(this.#answeredSequence, request.sequence);
+      request.resolve(answer);
+    }
+  };
+  #nextSequence = 0;
+  /** The earliest request that was answered since the last poll. */
+  #answeredSequence = Number.POSITIVE_INFINITY;
   #keyedCount = 0;
   /** Whether a microtask will send. Items that are added until then share a message. */
   #isCollecting = false;
@@ -66,6 +79,11 @@ export class PendingRequests {
           'TIMEOUT',
           `timed out waiting for the answer of the cluster: timeoutMs=${timeoutMs}${port.obstacle()}`,
         ),
+      extend: (request) => {
+        if (request.isPatient) {
+          request.deadlineNs = this.#progress.lastBefore(request.sequence) + request.timeoutMs * NS_PER_MS;
+        }
+      },
       onRemoved: (request) => {
         request.list?.remove(request);
         this.#keyedCount -= typeof request.match === 'function' ? 0 : 1;
@@ -94,7 +112,7 @@ export class PendingRequests {
   add<Answer>(
     message: unknown,
     match: PendingRequest['match'],
-    { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength }: RequestLimits,
+    { signal, timeoutMs, isPatient, isRepeatable, isQuery, onSent, itemLength }: RequestLimits,
   ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -107,6 +125,8 @@ export class PendingRequests {
       }
       const request: PendingRequest = {
         key: typeof match === 'function' ? resolve : match,
+        sequence: this.#nextSequence++,
+        isPatient,
         message,
         itemLength,
         match,
@@ -142,6 +162,10 @@ export class PendingRequests {
 
   /** Sends what waits, and fails what has expired. @returns how many requests were sent. */
   poll(): number {
+    if (this.#answeredSequence < this.#nextSequence && this.#calls.size > 0) {
+      this.#progress.note(this.#port.clock.nanoTime(), this.#answeredSequence);
+    }
+    this.#answeredSequence = Number.POSITIVE_INFINITY;
     this.#calls.expire();
     return this.send();
   }
@@ -149,7 +173,7 @@ export class PendingRequests {
   onMessage(message: ClusterMessage): void {
     const request = this.#findByKey(message) ?? this.#findByPredicate(message);
     if (request !== undefined) {
-      this.#calls.take(request.key)?.resolve(message);
+      this.#onAnswer(request.key, message);
     }
   }
 
@@ -159,7 +183,8 @@ export class PendingRequests {
    */
   repeat(): void {
     for (const request of this.#calls.all()) {
-      const waitedNs = this.#port.leaderSeenNs() - request.sentAtNs;
+      const waitedNs =
+        this.#port.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
       if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
@@ -288,6 +313,9 @@ export class PendingRequests {
 export type RequestKey = number | bigint | string;
 
 export interface PendingRequest extends PendingCall {
+  /** It counts the requests of the client. */
+  readonly sequence: number;
+  readonly isPatient: boolean;
   /** Bytes, or an item of a list that the envelope packs. */
   readonly message: unknown;
   /** For an item, the upper bound of its packed length. 0 for bytes. */

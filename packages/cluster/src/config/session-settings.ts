@@ -33,6 +33,12 @@ export const sessionSettings = settingsTable(
       default: '32m',
       doc: 'Memory for the long messages of these clients while they arrive. Beyond it they are assembled one after the other.',
     }),
+    admissionAheadNs: duration({
+      property: 'aeron.cluster.admission.ahead',
+      default: '100ms',
+      min: '1ms',
+      doc: 'How much work the leader admits ahead of its services, besides what is on its way to them. The rest waits at its callers. A light call waits about this long during an overload.',
+    }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
       debugFactor: 1,

@@ -2,11 +2,15 @@
 /** The header in front of every application message: to and from clients, in the log, and from services. */
 import type { MessageBytes, MessageParts, MessageRange, Publication } from '@aeron/client';
 import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
+import { DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyOf } from './copy-of.ts';
 
 /** Bytes that precede each application message. After `tryClaim`, write the message after them. */
 export const SESSION_HEADER_LENGTH: number = SessionMessageHeaderFlyweight.computeLength();
+
+/** What the log takes for a message besides its payload. */
+export const ENTRY_OVERHEAD_LENGTH: number = DATA_HEADER_BLOCK_LENGTH + SESSION_HEADER_LENGTH;
 
 /**
  * The timestamp by which a client marks a session message as a query. Every leader replaces the timestamp of ingress,

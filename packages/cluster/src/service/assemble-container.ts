@@ -44,7 +44,9 @@ import { ClientSessions } from './client-sessions.ts';
 import { Cluster } from './cluster.ts';
 import type { ContainerPlan } from './container-options.ts';
 import type { ContainerConfig } from './container-settings.ts';
+import { CostMeter } from './cost-meter.ts';
 import { DigestBuilder } from './digest-builder.ts';
+import { LagWatch } from './lag-watch.ts';
 import { LogEntries, LogReader } from './log-entries.ts';
 import { ModuleLink } from './module-link.ts';
 import { ModuleRequests } from './module-requests.ts';
@@ -139,6 +141,7 @@ async function assemble(
   };
   const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
+  const meter = new CostMeter(link, state, serviceId, service.hasTypedCalls === true);
   const tap = newTap(plan, state, link);
   const count = (): void => {
     if (!counters.errors.isClosed) {
@@ -159,28 +162,37 @@ async function assemble(
   const readers = new StandbyReaders({
     service,
     callbacks,
+    meter,
     state,
     sessions: new ClientSessions(link, egress),
     clock: platform.clock,
     isRespondingService: config.isRespondingService,
   });
-  const entries = new LogEntries({ service, link, callbacks, state, tap, sessions, config, onError });
+  const entries = new LogEntries({ service, link, meter, callbacks, state, tap, sessions, config, onError });
   const dependencies = {
     aeron,
     clock: platform.clock,
     config,
     archiveConfig: archiveConfigOf(plan, aeron, errors),
     service,
-    cluster: new Cluster(aeron, { ...plan.sources, config, onError }, { state, callbacks, link, sessions, tap }),
+    cluster: new Cluster(aeron, { ...plan.sources, config, onError }, { state, callbacks, link, sessions, tap, meter }),
     callbacks,
     tap,
     state,
     sessions,
     readers,
     link,
-    requests: new ModuleRequests(subscription, link, platform.clock, { service, callbacks, sessions, readers, state }),
+    meter,
+    requests: new ModuleRequests(subscription, link, platform.clock, {
+      service,
+      callbacks,
+      meter,
+      sessions,
+      readers,
+      state,
+    }),
     entries,
-    reader: new LogReader(entries, link, config.logFragmentLimit, platform.clock),
+    reader: new LogReader(entries, { link, meter, callbacks }, config.logFragmentLimit, platform.clock),
     readiness: new Readiness(counters.problems, plan.notice),
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
@@ -258,6 +270,7 @@ const ACTIVITY_INTERVAL_MS = 1000;
 const FAILURE_PAUSE_NS = 1_000_000_000;
 /** All work of a service that reads the log causes a wake-up. Only its heartbeats need a timer. */
 const TICK_SLACK_NS = 250_000_000;
+const REPORT_SLACK_NS = 10_000_000;
 
 class ServiceAgent implements Agent {
   readonly roleName: string;
@@ -267,6 +280,7 @@ class ServiceAgent implements Agent {
   readonly #markFile: MarkFile;
   readonly #life: ServiceLife;
   readonly #task: Task<never>;
+  readonly #lag: LagWatch;
   #nextTickNs = Number.NEGATIVE_INFINITY;
   #nextActivityMs = 0;
   #isResting = false;
@@ -280,6 +294,7 @@ class ServiceAgent implements Agent {
     this.#markFile = markFile;
     this.#life = new ServiceLife(dependencies);
     this.#task = this.#life.run();
+    this.#lag = new LagWatch(dependencies.readiness);
     const { aeron, cycleTracker: tracker } = dependencies;
     this.schedule = new Schedule(aeron.platform, { tracker });
     this.schedule.interleave(aeron.platform.threads);
@@ -305,7 +320,7 @@ class ServiceAgent implements Agent {
   }
 
   #step(nowNs: number): number {
-    const { aeron, callbacks, link, readers, sessions, tap } = this.#dependencies;
+    const { aeron, callbacks, link, meter, readers, sessions, tap } = this.#dependencies;
     const job = this.#job;
     try {
       this.#life.workCount = 0;
@@ -320,10 +335,13 @@ class ServiceAgent implements Agent {
       if (!callbacks.isWithinEntry) {
         tap.digests?.poll(nowNs);
       }
+      meter.poll(nowNs);
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
       this.#isResting = inputCount === 0 && this.#isWaiting;
-      if (this.#isResting) {
+      if (this.#isResting && meter.reportAtNs < Number.POSITIVE_INFINITY) {
+        job.wakeAt(meter.reportAtNs, REPORT_SLACK_NS);
+      } else if (this.#isResting) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
         job.wake();
@@ -373,6 +391,11 @@ class ServiceAgent implements Agent {
     if (commitPosition !== undefined && isFreed(aeron.countersReader, commitPosition)) {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
+    this.#lag.check(
+      nowNs,
+      this.#dependencies.state.logPosition,
+      this.#life.isBehind ? commitPosition?.get() : undefined,
+    );
     const nowMs = clock.epochMs();
     if (nowMs >= this.#nextActivityMs) {
       this.#nextActivityMs = nowMs + ACTIVITY_INTERVAL_MS;

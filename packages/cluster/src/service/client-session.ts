@@ -17,7 +17,7 @@ import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concu
 import { copyOf, viewOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import { ownerOf } from '../state/session-owner.ts';
+import { ownerOf, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceTap } from './service-tap.ts';
 
@@ -94,6 +94,11 @@ export class ClientSession {
 /** A session that the service closes waits this long for a client that reads nothing. */
 const CLOSE_TIMEOUT_NS = 10e9;
 
+/** What a message that waits takes on the heap besides its bytes: a record, a view, its buffer, and a place in an array. */
+export const WAITING_OVERHEAD_LENGTH = 320;
+/** All sessions of one caller together may hold as much as this many. */
+const SESSIONS_PER_CALLER = 4;
+
 /** The dependencies that all sessions of a service share. */
 export interface EgressDependencies {
   readonly aeron: Aeron;
@@ -101,8 +106,10 @@ export interface EgressDependencies {
   readonly claims: Claims;
   readonly hold: AnswerHold;
   readonly tap: ServiceTap;
-  /** Bytes that may wait for one client. */
+  /** Memory for the messages that wait for one client, in bytes. */
   readonly maxWaitingLength: number;
+  /** The same memory as it is used, by the owners of the sessions. */
+  readonly waitingByOwner: Map<string, number>;
   readonly onError: ErrorHandler;
   /** The sessions to poll. */
   readonly busy: Set<SessionEgress>;
@@ -162,7 +169,7 @@ export class SessionEgress {
     this.#pending = undefined;
     this.#publication = undefined;
     this.#waiting = [];
-    this.#waitingLength = 0;
+    this.#count(-this.#waitingLength);
     this.#dependencies.busy.delete(this);
     if (this.#closing !== undefined) {
       this.#postClose();
@@ -198,18 +205,34 @@ export class SessionEgress {
       }
     }
     const bytes = copyOf(message, offset, length);
-    this.#waitingLength += bytes.length;
-    if (this.#waitingLength > this.#dependencies.maxWaitingLength) {
-      this.#giveUp('a client does not read what the service sends', `waiting=${this.#waitingLength} bytes`);
-    } else {
-      this.#waiting.push({
-        bytes,
-        leadershipTermId,
-        timestamp,
-        failedPosition: this.#dependencies.hold.failedPosition,
-      });
-      this.#dependencies.busy.add(this);
+    const { busy, hold, maxWaitingLength } = this.#dependencies;
+    this.#waiting.push({ bytes, leadershipTermId, timestamp, failedPosition: hold.failedPosition });
+    busy.add(this);
+    const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + bytes.length);
+    if (this.#waitingLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
+      const slowest = [...busy]
+        .filter((each) => each.#owner === this.#owner)
+        .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
+      slowest.#giveUp('a client does not read what the service sends', `waiting=${slowest.#waitingLength} bytes`);
     }
+  }
+
+  get #owner(): string {
+    return sessionOwner(this.#facts) ?? `session:${this.#facts.clusterSessionId}`;
+  }
+
+  /** @returns the memory that all sessions of the owner hold afterwards. */
+  #count(changeLength: number): number {
+    const { waitingByOwner } = this.#dependencies;
+    const owner = this.#owner;
+    const length = (waitingByOwner.get(owner) ?? 0) + changeLength;
+    this.#waitingLength += changeLength;
+    if (length === 0) {
+      waitingByOwner.delete(owner);
+    } else {
+      waitingByOwner.set(owner, length);
+    }
+    return length;
   }
 
   claim(length: number, write: ClaimWriter): void {
@@ -260,7 +283,7 @@ export class SessionEgress {
       if (this.#publication === undefined) {
         return sent; // the session was closed
       }
-      this.#waitingLength -= bytes.length;
+      this.#count(-WAITING_OVERHEAD_LENGTH - bytes.length);
       sent++;
     }
     this.#waiting.splice(0, sent);

@@ -21,12 +21,13 @@ export class ClientSessions {
 
   constructor(
     link: ModuleLink,
-    dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'adding' | 'claims' | 'hold'>,
+    dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'adding' | 'waitingByOwner' | 'claims' | 'hold'>,
   ) {
     this.#egressDependencies = {
       ...dependencies,
       busy: this.#busy,
       adding: new Set(),
+      waitingByOwner: new Map(),
       claims: link.claims,
       hold: link.hold,
       postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),

@@ -13,6 +13,7 @@ import type { ClientSession } from './client-session.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import { ClusterRandom } from './cluster-random.ts';
 import type { ContainerConfig } from './container-settings.ts';
+import type { CostMeter } from './cost-meter.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -41,6 +42,7 @@ export class Cluster {
   readonly #link: ModuleLink;
   readonly #sessions: ClientSessions;
   readonly #tap: ServiceTap;
+  readonly #meter: CostMeter;
   readonly #random = new ClusterRandom();
 
   /** @internal For the container. */
@@ -53,6 +55,7 @@ export class Cluster {
       readonly link: ModuleLink;
       readonly sessions: ClientSessions;
       readonly tap: ServiceTap;
+      readonly meter: CostMeter;
     },
   ) {
     this.aeron = aeron;
@@ -63,6 +66,7 @@ export class Cluster {
     this.#link = dependencies.link;
     this.#sessions = dependencies.sessions;
     this.#tap = dependencies.tap;
+    this.#meter = dependencies.meter;
   }
 
   /** Id of this member; -1 until it has joined the cluster. Differs between the members, as `role` does. */
@@ -244,6 +248,19 @@ export class Cluster {
    */
   reportFailure(error: unknown): void {
     this.#callbacks.reportFailure(error);
+  }
+
+  /**
+   * Says that the present message was junk, or that its caller may not send it. The leader then asks `onScreen` about the
+   * next messages of that caller, before they enter the log. It changes nothing that the members share.
+   */
+  markRefused(): void {
+    this.#meter.onRefused();
+  }
+
+  /** @internal A handler of a typed service has taken this time. */
+  noteCall(name: string, durationNs: number): void {
+    this.#meter.onCall(name, durationNs);
   }
 
   /**

@@ -64,6 +64,8 @@ export interface StandbyQuery {
  * @source aeron-cluster/ClusteredService
  */
 export interface ClusteredService {
+  /** @internal Whether its messages are those of typed services. Then admission divides lists, and prices calls by name. */
+  readonly hasTypedCalls?: boolean;
   /**
    * The node starts. It may wait here, and nowhere else.
    *
@@ -101,6 +103,15 @@ export interface ClusteredService {
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
+  /**
+   * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the state
+   * and answer. It is called only for callers whose messages the service has lately marked with `cluster.markRefused`, and
+   * only if the member has one service and the cluster no member of the reference. So `onSessionMessage` must still check
+   * each message.
+   *
+   * @returns false to drop the message.
+   */
+  onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
   /**
    * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
    * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.

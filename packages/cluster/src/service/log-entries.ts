@@ -33,6 +33,7 @@ import type { LogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type { ClusteredService } from './clustered-service.ts';
+import type { CostMeter } from './cost-meter.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -52,6 +53,7 @@ export interface LogEntriesDependencies {
   readonly tap: ServiceTap;
   readonly state: LogState;
   readonly link: ModuleLink;
+  readonly meter: CostMeter;
   readonly sessions: ClientSessions;
   readonly config: AppVersionRule & { readonly isRespondingService: boolean };
   readonly onError: ErrorHandler;
@@ -105,13 +107,14 @@ export class LogEntries {
       this.#router.route(buffer, offset, length, header);
       return;
     }
-    const { service, callbacks, sessions, state, tap } = this.#dependencies;
+    const { service, callbacks, meter, sessions, state, tap } = this.#dependencies;
     const { timestamp, clusterSessionId } = this.#message.wrap(buffer, offset);
     this.#advance(header, timestamp);
     this.versions.check(state.logPosition);
     const session = sessions.get(clusterSessionId);
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
     const payloadLength = length - SESSION_HEADER_LENGTH;
+    meter.onMessage(session, buffer.bytes, payloadOffset, payloadLength);
     tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
     callbacks.applyTapped(
       'onSessionMessage',
@@ -207,10 +210,17 @@ export class LogReader {
   readonly #assembler: ImageControlledFragmentAssembler;
   readonly #fragmentLimit: number;
   readonly #clock: Clock;
+  readonly #meter: CostMeter;
   #endNs = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(entries: LogEntries, link: ModuleLink, fragmentLimit: number, clock: Clock) {
+  constructor(
+    entries: LogEntries,
+    { link, meter, callbacks }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks'>,
+    fragmentLimit: number,
+    clock: Clock,
+  ) {
+    this.#meter = meter;
     this.#clock = clock;
     this.#fragmentLimit = fragmentLimit;
     this.#assembler = new ImageControlledFragmentAssembler((buffer, offset, length, header) => {
@@ -220,8 +230,10 @@ export class LogReader {
         this.#failure = { error }; // the image would give it to the error handler of the Aeron client
         return ControlledAction.BREAK;
       }
+      const nowNs = clock.nanoTime();
+      meter.lap(nowNs, callbacks.isWithinEntry);
       // Requests of the service must reach the consensus module before the next entry is handled.
-      const continues = link.isFlushed && !entries.isUnfinished && clock.nanoTime() < this.#endNs;
+      const continues = link.isFlushed && !entries.isUnfinished && nowNs < this.#endNs;
       return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }
@@ -231,7 +243,8 @@ export class LogReader {
    * @throws AgentTerminationError if an entry fails: no later one may be applied.
    */
   poll(image: Image, limitPosition: number): number {
-    this.#endNs = this.#clock.nanoTime() + LONGEST_POLL_NS;
+    this.#meter.startNs = this.#clock.nanoTime();
+    this.#endNs = this.#meter.startNs + LONGEST_POLL_NS;
     const fragments = image.boundedControlledPoll(this.#assembler.onFragment, limitPosition, this.#fragmentLimit);
     if (this.#failure !== undefined) {
       const { error: cause } = this.#failure;

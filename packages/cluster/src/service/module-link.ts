@@ -10,6 +10,8 @@ import {
   ScheduleTimerAtFlyweight,
   ScheduleTimerFlyweight,
   ServiceAckFlyweight,
+  type ServiceCostsFields,
+  ServiceCostsFlyweight,
   ServiceDigestFlyweight,
   ServicePositionFlyweight,
 } from '@aeron/codecs/cluster';
@@ -21,8 +23,8 @@ import { copyOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { Claims, type ClaimWriter } from './claims.ts';
 
-/** Holds every message of this stream that has no variable-length fields. */
-const FIXED_LENGTH = 128;
+/** Holds every request. The longest one has the costs of 256 sessions. */
+const REQUEST_LENGTH = 8192;
 const TIMER_EVENTS_PER_POSITION = 64;
 
 interface FixedMessage<Fields> extends SbeFlyweight {
@@ -41,7 +43,8 @@ export class ModuleLink {
   readonly #serviceId: number;
   readonly #publication: Publication;
   readonly #header = newSessionHeader();
-  readonly #buffer = AtomicBuffer.allocate(FIXED_LENGTH);
+  readonly #buffer = AtomicBuffer.allocate(REQUEST_LENGTH);
+  readonly #costs = new ServiceCostsFlyweight();
   readonly #waiting: (() => number)[] = [];
   #nextAckId = 0;
   #timerEventCount = 0;
@@ -82,7 +85,7 @@ export class ModuleLink {
     }
   }
 
-  /** Sends a request without variable-length fields. */
+  /** Sends a request of at most `REQUEST_LENGTH` bytes. */
   post<Fields>(message: FixedMessage<Fields>, fields: Fields): void {
     const { encodedLength } = message.wrapAndApplyHeader(this.#buffer, 0).set(fields);
     if (this.isFlushed && this.#isTaken(this.#publication.offer(this.#buffer, 0, encodedLength))) {
@@ -105,6 +108,10 @@ export class ModuleLink {
 
   postPosition(logPosition: number): void {
     this.post(new ServicePositionFlyweight(), { logPosition, serviceId: this.#serviceId });
+  }
+
+  postCosts(costs: ServiceCostsFields): void {
+    this.post(this.#costs, costs);
   }
 
   scheduleTimer(correlationId: number | bigint, deadline: number | bigint, logPosition: number): void {

@@ -9,9 +9,10 @@ import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import type { CostMeter } from './cost-meter.ts';
 import { LONGEST_POLL_NS } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
-import { answerQuery, type QueryDependencies } from './service-queries.ts';
+import { type QueryDependencies, ServiceQueries } from './service-queries.ts';
 import type { StandbyReaders } from './standby-readers.ts';
 
 const FRAGMENT_LIMIT = 50;
@@ -28,6 +29,7 @@ export class ModuleRequests {
   readonly #subscription: Subscription;
   readonly #assembler: ControlledFragmentAssembler;
   readonly #clock: Clock;
+  readonly #meter: CostMeter;
   #isAttached = false;
   /** The end of this poll. It is set by the first query, so that other polls don't read the clock. */
   #endNs: number | undefined;
@@ -39,20 +41,24 @@ export class ModuleRequests {
     clock: Clock,
     dependencies: QueryDependencies & { readonly readers: StandbyReaders },
   ) {
-    const { readers, state } = dependencies;
+    const { meter, readers, state } = dependencies;
+    const queries = new ServiceQueries({ ...dependencies, link });
+    this.#meter = meter;
     this.#subscription = subscription;
     this.#clock = clock;
     let action: ControlledAction;
     const router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionQuery: (query) => {
-        action =
-          this.#hasTime() && answerQuery(dependencies, query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+        action = this.#actionAfter(this.#hasTime() && queries.answer(query));
+      },
+      ScreeningRequest: (request) => {
+        action = this.#actionAfter(this.#hasTime() && queries.screen(request));
       },
       SessionOpenEvent: (event) => readers.onOpen(event),
       SessionCloseEvent: ({ clusterSessionId }) => readers.onClose(clusterSessionId),
       StandbyMark: (mark) => readers.onMark(mark.toObject()),
       ReaderQuery: (query) => {
-        action = this.#hasTime() && readers.onQuery(query) ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+        action = this.#actionAfter(this.#hasTime() && readers.onQuery(query));
       },
       JoinLog: (request) => {
         if (this.join !== undefined) {
@@ -110,8 +116,16 @@ export class ModuleRequests {
     this.#subscription.close();
   }
 
+  #actionAfter(isHandled: boolean): ControlledAction {
+    if (isHandled) {
+      this.#meter.lap(this.#clock.nanoTime(), false);
+    }
+    return isHandled ? ControlledAction.CONTINUE : ControlledAction.ABORT;
+  }
+
   #hasTime(): boolean {
     const nowNs = this.#clock.nanoTime();
+    this.#meter.startNs = nowNs;
     this.#endNs ??= nowNs + LONGEST_POLL_NS;
     return nowNs < this.#endNs;
   }

@@ -9,6 +9,7 @@ import type { ClientSessions } from './client-sessions.ts';
 import type { Cluster } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import type { ContainerConfig } from './container-settings.ts';
+import type { CostMeter } from './cost-meter.ts';
 import type { LogEntries, LogReader } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ModuleRequests } from './module-requests.ts';
@@ -29,6 +30,7 @@ export interface ServiceDependencies {
   readonly sessions: ClientSessions;
   readonly readers: StandbyReaders;
   readonly link: ModuleLink;
+  readonly meter: CostMeter;
   readonly requests: ModuleRequests;
   readonly entries: LogEntries;
   readonly reader: LogReader;

@@ -17,7 +17,7 @@ import { openReplay } from '@aeron/archive/internal';
 import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
 import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID } from '@aeron/client';
 import { addSubscription, CounterWatch } from '@aeron/client/internal';
-import { AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
+import { AcceptAdmissionFlyweight, AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';
 import { AeronError, settledPromise, type Task, toError, until } from '@aeron/core/internal';
@@ -115,6 +115,8 @@ export class ServiceLife {
       const servesReaders = service.onStandbyQuery !== undefined;
       link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, servesReaders });
     }
+    const traits = { screens: service.onScreen !== undefined, hasTypedCalls: service.hasTypedCalls === true };
+    link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {
       yield* until('FLUSH', () => link.isFlushed || undefined);
@@ -296,7 +298,7 @@ export class ServiceLife {
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
-    const { reader, entries, link, callbacks } = this.#dependencies;
+    const { reader, entries, link, callbacks, clock, meter } = this.#dependencies;
     if (!link.isFlushed) {
       return 1; // there is more, but not now
     }
@@ -307,7 +309,9 @@ export class ServiceLife {
     while (callbacks.isWithinEntry) {
       this.workCount++;
       yield 'CONTINUE_ENTRY';
+      meter.startNs = clock.nanoTime();
       callbacks.step();
+      meter.lap(clock.nanoTime(), callbacks.isWithinEntry);
     }
     if (entries.snapshotRequest !== undefined) {
       const { flags } = entries.snapshotRequest;

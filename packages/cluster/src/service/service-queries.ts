@@ -1,32 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives queries to the service. They are not log entries, so they can't act on the cluster, and no digest has their
- * answers.
+ * Gives queries and screenings to the service. They are not log entries, so they can't act on the cluster, and no digest
+ * has their answers.
  */
-import type { SessionQueryFlyweight } from '@aeron/codecs/cluster';
+import {
+  type ScreeningRequestFlyweight,
+  ScreeningResultFlyweight,
+  type SessionQueryFlyweight,
+} from '@aeron/codecs/cluster';
+import { AtomicBuffer } from '@aeron/core/internal';
 import type { LogEntriesDependencies } from './log-entries.ts';
 
-export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'sessions' | 'state'>;
+export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
 
 /**
- * The position of a query is committed, so a leading service reaches it without another message of the module.
- *
- * @returns false if the query has to wait for that.
+ * The position of a query is committed, so a leading service reaches it without another message of the module. Each method
+ * returns false if it has to wait for that. On any other member it drops the query, and the client repeats it with the
+ * next leader.
  */
-export function answerQuery(
-  { service, callbacks, sessions, state }: QueryDependencies,
-  query: SessionQueryFlyweight,
-): boolean {
-  if (state.role !== 'LEADER') {
-    return true; // the client repeats it with the next leader
+export class ServiceQueries {
+  readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;
+  readonly #pieces: Uint8Array[] = [];
+
+  constructor(dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>) {
+    this.#dependencies = dependencies;
   }
-  if (state.logPosition < query.logPosition || callbacks.isWithinEntry) {
-    return false;
-  }
-  const session = sessions.get(query.clusterSessionId);
-  if (session !== undefined) {
+
+  answer(query: SessionQueryFlyweight): boolean {
+    const { service, callbacks, meter, sessions, state } = this.#dependencies;
+    if (state.role !== 'LEADER') {
+      return true;
+    }
+    if (state.logPosition < query.logPosition || callbacks.isWithinEntry) {
+      return false;
+    }
     const { buffer, payloadOffset, payloadLength } = query;
-    callbacks.attempt('onQuery', () => service.onQuery?.(session, buffer, payloadOffset, payloadLength));
+    const session = sessions.get(query.clusterSessionId);
+    meter.onQuery(session, query.queryId, payloadLength);
+    if (session !== undefined) {
+      callbacks.attempt('onQuery', () => service.onQuery?.(session, buffer, payloadOffset, payloadLength));
+    }
+    return true;
   }
-  return true;
+
+  screen({ clusterSessionId, logPosition, queryId, isLast, payload }: ScreeningRequestFlyweight): boolean {
+    const { service, callbacks, link, meter, sessions, state } = this.#dependencies;
+    const isLeader = state.role === 'LEADER';
+    if (isLeader && (state.logPosition < logPosition || callbacks.isWithinEntry)) {
+      return false;
+    }
+    this.#pieces.push(payload.slice());
+    if (!isLast) {
+      return true;
+    }
+    const pieces = this.#pieces.splice(0);
+    if (isLeader) {
+      const session = sessions.get(clusterSessionId);
+      const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+      const buffer = AtomicBuffer.allocate(length);
+      buffer.bytes.set(Buffer.concat(pieces));
+      meter.onQuery(session, queryId, length);
+      // After a failure the message is admitted, so that the log decides as without screening.
+      const isAdmitted =
+        session === undefined ||
+        callbacks.attempt('onScreen', () => service.onScreen?.(session, buffer, 0, length)) !== false;
+      link.post(new ScreeningResultFlyweight(), { clusterSessionId, queryId, isAdmitted });
+    }
+    return true;
+  }
 }

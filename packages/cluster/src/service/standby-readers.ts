@@ -85,7 +85,7 @@ export class StandbyReaders {
   }
 
   /** @returns false if the query must be delivered again. */
-  onQuery({ clusterSessionId, timeMs, isLast, payload }: ReaderQueryFlyweight): boolean {
+  onQuery({ clusterSessionId, timeMs, queryId, isLast, payload }: ReaderQueryFlyweight): boolean {
     if (this.#dependencies.callbacks.isWithinEntry) {
       return false;
     }
@@ -96,6 +96,7 @@ export class StandbyReaders {
     const query = { data: Buffer.concat(this.#pieces), timeMs };
     const reader = this.#readers.get(clusterSessionId);
     this.#pieces = [];
+    this.#dependencies.meter.onQuery(reader?.session, queryId, query.data.length);
     if (reader !== undefined) {
       reader.waiting.add(query);
       reader.waitingLength += lengthOf(query);

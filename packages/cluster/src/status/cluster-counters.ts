@@ -257,6 +257,28 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Members whose wall clock is 2 s or more from cluster time. Only the leader counts them, and its log names them.',
   },
+  HELD_BACK_CALLERS: {
+    typeId: 10_220,
+    label: 'Cluster held back callers',
+    kind: 'gauge',
+    owner: 'module',
+    doc: 'Callers whose messages have had to wait for admission in the last second. The label names up to four, those with most work ahead.',
+  },
+  WORK_AHEAD: {
+    typeId: 10_221,
+    label: 'Cluster work ahead in ns',
+    kind: 'gauge',
+    unit: 'ns',
+    owner: 'module',
+    doc: 'Estimated time for what is admitted and not done. Near `aeron.cluster.admission.ahead`, the services are fully used.',
+  },
+  SCREENED_OUT_MESSAGES: {
+    typeId: 10_222,
+    label: 'Cluster screened out messages',
+    kind: 'count',
+    owner: 'module',
+    doc: 'Messages that the service has refused before the log, because they are malformed or forbidden.',
+  },
   PROBLEMS: {
     typeId: 10_230,
     label: 'Cluster problems',

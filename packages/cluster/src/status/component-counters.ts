@@ -31,6 +31,9 @@ export interface ModuleCounters {
   readonly catchupLength: Counter;
   readonly skippedServiceMessages: Counter;
   readonly wrongClocks: Counter;
+  readonly heldBackCallers: Counter;
+  readonly workAhead: Counter;
+  readonly screenedOutMessages: Counter;
   readonly clientTimeouts: Counter;
   readonly maxCycleTime: Counter;
   readonly cycleTimeThresholdExceeded: Counter;
@@ -63,6 +66,9 @@ const NAMES = {
   catchupLength: 'CATCHUP_LENGTH',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
   wrongClocks: 'WRONG_CLOCKS',
+  heldBackCallers: 'HELD_BACK_CALLERS',
+  workAhead: 'WORK_AHEAD',
+  screenedOutMessages: 'SCREENED_OUT_MESSAGES',
   // Added last, because services take it as the sign that a member starts.
   commitPosition: 'COMMIT_POSITION',
 } as const satisfies Record<Exclude<keyof ModuleCounters, 'limits'>, keyof typeof CLUSTER_COUNTERS>;

@@ -96,7 +96,7 @@ async function replayToServices(
   const config = containers[0]?.config;
   assert(config !== undefined, 'there is no service');
   const acks = new ServiceAcks(containers.length);
-  const link = await ServiceLink.open(archive.aeron, config);
+  const link = await ServiceLink.open(archive.aeron, { ...config, serviceCount: containers.length });
   link.handlers = { ServiceAck: (ack) => acks.add(ack.toObject()), onServiceMessage: () => undefined };
   const wait = (probe: () => unknown): Promise<unknown> =>
     waitFor(call, Number.POSITIVE_INFINITY, () => {

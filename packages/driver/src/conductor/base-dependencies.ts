@@ -21,6 +21,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 import { timerSlackNs } from '../config/thread-settings.ts';
 import { NativeResourceProxy } from '../resources/native-resource-proxy.ts';
 import { ExposureGuard } from '../security/exposure.ts';
+import { RevokedClients } from '../security/revoked-clients.ts';
 import type { ReceiverCommand, SenderCommand } from '../shared/agent-commands.ts';
 import type { DriverQueues } from '../shared/driver-queues.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
@@ -59,6 +60,7 @@ export class BaseDependencies {
   readonly logMemories: LogMemories;
   readonly budgets: PeerBudgets;
   readonly exposure: ExposureGuard;
+  readonly revokedClients: RevokedClients;
   /** Number of publications and images. */
   streamCount = 0;
   /** Number of clients that do not signal, as those of the reference. */
@@ -104,6 +106,7 @@ export class BaseDependencies {
       () => this.logMemories.promisedLength + this.budgets.sparseLength,
     );
     this.exposure = new ExposureGuard(config, resources.notice);
+    this.revokedClients = new RevokedClients(resources.security);
     this.stateSlots = new StateSlots(stateMemory);
   }
 

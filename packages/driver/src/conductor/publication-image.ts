@@ -9,7 +9,7 @@
  * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
  */
 
-import { consumedStepLength, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
+import { consumedStepLength, type Identity, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
 import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
@@ -84,6 +84,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly log: MappedLog;
   readonly stateIndex: number;
   readonly #dependencies: ImageDependencies;
+  readonly #identity: Identity;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
@@ -112,6 +113,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
     this.#dependencies = dependencies;
+    this.#identity = fields.setup.identity;
     this.#shared = fields.state;
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);
@@ -197,13 +199,17 @@ export class PublicationImage implements TrackedStream, Subscribable {
   onTimeEvent(nowNs: number): void {
     this.#updateFlow();
     this.#job.wake();
+    const isKeyRevoked = this.#dependencies.revokedClients.has(this.#identity);
+    if (isKeyRevoked && (this.state === 'INIT' || this.state === 'ACTIVE')) {
+      this.#drain(nowNs);
+    }
     switch (this.state) {
       case 'INIT':
       case 'ACTIVE':
         this.#subscribers.checkUntethered(nowNs);
         break;
       case 'DRAINING':
-        this.#onDrainingTick(nowNs);
+        this.#onDrainingTick(nowNs, isKeyRevoked);
         break;
       case 'LINGER':
         this.#onLingerTick(nowNs);
@@ -256,11 +262,12 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#enter('DRAINING', nowNs);
   }
 
-  #onDrainingTick(nowNs: number): void {
+  /** @param isKeyRevoked then the subscribers lose what they have not read, which may be minutes of work. */
+  #onDrainingTick(nowNs: number, isKeyRevoked: boolean): void {
     this.#subscribers.checkUntetheredDraining(nowNs);
     const eosIntervalNs = SM_EOS_MULTIPLE * this.#dependencies.config.statusMessageTimeoutNs;
     const isEndSent = this.#timeOfLastStateChangeNs + eosIntervalNs - nowNs < 0;
-    if (this.#shared.isRevoked || (isEndSent && this.#flow.isDrained())) {
+    if (this.#shared.isRevoked || isKeyRevoked || (isEndSent && this.#flow.isDrained())) {
       this.#shared.isClosing = true;
       this.#enter('LINGER', nowNs);
       this.#onLinger();

@@ -136,6 +136,7 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       return 0;
     }
     if (!this.isConnected(now)) {
+      feedback.updateActiveTransportCount(now); // subscribers that are still reading learn that the sender has gone
       this.#onDisconnected(this);
       return 1;
     }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout table for queries. The reference does not have these messages and skips them. See ADR 125 and ADR 208. */
-import { boolean32, i32, i64, message, varBytes } from '../../sbe-rows.ts';
+/** Layout table for queries and admission. The reference does not have these messages and skips them. See ADR 125, 208 and 220. */
+import { boolean32, group, i32, i64, message, varBytes } from '../../sbe-rows.ts';
 import { cluster, LEADERSHIP_TERM_ID } from './common.layout.ts';
+
+const QUERY_ID = i64.about(
+  'It grows with each query. A service names the last one that it has handled in ServiceCosts.',
+);
 
 const HEARTBEAT = {
   leadershipTermId: LEADERSHIP_TERM_ID.at(0),
@@ -32,6 +36,7 @@ export const sessionQuery = message(
   {
     clusterSessionId: i64.at(0),
     logPosition: i64.at(8).about('A service answers when it has applied the log up to here. That is committed.'),
+    queryId: QUERY_ID.at(16),
     payload: varBytes,
   },
   { doc: 'From the leading module to its services: a query that has passed the read barrier.' },
@@ -65,7 +70,67 @@ export const readerQuery = message(
     clusterSessionId: i64.at(0),
     timeMs: i64.at(8).about('The arrival of the query, by the clock of StandbyMark.'),
     isLast: boolean32.at(16).about('A long query comes in pieces, with no other query between them.'),
+    queryId: QUERY_ID.at(20),
     payload: varBytes,
   },
   { doc: 'From the module of a standby to its services: the query of a reader.' },
+);
+
+export const acceptAdmission = message(
+  cluster,
+  1150,
+  'AcceptAdmission',
+  {
+    serviceId: i32.at(0),
+    screens: boolean32.at(4).about('It answers a ScreeningRequest.'),
+    hasTypedCalls: boolean32.at(8).about('Its messages are those of typed services, so the module may divide lists.'),
+  },
+  { doc: 'A service will send ServiceCosts. It says so before its first acknowledgement.' },
+);
+
+export const serviceCosts = message(
+  cluster,
+  1151,
+  'ServiceCosts',
+  {
+    logPosition: i64.at(0).about('The service has applied the log up to here.'),
+    queryId: i64.at(8).about('The last query that it has handled.'),
+    serviceId: i32.at(16),
+    sessions: group({
+      clusterSessionId: i64.at(0),
+      durationNs: i64.at(8),
+      refusedLength: i64.at(16).about('Bytes of the log that the service has refused as junk.'),
+    }),
+  },
+  { doc: 'What the messages and queries of each session have cost a service since its last report.' },
+);
+
+export const callPrice = message(
+  cluster,
+  1152,
+  'CallPrice',
+  { durationNs: i64.at(0), kind: i32.at(8).about('A hash of the name of the call.') },
+  { doc: 'What a command or a query of a typed service has cost lately.' },
+);
+
+export const screeningRequest = message(
+  cluster,
+  1153,
+  'ScreeningRequest',
+  {
+    clusterSessionId: i64.at(0),
+    logPosition: i64.at(8).about('As in SessionQuery.'),
+    queryId: QUERY_ID.at(16),
+    isLast: boolean32.at(24).about('A long message comes in pieces.'),
+    payload: varBytes,
+  },
+  { doc: 'The leading module asks its service whether a message may enter the log. It has passed the read barrier.' },
+);
+
+export const screeningResult = message(
+  cluster,
+  1154,
+  'ScreeningResult',
+  { clusterSessionId: i64.at(0), queryId: i64.at(8), isAdmitted: boolean32.at(16) },
+  { doc: 'Answers a ScreeningRequest.' },
 );

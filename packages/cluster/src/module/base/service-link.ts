@@ -12,7 +12,13 @@ import {
   type ExclusivePublication,
   type Subscription,
 } from '@aeron/client';
-import { CLUSTER_SCHEMA, type SessionQueryFields } from '@aeron/codecs/cluster';
+import {
+  CLUSTER_SCHEMA,
+  type ReaderQueryFields,
+  type ScreeningRequestFields,
+  type ServiceCostsFields,
+  type SessionQueryFields,
+} from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer, Job } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
@@ -51,7 +57,20 @@ export type ToolRequestHandlers = Pick<
   'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'
 >;
 
+/** Gets what the services tell admission. */
+export interface CostListener {
+  onCosts(costs: ServiceCostsFields): void;
+  onScreened(clusterSessionId: number, queryId: number, isAdmitted: boolean): void;
+}
+
 export class ServiceLink {
+  costListener: CostListener | undefined;
+  /** Whether all services report what their work costs. Those of the reference do not. */
+  reportsCosts = false;
+  /** They hold only for a single service, because the module can't tell for which of several a message is meant. */
+  traits = { screens: false, hasTypedCalls: false };
+  /** What each kind of typed call has cost lately, in ns. */
+  readonly prices = new Map<number, number>();
   /** A service has given up a reader of this standby. */
   onCloseReader: ((clusterSessionId: number) => void) | undefined;
   readonly #publication: ExclusivePublication;
@@ -62,22 +81,28 @@ export class ServiceLink {
   readonly #unsent: (() => boolean)[] = [];
   readonly #queryServiceIds = new Set<number>();
   readonly #readerServiceIds = new Set<number>();
+  readonly #costServiceIds = new Set<number>();
+  readonly #serviceCount: number;
 
-  private constructor(publication: ExclusivePublication, subscription: Subscription) {
+  private constructor(publication: ExclusivePublication, subscription: Subscription, serviceCount: number) {
+    this.#serviceCount = serviceCount;
     this.#publication = publication;
     this.#subscription = subscription;
   }
 
   static async open(
     aeron: Aeron,
-    config: Pick<ConsensusModuleConfig, 'controlChannel' | 'serviceStreamId' | 'consensusModuleStreamId'>,
+    config: Pick<
+      ConsensusModuleConfig,
+      'controlChannel' | 'serviceStreamId' | 'consensusModuleStreamId' | 'serviceCount'
+    >,
   ): Promise<ServiceLink> {
     const { controlChannel, serviceStreamId, consensusModuleStreamId } = config;
     const [publication, subscription] = await Promise.all([
       aeron.addExclusivePublication(controlChannel, serviceStreamId),
       aeron.addSubscription(controlChannel, consensusModuleStreamId),
     ]);
-    return new ServiceLink(publication, subscription);
+    return new ServiceLink(publication, subscription, config.serviceCount);
   }
 
   /** The handlers of the requests. Set them once, before the first `poll`. */
@@ -93,6 +118,14 @@ export class ServiceLink {
               this.#readerServiceIds.add(serviceId);
             }
           },
+          AcceptAdmission: ({ serviceId, screens, hasTypedCalls }) => {
+            this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
+            this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
+          },
+          ServiceCosts: (costs) => this.costListener?.onCosts(costs.toObject()),
+          CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),
+          ScreeningResult: ({ clusterSessionId, queryId, isAdmitted }) =>
+            this.costListener?.onScreened(clusterSessionId, queryId, isAdmitted),
           CloseSession: (request) =>
             isReaderId(request.clusterSessionId)
               ? this.onCloseReader?.(request.clusterSessionId)
@@ -123,8 +156,8 @@ export class ServiceLink {
   }
 
   /** Whether all services have `onQuery`. The module can't tell for which of them a query is meant. */
-  acceptsQueries(serviceCount: number): boolean {
-    return serviceCount > 0 && this.#queryServiceIds.size === serviceCount;
+  get acceptsQueries(): boolean {
+    return this.#serviceCount > 0 && this.#queryServiceIds.size === this.#serviceCount;
   }
 
   /** Posted messages go first. @returns false if the services do not take the query now. */
@@ -132,9 +165,20 @@ export class ServiceLink {
     return this.#unsent.length === 0 && this.send('SessionQuery', query);
   }
 
+  /** Like `sendQuery`. A long message goes in pieces. */
+  sendScreening(request: Omit<ScreeningRequestFields, 'isLast'>): boolean {
+    if (request.payload.length <= PIECE_LENGTH || !this.isFlushed) {
+      return this.isFlushed && this.send('ScreeningRequest', { ...request, isLast: true });
+    }
+    for (const piece of piecesOf(request.payload)) {
+      this.post('ScreeningRequest', { ...request, ...piece });
+    }
+    return true;
+  }
+
   /** As `acceptsQueries`, for `onStandbyQuery`. */
-  acceptsReaders(serviceCount: number): boolean {
-    return serviceCount > 0 && this.#readerServiceIds.size === serviceCount;
+  get acceptsReaders(): boolean {
+    return this.#serviceCount > 0 && this.#readerServiceIds.size === this.#serviceCount;
   }
 
   /** Like `send`, but posted messages go first, and some room stays free. */
@@ -147,17 +191,15 @@ export class ServiceLink {
   }
 
   /** Like `sendForReader`. A standby can't send a long query through the log, so that goes in pieces. */
-  sendReaderQuery(clusterSessionId: number, timeMs: number, payload: Uint8Array): boolean {
-    if (payload.length <= PIECE_LENGTH) {
-      return this.sendForReader('ReaderQuery', { clusterSessionId, timeMs, isLast: true, payload });
+  sendReaderQuery(query: Omit<ReaderQueryFields, 'isLast'>): boolean {
+    if (query.payload.length <= PIECE_LENGTH) {
+      return this.sendForReader('ReaderQuery', { ...query, isLast: true });
     }
     if (!this.#hasRoomForReader) {
       return false;
     }
-    for (let start = 0; start < payload.length; start += PIECE_LENGTH) {
-      const piece = copyOf(payload, start, PIECE_LENGTH);
-      const isLast = start + PIECE_LENGTH >= payload.length;
-      this.post('ReaderQuery', { clusterSessionId, timeMs, isLast, payload: piece });
+    for (const piece of piecesOf(query.payload)) {
+      this.post('ReaderQuery', { ...query, ...piece });
     }
     return true;
   }
@@ -190,6 +232,12 @@ export class ServiceLink {
   /** @returns false if the services do not take the message now. */
   send<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): boolean {
     return this.#writer.send(this.#publication, name, fields);
+  }
+}
+
+function* piecesOf(bytes: Uint8Array): Generator<{ readonly payload: Uint8Array; readonly isLast: boolean }> {
+  for (let start = 0; start < bytes.length; start += PIECE_LENGTH) {
+    yield { payload: copyOf(bytes, start, PIECE_LENGTH), isLast: start + PIECE_LENGTH >= bytes.length };
   }
 }
 

@@ -6,13 +6,14 @@ import { Ledger } from '@aeron/codecs/internal';
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
+import { Admission } from './admission.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { ClientRequests, Ingress } from './ingress.ts';
 import { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import { type ReaderLinks, Readers } from './readers.ts';
 
-interface ClientTargets extends ReaderLinks {
+interface ClientTargets extends Omit<ReaderLinks, 'admission'> {
   readonly queries: Queries;
   readonly changes: MemberChanges;
 }
@@ -21,6 +22,8 @@ export class ClientSide {
   readonly ingress: Ingress;
   readonly connecting: ConnectingClients;
   readonly readers: Readers;
+  readonly admission: Admission;
+  readonly #isOpen: (clusterSessionId: number) => boolean;
   readonly #open: OpenClients;
   readonly #requests: ClientRequests;
 
@@ -30,8 +33,18 @@ export class ClientSide {
     const dependencies = { ...shared, warn: peerWarner(warnings, shared.platform.clock, shared.onError) };
     this.#open = new OpenClients(dependencies);
     this.connecting = new ConnectingClients(dependencies, (client) => this.#open.add(client));
-    this.readers = new Readers(dependencies, links);
-    const targets = { connecting: this.connecting, open: this.#open, readers: this.readers, queries, changes };
+    const admission = new Admission(shared, links.serviceLink, queries);
+    this.admission = admission;
+    this.readers = new Readers(dependencies, { ...links, admission });
+    this.#isOpen = (id) => shared.state.sessions.isOpen(id) || this.readers.isOpen(id);
+    const targets = {
+      connecting: this.connecting,
+      open: this.#open,
+      readers: this.readers,
+      queries,
+      admission,
+      changes,
+    };
     this.#requests = new ClientRequests(dependencies, targets, trySnapshot);
     this.ingress = new Ingress(dependencies, this.#requests);
   }
@@ -67,6 +80,11 @@ export class ClientSide {
     return this.#open.poll(nowNs);
   }
 
+  /** Call it every few milliseconds, in any role. */
+  reviewCallers(nowNs: number): void {
+    this.admission.review(nowNs, this.#isOpen);
+  }
+
   /** See `OpenClients.sendPendingEvents`. */
   sendPendingEvents(): void {
     this.#open.sendPendingEvents();
@@ -80,6 +98,7 @@ export class ClientSide {
   /** The term has ended. A standby keeps its ingress for its readers. */
   leaveTerm(): void {
     this.#requests.isBetweenTerms = true;
+    this.admission.reset();
     this.connecting.clear();
     this.#open.clear();
     if (!this.readers.isServing) {

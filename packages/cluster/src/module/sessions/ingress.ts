@@ -36,6 +36,7 @@ import { isForeignMessage } from '../base/consensus-module-extension.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { type ClientDependencies, peerAllowance } from '../base/session-dependencies.ts';
 import type { MemberChanges } from '../operating/member-changes.ts';
+import type { Admission } from './admission.ts';
 import type { ConnectingClients } from './connecting-clients.ts';
 import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
@@ -69,6 +70,7 @@ export class Ingress {
   constructor(dependencies: ModuleDependencies, requests: ClientRequests) {
     this.#dependencies = dependencies;
     this.#requests = requests;
+    requests.admission.onRoom = () => this.job?.wake();
   }
 
   open(isLeader: boolean): void {
@@ -98,7 +100,9 @@ export class Ingress {
   /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#dependencies.config;
+    const { turns } = this.#requests.admission;
     let count = 0;
+    turns.beginPass(nowNs);
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
@@ -107,6 +111,9 @@ export class Ingress {
       } else {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
+    }
+    if (count === 0 && turns.held.size > 0) {
+      turns.dropAbsent();
     }
     if (this.#requests.isHeldUp) {
       this.#requests.isHeldUp = false;
@@ -174,6 +181,7 @@ interface RequestTargets {
   readonly open: OpenClients;
   readonly readers: Readers;
   readonly queries: Queries;
+  readonly admission: Admission;
   readonly changes: MemberChanges;
 }
 
@@ -181,8 +189,9 @@ interface RequestTargets {
 export class ClientRequests {
   /** Only a standby reads its ingress then. It knows no leader to which it could redirect a client. */
   isBetweenTerms = false;
-  /** The services had no room for the query of a reader. No wake-up tells when they have. */
+  /** A message has to wait. Not all that ends the wait causes a wake-up. */
   isHeldUp = false;
+  readonly admission: Admission;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
   readonly #readers: Readers;
@@ -194,7 +203,7 @@ export class ClientRequests {
   /** @param trySnapshot asks for a snapshot as an operator would. @returns false if another request is in the way. */
   constructor(
     dependencies: ClientDependencies,
-    { changes, connecting, open, queries, readers }: RequestTargets,
+    { admission, changes, connecting, open, queries, readers }: RequestTargets,
     trySnapshot: () => boolean,
   ) {
     const nowMs = (): number => dependencies.platform.clock.nanoTime() / NS_PER_MS;
@@ -202,6 +211,7 @@ export class ClientRequests {
     this.#open = open;
     this.#readers = readers;
     this.#queries = queries;
+    this.admission = admission;
     this.#trySnapshot = trySnapshot;
     this.#router = new SbeRouter(CLUSTER_SCHEMA, {
       SessionConnectRequest: (message, header) => {
@@ -276,13 +286,15 @@ export class ClientRequests {
     this.#readers.open.onIngressLost(imageId);
   }
 
-  /** @returns ABORT if the log or the queue of queries has no room: then the message is delivered again. */
+  /** @returns ABORT if the message has to wait: then it is delivered again. */
   #onSessionMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
-    const { clusterClock, platform, publisher, state, view } = this.#dependencies;
+    const { platform, publisher, state, view } = this.#dependencies;
     const { leadershipTermId, clusterSessionId, timestamp } = this.#header.wrap(buffer, offset);
+    const image = header.context as Image;
+    const payloadLength = length - SESSION_HEADER_LENGTH;
+    const arrival = { clusterSessionId, image, buffer, offset: offset + SESSION_HEADER_LENGTH, length: payloadLength };
     if (!this.#isOpen(leadershipTermId, clusterSessionId, header)) {
-      const payload = buffer.bytes.subarray(offset + SESSION_HEADER_LENGTH, offset + length);
-      const isTaken = this.#readers.onSessionMessage(clusterSessionId, timestamp, payload, header.context as Image);
+      const isTaken = this.#readers.onSessionMessage(arrival, timestamp);
       this.isHeldUp ||= !isTaken;
       return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
     }
@@ -293,18 +305,16 @@ export class ClientRequests {
       this.#refuseTooLong(clusterSessionId, length);
       return ControlledAction.CONTINUE;
     }
-    const ids = { leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
-    const payloadOffset = offset + SESSION_HEADER_LENGTH;
-    const payloadLength = length - SESSION_HEADER_LENGTH;
+    state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
     const isTaken =
       timestamp === QUERY_MARK && this.#queries.accepts(payloadLength)
-        ? this.#queries.add(clusterSessionId, buffer, payloadOffset, payloadLength)
-        : publisher.appendMessage(ids, buffer, payloadOffset, payloadLength) !== undefined;
+        ? this.admission.offerQuery(arrival)
+        : this.admission.offerMessage(arrival);
     if (!isTaken) {
-      return ControlledAction.ABORT;
+      this.isHeldUp = true;
+      this.#open.onHeldBack(image);
     }
-    state.sessions.onActivity(clusterSessionId, platform.clock.nanoTime() / NS_PER_MS);
-    return ControlledAction.CONTINUE;
+    return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;
   }
 
   /** The session ends, because its next messages would follow a gap. */

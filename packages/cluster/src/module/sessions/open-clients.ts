@@ -6,7 +6,7 @@
  * @source aeron-cluster/SessionManager
  */
 
-import type { Aeron } from '@aeron/client';
+import type { Aeron, Image } from '@aeron/client';
 import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
@@ -61,6 +61,10 @@ export class OpenClients {
   readonly #unlinked = new Map<number, OpenClient>();
   #closeNotices: CloseNotice[] = [];
   readonly #unsentResponses: AdminResponseFields[] = [];
+  /** The ingress images whose next message has had to wait since the last poll. */
+  readonly #heldImages = new Set<Image>();
+  /** Those of them whose sender was seen alive. The count of transports is also 0 for a new image, and for IPC. */
+  readonly #liveImages = new WeakSet<Image>();
   #firstTermId: number | undefined;
 
   constructor(dependencies: HostDependencies) {
@@ -120,6 +124,11 @@ export class OpenClients {
     }
   }
 
+  /** The next message of the image has to wait, and the keep-alives of all its sessions wait behind it. */
+  onHeldBack(image: Image): void {
+    this.#heldImages.add(image);
+  }
+
   /** A client still uses a closed session, so the close notice is sent again. */
   onClosedSessionUsed(clusterSessionId: number, sender: Identity, nowMs: number): void {
     const session = this.#dependencies.state.sessions.former(clusterSessionId);
@@ -157,6 +166,7 @@ export class OpenClients {
   poll(nowNs: number): number {
     const nowMs = nowNs / NS_PER_MS;
     this.#link(nowNs);
+    this.#excuseHeldBack(nowMs);
     this.sendPendingEvents();
     for (const response of this.#unsentResponses.splice(0)) {
       this.sendAdminResponse(response);
@@ -193,8 +203,37 @@ export class OpenClients {
     this.#clients.clear();
     this.#pendingEvents.clear();
     this.#unlinked.clear();
+    this.#heldImages.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
       stream.close();
+    }
+  }
+
+  /**
+   * A client that is held back is not silent. That includes one that shares its publication, and has not reached this
+   * leader yet. But the messages of a client that has died are dropped, because nobody waits for their answers.
+   */
+  #excuseHeldBack(nowMs: number): void {
+    if (this.#heldImages.size === 0) {
+      return;
+    }
+    const { sessions } = this.#dependencies.state;
+    const images = [...this.#heldImages];
+    const imageIds = new Set(images.map(({ correlationId }) => correlationId));
+    const identities = [...new Set(images.map(({ identity }) => identity))];
+    this.#heldImages.clear();
+    for (const [clusterSessionId, { imageId }] of this.#clients) {
+      const unbound = imageId === undefined ? sessions.get(clusterSessionId) : undefined;
+      if (imageIds.has(imageId as number) || (unbound && identities.some((each) => mayBeOwner(unbound, each)))) {
+        sessions.onActivity(clusterSessionId, nowMs);
+      }
+    }
+    for (const image of images) {
+      if (image.activeTransportCount > 0) {
+        this.#liveImages.add(image);
+      } else if (this.#liveImages.has(image) && image.endOfStreamPosition > Number.MAX_SAFE_INTEGER) {
+        this.onIngressLost(image.correlationId); // its sender has fallen silent without ending the stream
+      }
     }
   }
 

@@ -13,8 +13,22 @@ import type { MemberLinks } from '../peers/member-links.ts';
 const QUERY_HEADER_LENGTH = SessionQueryFlyweight.computeLength(0);
 const NO_PAYLOAD = new Uint8Array(0);
 
+interface ClientQuery {
+  readonly clusterSessionId: number;
+  readonly queryId: number;
+  /** Whether the service only says if the payload may enter the log. */
+  readonly isScreening: boolean;
+}
+
+interface QueryBytes {
+  readonly clusterSessionId: number;
+  readonly buffer: AtomicBuffer;
+  readonly offset: number;
+  readonly length: number;
+}
+
 /** The request of a standby waits like a query. */
-type WaitingQuery = Read & ({ readonly clusterSessionId: number } | { readonly request: ReadPositionRequest });
+type WaitingQuery = Read & (ClientQuery | { readonly request: ReadPositionRequest });
 
 interface QueryLinks {
   readonly links: MemberLinks;
@@ -23,9 +37,14 @@ interface QueryLinks {
 }
 
 export class Queries {
+  /** The last query that was given to the services. */
+  releasedId = 0;
+  /** A query will not reach the services as one. */
+  onDiverted: ((clusterSessionId: number, queryId: number) => void) | undefined;
   readonly rules: ReadRules<WaitingQuery>;
   readonly #dependencies: SessionDependencies;
   readonly #links: QueryLinks;
+  #lastId = 0;
 
   constructor(dependencies: SessionDependencies, settings: ConsensusSettings, links: QueryLinks) {
     this.#dependencies = dependencies;
@@ -33,24 +52,38 @@ export class Queries {
     this.rules = new ReadRules(settings, dependencies.view, (memberId, message) => links.links.send(memberId, message));
   }
 
+  /** Whether all members take part in the read barrier. */
+  get isPossible(): boolean {
+    return !this.#links.hasReferencePeer();
+  }
+
+  takeId(): number {
+    return ++this.#lastId;
+  }
+
   /** Whether a query with this many bytes can bypass the log. Otherwise it is appended like any message. */
   accepts(length: number): boolean {
     const { serviceLink, hasReferencePeer } = this.#links;
     return (
-      !hasReferencePeer() &&
-      serviceLink.acceptsQueries(this.#dependencies.config.serviceCount) &&
-      QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength
+      !hasReferencePeer() && serviceLink.acceptsQueries && QUERY_HEADER_LENGTH + length <= serviceLink.maxMessageLength
     );
   }
 
-  /** Only on a leader that appends. @returns false if the queue is full. */
-  add(clusterSessionId: number, buffer: AtomicBuffer, offset: number, length: number): boolean {
+  /** Only on a leader that appends. @returns the id of the query; undefined if the queue is full. */
+  add({ clusterSessionId, buffer, offset, length }: QueryBytes, isScreening: boolean): number | undefined {
     if (!this.rules.hasRoom) {
-      return false;
+      return undefined;
     }
     const logPosition = this.#dependencies.publisher.endPosition;
-    this.rules.add({ clusterSessionId, logPosition, payload: copyOf(buffer.bytes, offset, length) });
-    return true;
+    const queryId = this.takeId();
+    this.rules.add({
+      clusterSessionId,
+      queryId,
+      isScreening,
+      logPosition,
+      payload: copyOf(buffer.bytes, offset, length),
+    });
+    return queryId;
   }
 
   /** A standby asks again soon, so a request that does not fit now is dropped. */
@@ -70,7 +103,10 @@ export class Queries {
 
   readonly #release = (query: WaitingQuery): boolean => {
     if (!('request' in query)) {
-      return this.#links.serviceLink.sendQuery(query);
+      const { serviceLink } = this.#links;
+      const isSent = query.isScreening ? serviceLink.sendScreening(query) : serviceLink.sendQuery(query);
+      this.releasedId = isSent ? query.queryId : this.releasedId;
+      return isSent;
     }
     const { request, logPosition } = query;
     const { memberId } = this.#dependencies.roster;
@@ -84,11 +120,19 @@ export class Queries {
     if (!this.#links.hasReferencePeer()) {
       return false;
     }
-    if ('request' in query || !state.sessions.isOpen(query.clusterSessionId)) {
+    if ('request' in query) {
       return true;
     }
-    const { clusterSessionId, payload } = query;
+    const { clusterSessionId, queryId, isScreening, payload } = query;
     const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
-    return view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined;
+    const isTaken =
+      isScreening ||
+      !state.sessions.isOpen(clusterSessionId) ||
+      (view.isAppending && publisher.appendMessage(ids, new AtomicBuffer(payload), 0, payload.length) !== undefined);
+    if (isTaken) {
+      this.releasedId = queryId;
+      this.onDiverted?.(clusterSessionId, queryId);
+    }
+    return isTaken;
   };
 }

@@ -15,6 +15,7 @@ import { SessionTable } from '../../state/session-table.ts';
 import type { ServiceLink } from '../base/service-link.ts';
 import type { ClientDependencies, HostDependencies } from '../base/session-dependencies.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
+import type { Admission, Arrival } from './admission.ts';
 import { ConnectingClients } from './connecting-clients.ts';
 import { OpenClients } from './open-clients.ts';
 
@@ -24,6 +25,7 @@ const MAX_OPEN_ROUNDS = 64;
 export interface ReaderLinks {
   readonly links: MemberLinks;
   readonly serviceLink: ServiceLink;
+  readonly admission: Admission;
 }
 
 export class Readers {
@@ -91,15 +93,24 @@ export class Readers {
     }
   }
 
-  /** @returns false if the services have no room for the query now. */
-  onSessionMessage(clusterSessionId: number, timestamp: number, payload: Uint8Array, image: Image): boolean {
+  isOpen(clusterSessionId: number): boolean {
+    return this.#sessions.isOpen(clusterSessionId);
+  }
+
+  /** @returns false if the query has to wait. */
+  onSessionMessage(arrival: Arrival, timestamp: number): boolean {
+    const { clusterSessionId, image, buffer, offset, length } = arrival;
     const { platform, warn } = this.#dependencies;
     if (!this.onActivity(clusterSessionId, image)) {
       return true;
     }
     if (timestamp === QUERY_MARK) {
       const timeMs = Math.ceil(elapsedNs(platform.clock) / NS_PER_MS);
-      return this.#links.serviceLink.sendReaderQuery(clusterSessionId, timeMs, payload);
+      const { admission, serviceLink } = this.#links;
+      return admission.offerReaderQuery(arrival, (queryId) => {
+        const payload = buffer.bytes.subarray(offset, offset + length);
+        return serviceLink.sendReaderQuery({ clusterSessionId, timeMs, queryId, payload });
+      });
     }
     const text = `a standby takes only queries, so the session is closed: clusterSessionId=${clusterSessionId}`;
     warn(image.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
@@ -135,10 +146,10 @@ export class Readers {
   }
 
   get #mayServe(): boolean {
-    const { config, roster } = this.#dependencies;
+    const { roster } = this.#dependencies;
     return (
       roster.configuration.members.some(({ id, role }) => id === roster.memberId && role === 'standby') &&
-      this.#links.serviceLink.acceptsReaders(config.serviceCount)
+      this.#links.serviceLink.acceptsReaders
     );
   }
 

@@ -18,6 +18,7 @@ import {
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
   NAME_RULE,
+  NOT_LOGGED,
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
@@ -53,7 +54,10 @@ const ENVELOPE: Envelope = {
 
 /** The timeout and the abort signal of a call. */
 export interface CallOptions {
-  /** Default 30 s. */
+  /**
+   * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this client
+   * was answered. So a batch of any length does not fail while it makes progress.
+   */
   readonly timeoutMs?: number | undefined;
   /** Ends the wait. The call then fails with ABORTED. */
   readonly signal?: AbortSignal | undefined;
@@ -117,10 +121,13 @@ export class Calls {
     const fieldsLength = traceparent === undefined ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
     const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
     const deadlineMs = this.nowMs() + timeoutMs;
+    const isPatient = options.timeoutMs === undefined;
     const remainingMs = (): number => Math.max(0, deadlineMs - this.nowMs());
+    const wait = (): CallOptions => ({ signal, timeoutMs: isPatient ? undefined : remainingMs() });
+    let forgottenCount = 0;
     for (let attempt = 1; ; attempt++) {
       const isFirst = attempt === 1 && this.#caller !== undefined;
-      const caller = this.#caller ?? (await this.register(() => ({ signal, timeoutMs: remainingMs() })));
+      const caller = this.#caller ?? (await this.register(wait));
       const id = this.#nextId++;
       while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
@@ -141,7 +148,8 @@ export class Calls {
       try {
         answer = await this.#client.addRequest<Outcome>(command, id, {
           signal,
-          timeoutMs: isFirst ? timeoutMs : remainingMs(),
+          timeoutMs: isFirst || isPatient ? timeoutMs : remainingMs(),
+          isPatient,
           isRepeatable: true,
           isQuery: false,
           onSent: () => sendCount++,
@@ -150,12 +158,19 @@ export class Calls {
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
       }
+      if (answer.code === 'NOT_STARTED') {
+        continue; // the service has stored that answer, so no copy with this id can run
+      }
+      if (answer.code !== null && answer.data === NOT_LOGGED && answer.code in CALL_ERRORS) {
+        // The answer may be that of an earlier leader, while the next one runs the copy.
+        return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
+      }
       if (answer.code !== 'CALLER_FORGOTTEN') {
         return resultOf(name, answer, 'not-applied');
       }
       this.#caller = this.#caller === caller ? undefined : this.#caller;
       // An earlier copy may have been applied before the service forgot this caller.
-      if (sendCount > 1 || attempt === MAX_ATTEMPTS) {
+      if (sendCount > 1 || ++forgottenCount === MAX_ATTEMPTS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
@@ -178,7 +193,8 @@ export class Calls {
     const bytes = Buffer.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
     const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER;
-    const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
+    const isPatient = options.timeoutMs === undefined;
+    const limits = { signal, timeoutMs, isPatient, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
     const answered = this.#client.addRequest<Outcome | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.waits.turns
       .pass(answered)

@@ -194,3 +194,21 @@ function check(isValid: boolean, problem: string): void {
     throw new ConfigurationError(problem);
   }
 }
+
+const valueUsers = new WeakMap<Permission, boolean>();
+
+/**
+ * Whether a permission may look at the input or the event. One that can't is asked before the schema, so that a caller
+ * without it causes no validation. Its `length` leaves out parameters with a default and rest parameters, so the text of
+ * the function must show that it has none.
+ */
+export function usesValue(permission: Permission): boolean {
+  let isUser = valueUsers.get(permission);
+  if (isUser === undefined) {
+    const text = Function.prototype.toString.call(permission);
+    const [parameters] = /^(\w+\s*=>|[\w\s]*\([\w\s{},:$]*\)\s*(=>|\{))/.exec(text) ?? [];
+    isUser = permission.length > 1 || parameters === undefined || /\barguments\b|\[native code]/.test(text);
+    valueUsers.set(permission, isUser);
+  }
+  return isUser;
+}

@@ -71,9 +71,8 @@ export class EventRequests {
       return;
     }
     const end = events.placeAt(position);
-    const filter = JSON.stringify(names);
     const earlier = waitingReads.get(session.id) ?? [];
-    const replaced = earlier.find((read) => JSON.stringify(read.names) === filter);
+    const replaced = earlier.find((read) => isSameFilter(read.names, names));
     const reads = [...earlier.filter((read) => read !== replaced), { id, start: end, position, maxLength, names }];
     if (replaced !== undefined && replaced.id !== id) {
       replies.answer(session, replaced.id, noEvents(replaced.start, end));
@@ -181,6 +180,10 @@ export class EventRequests {
     replies.answer(session, id, executor.read(identityOf(session), change));
     state.events.trim(executor.rules.limits);
   }
+}
+
+function isSameFilter(a: WaitingRead['names'], b: WaitingRead['names']): boolean {
+  return a === null || b === null ? a === b : a.length === b.length && a.every((name, index) => name === b[index]);
 }
 
 function sendable(outcome: Outcome<EventBatch>): Outcome {

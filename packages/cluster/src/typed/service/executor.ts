@@ -2,7 +2,7 @@
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
-import type { Handler, HandlerKind, Rules } from '../definition/rules.ts';
+import { type Handler, type HandlerKind, type Permission, type Rules, usesValue } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
 import type { StoredEvent } from '../state/event-log.ts';
@@ -151,6 +151,37 @@ export class Executor {
     }
   }
 
+  /** Runs the permission and the schema of a command, on the leader alone. */
+  check(name: string, input: unknown, caller: string): Outcome {
+    const handler = this.rules.commands.get(name);
+    if (handler === undefined) {
+      return this.#unknown('commands', name).outcome;
+    }
+    try {
+      this.#run(caller, () => this.#validInput(handler, input, name), false);
+      return { code: null, result: undefined };
+    } catch (thrown) {
+      return executionOf(thrown).outcome;
+    }
+  }
+
+  /** Whether the caller may call nothing and see no event, whatever the input. For the leader alone. */
+  forbidsAll(caller: string): boolean {
+    const { commands, queries, events, permissions, version } = this.rules;
+    const own = ['consumers', 'admin'].filter((name) => permissions.has(name));
+    const isForbidden = (name: string): boolean => {
+      const permission = this.#permissionOf(name);
+      return permission !== undefined && !usesValue(permission) && !this.#isAllowed(name, () => undefined);
+    };
+    const forbidsAll = () => [...commands.keys(), ...queries.keys(), ...events.keys(), ...own].every(isForbidden);
+    try {
+      return version > 0 && permissions.size > 0 && this.#run(caller, forbidsAll, false);
+    } catch (thrown) {
+      executionOf(thrown); // it passes on the end of the node. The call that meets any other failure reports it
+      return false;
+    }
+  }
+
   /** Runs permissions on all members. */
   read<Result>(caller: string, run: () => Outcome<Result>): Outcome<Result> {
     try {
@@ -168,10 +199,14 @@ export class Executor {
     return isAllowed;
   }
 
+  #permissionOf(name: string): Permission | undefined {
+    const { permissions } = this.rules;
+    return permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+  }
+
   /** @param fallback applies if no permission does. */
   #isAllowed(name: string, value: () => unknown, fallback = true): boolean {
-    const { permissions } = this.rules;
-    const permission = permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+    const permission = this.#permissionOf(name);
     return permission === undefined ? fallback : permission(this.#callerContext as never, value() as never) === true;
   }
 
@@ -195,7 +230,18 @@ export class Executor {
     }
   }
 
-  #call({ schema, run }: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
+  #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
+    const { run } = handler;
+    return run(context as never, this.#validInput(handler, input, permissionName) as never);
+  }
+
+  /** The permission comes before the schema, unless it needs the input. */
+  #validInput({ schema }: Handler, input: unknown, permissionName: string | undefined): unknown {
+    const permission = permissionName === undefined ? undefined : this.#permissionOf(permissionName);
+    const isLate = permission !== undefined && usesValue(permission);
+    if (permission !== undefined && !isLate) {
+      this.requirePermission(permissionName as string, undefined);
+    }
     let valid: unknown;
     try {
       // The copy also detaches bytes from the log.
@@ -203,10 +249,10 @@ export class Executor {
     } catch (error) {
       throw new Rejection(refusal('INVALID_INPUT', messageOf(error)));
     }
-    if (permissionName !== undefined) {
-      this.requirePermission(permissionName, valid);
+    if (isLate) {
+      this.requirePermission(permissionName as string, valid);
     }
-    return run(context as never, valid as never);
+    return valid;
   }
 
   /** One step of a migration. It needs no undo log, because a migration that fails has changed only a copy. */

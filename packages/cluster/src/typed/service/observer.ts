@@ -8,6 +8,7 @@ import type { Execution } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
 import { currentTracer, hasContext, parentOf } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
+import { isJunk } from './screening.ts';
 
 /** The label of such a counter is a sample in the text format of Prometheus, without the prefix and the value. */
 export const SERVICE_METRIC_TYPE_ID = 10_030;
@@ -71,6 +72,9 @@ export class Observer {
     tally.sumNs += durationNs;
     (tally.buckets[BUCKET_ENDS_S.findIndex((endS) => durationNs <= endS * 1e9)] as number)++;
     const { code } = execution.outcome;
+    if (name !== '?' && !isJunk(execution.outcome) && code !== 'NOT_STARTED' && execution.isRepeated !== true) {
+      this.#cluster.noteCall(name, durationNs);
+    }
     if (code !== null) {
       tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
     }

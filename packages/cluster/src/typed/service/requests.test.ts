@@ -37,6 +37,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     random: () => 0.25,
     session: (id: number) => sessions.get(id),
     reportFailure: () => isCompared && compared.push('failure'),
+    markRefused() {},
     scheduleTimer: (id: number) => compared.push(`timer ${id}`),
     asQuery(act: () => void) {
       const outer = isCompared;
@@ -192,7 +193,7 @@ describe('work', () => {
     const { send, callerId, answers } = start(service);
     const command = (id: number, name: string, input: unknown) => [1, id, callerId, SECRET, 1, null, name, input];
     const list = send([1, 2, 3, 4, 5].map((id) => command(id, 'fill', 40))) as unknown[][];
-    expect(list.map(([, code]) => code)).toEqual([null, null, null, 'LIMIT_REACHED', 'LIMIT_REACHED']);
+    expect(list.map(([, code]) => code)).toEqual([null, null, null, 'NOT_STARTED', 'NOT_STARTED']);
     send(Array(1000).fill(command(9, 'text', 400_000)));
     expect(answers).toHaveLength(0); // there was only the one that `send` has returned
     expect(send(Array(1001).fill([]))?.[1]).toBe('INVALID_MESSAGE');

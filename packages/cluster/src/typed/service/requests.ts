@@ -45,18 +45,19 @@ import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { EventRequests, type RequestDependencies } from './event-requests.ts';
 import { checkpointOf, Executor } from './executor.ts';
 import { identityOf, isMember, Replies, type Reply } from './replies.ts';
+import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
 const COMMANDS_OF_WORK = 2;
 /** After these refusals the same call may succeed later, so they do not use up a key. */
 const PASSING_REFUSALS = ['UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'LIMIT_REACHED'];
-const INVALID = refusal('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
+const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = refusal(
   'HANDLER_FAILED',
   'the service hung on the message with this call, so an operator had it skipped',
 );
-const EXHAUSTED = refusal('LIMIT_REACHED', 'the commands before it in the same message have done too much work');
+const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and events without the name of a consumer');
 const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
 const copier = new FrozenCopier();
@@ -83,6 +84,7 @@ export interface RequestListener {
 }
 
 export class Requests {
+  readonly screening: Screening;
   readonly #dependencies: RequestDependencies;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
@@ -104,6 +106,7 @@ export class Requests {
     const parts = { cluster, state, replies: this.#replies };
     this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
     this.#events = new EventRequests(this.#dependencies);
+    this.screening = new Screening(this.#dependencies, (session, request) => this.#query(session, request));
   }
 
   /** The rules of the current version. */
@@ -212,13 +215,18 @@ export class Requests {
 
   #onRequest(session: ClientSession, message: unknown): void {
     const request = decodeRequest(message);
-    switch (request?.type) {
-      case undefined:
-        this.#replies.answer(session, idOf(message), INVALID.outcome);
-        break;
-      case COMMAND:
-        this.#replies.answer(session, request.id, this.#onCommand(session, request)?.outcome);
-        break;
+    if (request === undefined || request.type === COMMAND) {
+      const outcome = request === undefined ? INVALID.outcome : this.#onCommand(session, request)?.outcome;
+      this.#replies.answer(session, idOf(message), outcome);
+      if (isJunk(outcome)) {
+        this.#cluster.markRefused();
+      }
+      return;
+    }
+    // A query needs no entry either. Screening answers it, where the read barrier is possible.
+    const isQuery = request.type === QUERY || request.type === STATUS;
+    this.#cluster.asQuery(() => (isQuery || this.screening.isOutsider(session)) && this.#cluster.markRefused());
+    switch (request.type) {
       case HELLO:
         this.#onHello(session, request);
         break;
@@ -263,10 +271,12 @@ export class Requests {
     const workEnd = work.total + COMMANDS_OF_WORK * this.rules.limits.maxWork;
     let list: Reply | undefined;
     let room = 0;
+    let isAllJunk = true;
     for (const message of messages) {
       const refused = work.total < workEnd ? undefined : EXHAUSTED;
       const request = decodeRequest(message);
       const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : INVALID;
+      isAllJunk &&= stored === EXHAUSTED || isJunk(stored?.outcome);
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
@@ -277,6 +287,9 @@ export class Requests {
         }
         this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored.outcome);
       }
+    }
+    if (isAllJunk) {
+      this.#cluster.markRefused();
     }
   }
 
@@ -292,7 +305,7 @@ export class Requests {
     const identity = identityOf(session);
     const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
     if (caller === undefined) {
-      return refusal('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
+      return refusal('CALLER_FORGOTTEN', forgotten(callerId).message);
     }
     if (id < caller.oldestPendingId) {
       return undefined;
@@ -347,6 +360,7 @@ export class Requests {
     if (secret !== scalars.memberSecret || !isMember(session)) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
+      this.#cluster.markRefused();
       // It is no failure of the entry, or any client could make all answers wait for a vote.
       this.#cluster.asQuery(() =>
         this.#cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${facts}`),

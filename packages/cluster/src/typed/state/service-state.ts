@@ -245,10 +245,16 @@ class Callers {
     return caller;
   }
 
+  /** It changes nothing. @returns undefined unless identity and secret are those of the caller. */
+  find(callerId: number, identity: string, secret: number) {
+    const caller = this.#callers.get(callerId);
+    return caller?.secret === secret && caller.identity === identity ? caller : undefined;
+  }
+
   /** A caller has sent a command. Drops the answers that it has got. @returns undefined if it is unknown. */
   onCommand(callerId: number, identity: string, secret: number, oldestPendingId: number, nowMs: number) {
-    const caller = this.#callers.get(callerId);
-    if (caller?.secret !== secret || caller.identity !== identity) {
+    const caller = this.find(callerId, identity, secret);
+    if (caller === undefined) {
       return undefined;
     }
     if (caller.timeMs !== nowMs) {

@@ -2,6 +2,7 @@
 /** ClusterSchema, generated from tools/codegen/tables/cluster: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { SbeSchema } from '../../sbe/router.ts';
+import { AcceptAdmissionFlyweight } from './accept-admission.ts';
 import { AcceptQueriesFlyweight } from './accept-queries.ts';
 import { AddPassiveMemberFlyweight } from './add-passive-member.ts';
 import { AdminRequestFlyweight } from './admin-request.ts';
@@ -9,6 +10,7 @@ import { AdminResponseFlyweight } from './admin-response.ts';
 import { AppendPositionFlyweight } from './append-position.ts';
 import { BackupQueryFlyweight } from './backup-query.ts';
 import { BackupResponseFlyweight } from './backup-response.ts';
+import { CallPriceFlyweight } from './call-price.ts';
 import { CancelTimerFlyweight } from './cancel-timer.ts';
 import { CanvassPositionFlyweight } from './canvass-position.ts';
 import { CatchupPositionFlyweight } from './catchup-position.ts';
@@ -56,7 +58,10 @@ import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
 import { ScheduleTimerAtFlyweight } from './schedule-timer-at.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
+import { ScreeningRequestFlyweight } from './screening-request.ts';
+import { ScreeningResultFlyweight } from './screening-result.ts';
 import { ServiceAckFlyweight } from './service-ack.ts';
+import { ServiceCostsFlyweight } from './service-costs.ts';
 import { ServiceDigestFlyweight } from './service-digest.ts';
 import { ServicePositionFlyweight } from './service-position.ts';
 import { ServiceTerminationPositionFlyweight } from './service-termination-position.ts';
@@ -175,5 +180,10 @@ export const CLUSTER_SCHEMA = {
     ReadPosition: { templateId: 1145, sinceVersion: 0, Flyweight: ReadPositionFlyweight },
     StandbyMark: { templateId: 1146, sinceVersion: 0, Flyweight: StandbyMarkFlyweight },
     ReaderQuery: { templateId: 1147, sinceVersion: 0, Flyweight: ReaderQueryFlyweight },
+    AcceptAdmission: { templateId: 1150, sinceVersion: 0, Flyweight: AcceptAdmissionFlyweight },
+    ServiceCosts: { templateId: 1151, sinceVersion: 0, Flyweight: ServiceCostsFlyweight },
+    CallPrice: { templateId: 1152, sinceVersion: 0, Flyweight: CallPriceFlyweight },
+    ScreeningRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ScreeningRequestFlyweight },
+    ScreeningResult: { templateId: 1154, sinceVersion: 0, Flyweight: ScreeningResultFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1147;
-const BLOCK_LENGTH = 20;
+const BLOCK_LENGTH = 28;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -24,6 +24,7 @@ export interface ReaderQueryFields {
   readonly clusterSessionId: number;
   readonly timeMs: number;
   readonly isLast: boolean;
+  readonly queryId: number;
   readonly payload: Uint8Array;
 }
 
@@ -94,6 +95,15 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
   }
 
+  /** It grows with each query. A service names the last one that it has handled in ServiceCosts. */
+  get queryId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 20);
+  }
+
+  set queryId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 20, value);
+  }
+
   /** Where the bytes of `payload` start in the buffer. */
   get payloadOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -113,7 +123,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(payloadLength: number): number {
-    return 32 + payloadLength;
+    return 40 + payloadLength;
   }
 
   get encodedLength(): number {
@@ -123,7 +133,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 20;
+    const required = 28;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -141,6 +151,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
       clusterSessionId: this.clusterSessionId,
       timeMs: this.timeMs,
       isLast: this.isLast,
+      queryId: this.queryId,
       payload: this.payload.slice(),
     };
   }
@@ -150,6 +161,7 @@ export class ReaderQueryFlyweight implements SbeFlyweight {
     this.clusterSessionId = values.clusterSessionId;
     this.timeMs = values.timeMs;
     this.isLast = values.isLast;
+    this.queryId = values.queryId;
     this.payload = values.payload;
     return this;
   }

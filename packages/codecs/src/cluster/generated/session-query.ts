@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1143;
-const BLOCK_LENGTH = 16;
+const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -23,6 +23,7 @@ const EMPTY_TAIL = new Uint8Array(4);
 export interface SessionQueryFields {
   readonly clusterSessionId: number;
   readonly logPosition: number;
+  readonly queryId: number;
   readonly payload: Uint8Array;
 }
 
@@ -84,6 +85,15 @@ export class SessionQueryFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
+  /** It grows with each query. A service names the last one that it has handled in ServiceCosts. */
+  get queryId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 16);
+  }
+
+  set queryId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  }
+
   /** Where the bytes of `payload` start in the buffer. */
   get payloadOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -103,7 +113,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(payloadLength: number): number {
-    return 28 + payloadLength;
+    return 36 + payloadLength;
   }
 
   get encodedLength(): number {
@@ -113,7 +123,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 16;
+    const required = 24;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -130,6 +140,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
     return {
       clusterSessionId: this.clusterSessionId,
       logPosition: this.logPosition,
+      queryId: this.queryId,
       payload: this.payload.slice(),
     };
   }
@@ -138,6 +149,7 @@ export class SessionQueryFlyweight implements SbeFlyweight {
   set(values: SessionQueryFields): this {
     this.clusterSessionId = values.clusterSessionId;
     this.logPosition = values.logPosition;
+    this.queryId = values.queryId;
     this.payload = values.payload;
     return this;
   }

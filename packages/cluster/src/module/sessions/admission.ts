@@ -1,0 +1,357 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The door between the ingress and the services. A message that may not pass stays in the stream of its client, which
+ * is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
+ *
+ *     ingress ─▶ screening, if the caller has sent junk ─▶ its turn ─▶ the log, or the read barrier ─▶ services
+ *                                                             ▲──────────────── what it has cost ────────┘
+ */
+import type { Image } from '@aeron/client';
+import type { ServiceCostsFields } from '@aeron/codecs/cluster';
+import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
+import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
+import {
+  arrayHeaderLength,
+  kindAt,
+  listCount,
+  MAX_LIST_HEADER_LENGTH,
+  NO_KIND,
+  putListHeader,
+  skipValues,
+} from '../../protocol/typed-calls.ts';
+import type { CostListener, ServiceLink } from '../base/service-link.ts';
+import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { Queries } from './queries.ts';
+import { CallerAccount, type Load, SessionAccount, Turns, type Way } from './turns.ts';
+
+/** The price of a call that the service has never run. */
+const UNKNOWN_PRICE_NS = 50 * NS_PER_MS;
+/** A list is divided so that no entry takes much longer. */
+const MAX_PART_NS = 10 * NS_PER_MS;
+/** A byte of junk in the log is paid for by this many other bytes of its caller, or by waiting. */
+const JUNK_WEIGHT = 16;
+const FORGIVEN_LENGTH_PER_SECOND = 16 * 1024;
+const MAX_DEBT_LENGTH = 64 * 1024 * 1024;
+/** A caller stays under screening for some seconds after each refusal. */
+const REFUSAL_DEBT_LENGTH = 64 * 1024;
+const REVIEW_INTERVAL_NS = 1e9;
+const MAX_NAMED_CALLERS = 4;
+
+class Caller extends CallerAccount {
+  readonly identity: string;
+  /** Its messages are screened while this is above 0. */
+  debtLength = 0;
+
+  constructor(identity: string) {
+    super();
+    this.identity = identity;
+  }
+}
+
+class Session extends SessionAccount {
+  declare readonly caller: Caller;
+  /** Of its next message: the id of the query by which the service is asked, or the answer. */
+  screening: number | 'admitted' | 'refused' | undefined;
+  /** If its next message is a list whose start is in the log: where the rest begins, and its number of commands. */
+  restOffset = 0;
+  restCount = 0;
+}
+
+/** A client's message, valid during one call. */
+export interface Arrival {
+  readonly clusterSessionId: number;
+  readonly image: Image;
+  readonly buffer: AtomicBuffer;
+  readonly offset: number;
+  readonly length: number;
+}
+
+interface Part extends Load {
+  /** The offset behind its last call. */
+  readonly end: number;
+}
+
+export class Admission implements CostListener {
+  /** Called when a message that waits may be able to go. */
+  onRoom: (() => void) | undefined;
+  turns: Turns;
+  readonly #dependencies: SessionDependencies;
+  readonly #serviceLink: ServiceLink;
+  readonly #queries: Queries;
+  readonly #sessions = new Map<number, Session>();
+  readonly #callers = new Map<string, Caller>();
+  /** How far each service has come. */
+  readonly #logPositions: number[];
+  readonly #queryIds: number[];
+  /** Those that have waited since the last review. */
+  readonly #heldCallers = new Set<Caller>();
+  readonly #label: string;
+  #shownNames = '';
+  /** The message whose way to the services is being timed. */
+  #probe: { readonly way: Way; readonly place: number; readonly startNs: number } | undefined;
+  #partBuffer = AtomicBuffer.allocate(1024);
+  #reviewAtNs = 0;
+
+  constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries) {
+    const { config, counters } = dependencies;
+    this.#dependencies = dependencies;
+    this.#serviceLink = serviceLink;
+    this.#queries = queries;
+    this.turns = new Turns(config.admissionAheadNs);
+    this.#logPositions = Array(config.serviceCount).fill(0);
+    this.#queryIds = Array(config.serviceCount).fill(0);
+    this.#label = counters.heldBackCallers.label;
+    serviceLink.costListener = this;
+    queries.onDiverted = (clusterSessionId, queryId) => {
+      this.onScreened(clusterSessionId, queryId, true);
+      this.turns.onDone(-1, queryId);
+    };
+  }
+
+  /** The term has ended, and with it all that was on its way. */
+  reset(): void {
+    this.turns = new Turns(this.#dependencies.config.admissionAheadNs);
+    this.#sessions.clear();
+    this.#callers.clear();
+    this.#probe = undefined;
+  }
+
+  /** Only on a leader that appends. @returns false if the message must be delivered again. */
+  offerMessage(arrival: Arrival): boolean {
+    const { buffer, offset, length } = arrival;
+    const session = this.#sessionOf(arrival);
+    if (session === undefined) {
+      return this.#append(arrival, buffer, offset, length) !== undefined;
+    }
+    if (session.screening === 'refused') {
+      session.screening = undefined;
+      return true;
+    }
+    const isSuspect = session.caller.debtLength > 0 && session.restCount === 0 && session.screening === undefined;
+    if (isSuspect && this.#serviceLink.traits.screens && this.#queries.isPossible) {
+      this.#beginScreening(session, arrival);
+    } else if (typeof session.screening !== 'number') {
+      while (!this.turns.staysHeld(session) && this.#appendPart(session, arrival)) {
+        if (session.restCount === 0) {
+          session.screening = undefined;
+          return true;
+        }
+      }
+    }
+    this.#heldCallers.add(session.caller);
+    return false;
+  }
+
+  /** The same for a query that bypasses the log. */
+  offerQuery(arrival: Arrival): boolean {
+    return this.#offerQuery(arrival, true, () => this.#queries.add(arrival, false));
+  }
+
+  /** The same for the query of a reader. @param send returns false if the services have no room. */
+  offerReaderQuery(arrival: Arrival, send: (queryId: number) => boolean): boolean {
+    return this.#offerQuery(arrival, false, () => {
+      const queryId = this.#queries.takeId();
+      return send(queryId) ? queryId : undefined;
+    });
+  }
+
+  onCosts({ serviceId, logPosition, queryId, sessions }: ServiceCostsFields): void {
+    if (this.#logPositions[serviceId] === undefined) {
+      return;
+    }
+    for (const { clusterSessionId, durationNs, refusedLength } of sessions) {
+      const session = this.#sessions.get(clusterSessionId);
+      if (session !== undefined) {
+        const { caller } = session;
+        this.turns.onCost(session, Math.max(durationNs, 0));
+        caller.debtLength = Math.min(caller.debtLength + JUNK_WEIGHT * Math.max(refusedLength, 0), MAX_DEBT_LENGTH);
+      }
+    }
+    this.#logPositions[serviceId] = logPosition;
+    this.#queryIds[serviceId] = queryId;
+    this.turns.onDone(Math.min(...this.#logPositions), Math.min(...this.#queryIds));
+    if (this.turns.held.size > 0) {
+      this.onRoom?.();
+    }
+  }
+
+  onScreened(clusterSessionId: number, queryId: number, isAdmitted: boolean): void {
+    const session = this.#sessions.get(clusterSessionId);
+    if (session?.screening === queryId) {
+      session.screening = isAdmitted ? 'admitted' : 'refused';
+      if (!isAdmitted) {
+        session.caller.debtLength = Math.max(session.caller.debtLength, REFUSAL_DEBT_LENGTH);
+        this.#dependencies.counters.screenedOutMessages.increment();
+      }
+      this.onRoom?.();
+    }
+  }
+
+  /** Call it whenever the commit position may have moved, and after queries were released. */
+  checkDelay(nowNs: number): void {
+    const probe = this.#probe;
+    if (probe === undefined) {
+      return;
+    }
+    if ((probe.way === 'log' ? this.#dependencies.view.commitPosition : this.#queries.releasedId) >= probe.place) {
+      this.turns.onDelay(Math.max(nowNs - probe.startNs, 0));
+      this.#probe = undefined;
+    }
+  }
+
+  /** Once a second, it updates the counters, and forgets who has gone. */
+  review(nowNs: number, isOpen: (clusterSessionId: number) => boolean): void {
+    if (nowNs < this.#reviewAtNs) {
+      return;
+    }
+    this.#reviewAtNs = nowNs + REVIEW_INTERVAL_NS;
+    this.#show();
+    const present = new Set<Caller>();
+    for (const [clusterSessionId, session] of this.#sessions) {
+      if (session.aheadCount > 0 || isOpen(clusterSessionId)) {
+        present.add(session.caller);
+      } else {
+        this.#sessions.delete(clusterSessionId);
+        this.turns.held.delete(session);
+      }
+    }
+    for (const caller of this.#callers.values()) {
+      caller.debtLength = Math.max(caller.debtLength - FORGIVEN_LENGTH_PER_SECOND, 0);
+      if (caller.debtLength === 0 && !present.has(caller)) {
+        this.#callers.delete(caller.identity);
+      }
+    }
+  }
+
+  /** The label is part of a metric, so it has no figures. */
+  #show(): void {
+    const { heldBackCallers, workAhead } = this.#dependencies.counters;
+    const heaviest = [...this.#heldCallers].sort((a, b) => b.aheadNs - a.aheadNs).slice(0, MAX_NAMED_CALLERS);
+    const names = heaviest
+      .map(({ identity }) => identity)
+      .sort()
+      .join();
+    if (names !== this.#shownNames) {
+      this.#shownNames = names;
+      heldBackCallers.updateLabel(names === '' ? this.#label : `${this.#label} callers=${names}`);
+    }
+    heldBackCallers.set(this.#heldCallers.size);
+    workAhead.set(this.turns.aheadNs);
+    this.#heldCallers.clear();
+  }
+
+  /** @returns undefined if a service reports no costs, as one of the reference. Then all messages pass. */
+  #sessionOf({ clusterSessionId, image: { identity } }: Arrival): Session | undefined {
+    let session = this.#sessions.get(clusterSessionId);
+    if (session === undefined && this.#serviceLink.reportsCosts) {
+      const caller = this.#callers.get(identity) ?? new Caller(identity);
+      session = new Session(caller);
+      this.#callers.set(identity, caller);
+      this.#sessions.set(clusterSessionId, session);
+    }
+    return session;
+  }
+
+  /** @param send returns the id of the query, or undefined if there is no room. */
+  #offerQuery(arrival: Arrival, hasBarrier: boolean, send: () => number | undefined): boolean {
+    const { buffer, offset, length } = arrival;
+    const session = this.#sessionOf(arrival);
+    if (session === undefined) {
+      return send() !== undefined;
+    }
+    const load = { callCount: 1, pricedNs: this.#priceAt(buffer.bytes, offset, offset + length), length };
+    const queryId = this.turns.mayAdmit(session, load) ? send() : undefined;
+    if (queryId === undefined) {
+      this.#heldCallers.add(session.caller);
+      return this.turns.hold(session);
+    }
+    this.#onAdmitted(session, load, 'queries', queryId, hasBarrier);
+    return true;
+  }
+
+  /** A screening takes its turn as a query does. */
+  #beginScreening(session: Session, arrival: Arrival): void {
+    const load = { callCount: 1, pricedNs: 0, length: arrival.length };
+    session.screening = this.turns.mayAdmit(session, load) ? this.#queries.add(arrival, true) : undefined;
+    if (session.screening === undefined) {
+      this.turns.hold(session);
+    } else {
+      this.#onAdmitted(session, load, 'queries', session.screening, true);
+    }
+  }
+
+  /** Appends the message, or the next commands of a list. @returns false if it has to wait. */
+  #appendPart(session: Session, arrival: Arrival): boolean {
+    const { buffer, offset, length } = arrival;
+    const { bytes } = buffer;
+    const end = offset + length;
+    const isBegun = session.restCount > 0;
+    const count = session.restCount || (this.#serviceLink.traits.hasTypedCalls ? listCount(bytes, offset, end) : 0);
+    const start = offset + (isBegun ? session.restOffset : count > 0 ? arrayHeaderLength(bytes[offset]) : 0);
+    const part =
+      count > 1
+        ? this.#nextPart(session, bytes, start, end, count)
+        : { callCount: 1, pricedNs: this.#priceAt(bytes, start, end), length: end - start, end };
+    if (!this.turns.mayAdmit(session, part)) {
+      return false;
+    }
+    const position =
+      isBegun || part.end < end
+        ? this.#appendList(arrival, bytes.subarray(start, part.end), part.callCount)
+        : this.#append(arrival, buffer, offset, length);
+    if (position === undefined) {
+      return this.turns.hold(session);
+    }
+    session.restCount = part.end < end ? count - part.callCount : 0;
+    session.restOffset = part.end - offset;
+    session.caller.debtLength = Math.max(session.caller.debtLength - part.length - ENTRY_OVERHEAD_LENGTH, 0);
+    this.#onAdmitted(session, part, 'log', position, true);
+    return true;
+  }
+
+  /** What is malformed stays in one part with all behind it, which the service then refuses. */
+  #nextPart(session: Session, bytes: Uint8Array, start: number, end: number, count: number): Part {
+    const maxCount = Math.min(count, this.turns.windowOf(session), MAX_PART_NS / Math.max(session.callNs, 1));
+    let callCount = 0;
+    let pricedNs = 0;
+    let position = start;
+    do {
+      const priceNs = this.#priceAt(bytes, position, end);
+      if (callCount > 0 && pricedNs + priceNs > MAX_PART_NS) {
+        break;
+      }
+      pricedNs += priceNs;
+      position = ++callCount === count ? end : Math.min(skipValues(bytes, position, end, 1), end);
+    } while (callCount + 1 <= maxCount && position < end);
+    return { callCount, pricedNs, length: position - start, end: position };
+  }
+
+  #appendList(arrival: Arrival, calls: Uint8Array, callCount: number): number | undefined {
+    if (MAX_LIST_HEADER_LENGTH + calls.length > this.#partBuffer.capacity) {
+      this.#partBuffer = AtomicBuffer.allocate(MAX_LIST_HEADER_LENGTH + calls.length);
+    }
+    const headerLength = putListHeader(this.#partBuffer.bytes, callCount);
+    this.#partBuffer.bytes.set(calls, headerLength);
+    return this.#append(arrival, this.#partBuffer, 0, headerLength + calls.length);
+  }
+
+  #priceAt(bytes: Uint8Array, offset: number, end: number): number {
+    const { traits, prices } = this.#serviceLink;
+    const kind = traits.hasTypedCalls ? kindAt(bytes, offset, end) : NO_KIND;
+    return kind === NO_KIND ? 0 : (prices.get(kind) ?? UNKNOWN_PRICE_NS);
+  }
+
+  #append({ clusterSessionId }: Arrival, buffer: AtomicBuffer, offset: number, length: number): number | undefined {
+    const { clusterClock, publisher, view } = this.#dependencies;
+    const ids = { leadershipTermId: view.leadershipTermId, clusterSessionId, timestamp: clusterClock.time() };
+    return publisher.appendMessage(ids, buffer, offset, length);
+  }
+
+  /** The delay matters only while somebody waits, so only then is it measured. */
+  #onAdmitted(session: Session, load: Load, way: Way, place: number, mayTime: boolean): void {
+    if (mayTime && this.#probe === undefined && this.turns.held.size > 0) {
+      this.#probe = { way, place, startNs: this.#dependencies.platform.clock.nanoTime() };
+    }
+    this.turns.onAdmitted(session, load, way, place);
+  }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Makes a member not ready while its service is far behind the committed log. */
+import type { Readiness } from '../status/readiness.ts';
+
+const SUBJECT = 'lag';
+const FAR_BEHIND_SECONDS = 3;
+/** It is lower, so that readiness does not flap. */
+const CAUGHT_UP_NS = 1e9;
+
+export class LagWatch {
+  readonly #readiness: Readiness;
+  /** A position that was committed at that time, and that the service has not reached. */
+  #markPosition = 0;
+  #markNs = 0;
+
+  constructor(readiness: Readiness) {
+    this.#readiness = readiness;
+  }
+
+  /** @param commitPosition undefined if the service has applied all that is committed. */
+  check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
+    const lagNs = nowNs - this.#markNs;
+    if (commitPosition === undefined || logPosition >= this.#markPosition) {
+      if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {
+        this.#readiness.clear(SUBJECT);
+      }
+      this.#markPosition = commitPosition ?? 0;
+      this.#markNs = nowNs;
+    } else if (lagNs >= FAR_BEHIND_SECONDS * 1e9) {
+      this.#readiness.report(SUBJECT, `its service is more than ${FAR_BEHIND_SECONDS} s behind the committed log`);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Refuses requests before they enter the log: those that are malformed, and those that their caller may not make. It runs
+ * on the leader alone, and changes no replicated state. See ADR 221.
+ */
+import type { ClientSession } from '../../service/client-session.ts';
+import { failure } from '../wire/call-error.ts';
+import {
+  ANNOUNCE,
+  COMMAND,
+  type Command,
+  decodeRequest,
+  type Failure,
+  idOf,
+  isList,
+  MAX_LIST_COUNT,
+  NOT_LOGGED,
+  type Outcome,
+  QUERY,
+  type Request,
+  STATUS,
+} from '../wire/envelope.ts';
+import type { RequestDependencies } from './event-requests.ts';
+import { identityOf, isMember } from './replies.ts';
+
+/** A caller that may call nothing can still connect and wait for events, because it may get a permission later. */
+const OUTSIDER_INTERVAL_NS = 1e9;
+const OUTSIDER_BURST_COUNT = 8;
+const JUNK_CODES = ['INVALID_MESSAGE', 'UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'CALLER_FORGOTTEN'];
+/** A late copy of a command gets no answer. */
+const NO_ANSWER = 'no answer';
+
+export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
+
+export function forgotten(callerId: number): Failure {
+  return failure('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
+}
+
+/** Whether the call was refused before its handler. @param outcome undefined for a copy that nobody waits for. */
+export function isJunk(outcome: Outcome | undefined): boolean {
+  return outcome === undefined || (outcome.code !== null && JUNK_CODES.includes(outcome.code));
+}
+
+export class Screening {
+  readonly #dependencies: RequestDependencies;
+  readonly #answerQuery: (session: ClientSession, request: Request) => Outcome;
+  /** For the sessions of outsiders: the time at which their requests so far are paid for. */
+  readonly #paidAtNs = new WeakMap<ClientSession, number>();
+
+  constructor(dependencies: RequestDependencies, answerQuery: (session: ClientSession, request: Request) => Outcome) {
+    this.#dependencies = dependencies;
+    this.#answerQuery = answerQuery;
+  }
+
+  /** Whether the session is no member's, and its caller may call nothing and see no event. Only for the leader. */
+  isOutsider(session: ClientSession): boolean {
+    return !isMember(session) && this.#dependencies.executor.forbidsAll(identityOf(session));
+  }
+
+  /** Answers the message, unless it has a request that needs the log. @returns whether it has one. */
+  screen(session: ClientSession, message: unknown): boolean {
+    const { executor, replies, state } = this.#dependencies;
+    const hasCommands = isList(message) && message.length <= MAX_LIST_COUNT;
+    const workEnd = state.work.total + executor.rules.limits.maxWork;
+    const answers: [number | null, Outcome | typeof NO_ANSWER][] = [];
+    for (const each of hasCommands ? message : [message]) {
+      const request = decodeRequest(each);
+      const isValid = request !== undefined && (!hasCommands || request.type === COMMAND);
+      const answer = isValid ? this.#answerOf(session, request) : INVALID_MESSAGE;
+      if (answer === undefined || state.work.total > workEnd) {
+        return true;
+      }
+      answers.push([idOf(each), answer]);
+    }
+    for (const [id, answer] of answers) {
+      replies.answer(session, id, answer === NO_ANSWER ? undefined : answer);
+    }
+    replies.flush();
+    return false;
+  }
+
+  /** @returns undefined if the request needs the log. */
+  #answerOf(session: ClientSession, request: Request): Outcome | typeof NO_ANSWER | undefined {
+    if (request.type === COMMAND) {
+      return this.#refusalOf(identityOf(session), request);
+    }
+    if (request.type === QUERY || request.type === STATUS) {
+      return this.#answerQuery(session, request);
+    }
+    if (request.type === ANNOUNCE) {
+      return isMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
+        ? undefined
+        : NO_ANSWER;
+    }
+    if (!this.isOutsider(session) || this.#tryPay(session)) {
+      return undefined;
+    }
+    return failure(
+      'FORBIDDEN',
+      `the caller has no permission at all, and asks too often: caller=${identityOf(session)}`,
+    );
+  }
+
+  /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
+  #refusalOf(identity: string, command: Command): Outcome | typeof NO_ANSWER | undefined {
+    const { id, callerId, secret, idempotencyKey, name, input } = command;
+    const { executor, state } = this.#dependencies;
+    const caller = state.callers.find(callerId, identity, secret);
+    if (caller === undefined) {
+      return forgotten(callerId);
+    }
+    if (id < caller.oldestPendingId) {
+      return NO_ANSWER;
+    }
+    const stored = caller.answers.get(id)?.outcome;
+    if (stored !== undefined) {
+      return isJunk(stored) ? stored : undefined;
+    }
+    if (idempotencyKey !== null && state.keys.get(identity, idempotencyKey) !== undefined) {
+      return undefined;
+    }
+    const outcome = executor.check(name, input, identity);
+    return outcome.code !== null && isJunk(outcome) ? { ...outcome, data: NOT_LOGGED } : undefined;
+  }
+
+  #tryPay(session: ClientSession): boolean {
+    const nowNs = this.#dependencies.cluster.aeron.platform.clock.nanoTime();
+    const paidAtNs = Math.max(this.#paidAtNs.get(session) ?? nowNs, nowNs) + OUTSIDER_INTERVAL_NS;
+    const isAllowed = paidAtNs <= nowNs + OUTSIDER_BURST_COUNT * OUTSIDER_INTERVAL_NS;
+    if (isAllowed) {
+      this.#paidAtNs.set(session, paidAtNs);
+    }
+    return isAllowed;
+  }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** ScreeningResult, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1154;
+const BLOCK_LENGTH = 20;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** The fields of ScreeningResult as a plain object. */
+export interface ScreeningResultFields {
+  readonly clusterSessionId: number;
+  readonly queryId: number;
+  readonly isAdmitted: boolean;
+}
+
+/**
+ * Answers a ScreeningRequest.
+ *
+ * @source aeron-cluster-codecs.xml template 1154
+ */
+export class ScreeningResultFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  get clusterSessionId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set clusterSessionId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  get queryId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
+  }
+
+  set queryId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  }
+
+  get isAdmitted(): boolean {
+    return this.buffer.getInt32(this.offset + 16) === 1;
+  }
+
+  set isAdmitted(value: boolean) {
+    this.buffer.putInt32(this.offset + 16, value ? 1 : 0);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 28;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 20;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): ScreeningResultFields {
+    return {
+      clusterSessionId: this.clusterSessionId,
+      queryId: this.queryId,
+      isAdmitted: this.isAdmitted,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: ScreeningResultFields): this {
+    this.clusterSessionId = values.clusterSessionId;
+    this.queryId = values.queryId;
+    this.isAdmitted = values.isAdmitted;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('ScreeningResult', this);
+  }
+}

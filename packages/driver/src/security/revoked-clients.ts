@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells the conductor which clients have lost their keys while the driver ran, so that it drops what they have sent. */
+import type { Identity } from '@aeron/codecs/internal';
+import { SharedKeys, type SharedSecurity } from './shared-keys.ts';
+
+export class RevokedClients {
+  readonly #sharedKeys: SharedKeys | undefined;
+  #listed: readonly Identity[] = [];
+  readonly #revoked = new Set<Identity>();
+
+  constructor(security: SharedSecurity | undefined) {
+    this.#sharedKeys = security && new SharedKeys(security.keyMemory);
+    this.#read();
+  }
+
+  /** A client whose key was replaced by another one with the same name is not revoked. */
+  has(identity: Identity): boolean {
+    this.#read();
+    return this.#revoked.has(identity);
+  }
+
+  #read(): void {
+    const peers = this.#sharedKeys?.readChanged()?.peers;
+    if (peers !== undefined) {
+      for (const identity of this.#listed) {
+        this.#revoked.add(identity);
+      }
+      this.#listed = peers.map(({ name }): Identity => `client:${name}`);
+      for (const identity of this.#listed) {
+        this.#revoked.delete(identity);
+      }
+    }
+  }
+}
