@@ -39,7 +39,7 @@ const TYPED_ROWS = [
     'work of one handler',
     `${maxWork} (\`maxWork\`)`,
     '',
-    'The call fails. A message begins no more commands after twice as much.',
+    'The call fails. A message begins no more commands after twice as much, and the client sends the rest again.',
   ],
   ['commands in one message', MAX_LIST_COUNT, '', 'The message is refused.'],
   [

@@ -270,7 +270,6 @@ const ACTIVITY_INTERVAL_MS = 1000;
 const FAILURE_PAUSE_NS = 1_000_000_000;
 /** All work of a service that reads the log causes a wake-up. Only its heartbeats need a timer. */
 const TICK_SLACK_NS = 250_000_000;
-const REPORT_SLACK_NS = 10_000_000;
 
 class ServiceAgent implements Agent {
   readonly roleName: string;
@@ -339,9 +338,7 @@ class ServiceAgent implements Agent {
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
       this.#isResting = inputCount === 0 && this.#isWaiting;
-      if (this.#isResting && meter.reportAtNs < Number.POSITIVE_INFINITY) {
-        job.wakeAt(meter.reportAtNs, REPORT_SLACK_NS);
-      } else if (this.#isResting) {
+      if (this.#isResting) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
         job.wake();

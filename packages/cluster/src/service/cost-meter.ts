@@ -8,11 +8,11 @@ import type { LogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/** A report wakes the module, so one covers several cheap calls. The first of these limits makes it due. */
+/** A report wakes the module, so one covers several cheap calls, unless the module waits for it. The first of these limits makes it due. */
 const REPORT_CALL_COUNT = 8;
 const REPORT_WORK_NS = NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
-const REPORT_DELAY_NS = 10 * NS_PER_MS;
+const REPORT_DELAY_NS = 250 * NS_PER_MS;
 /** So many fit a message at the shortest term length. */
 const MAX_SESSION_COUNT = 256;
 
@@ -37,10 +37,10 @@ interface Price {
 }
 
 export class CostMeter {
-  /** The time at which `poll` has to be called. */
-  reportAtNs = Number.POSITIVE_INFINITY;
   /** The time at which the present piece of work began. */
   startNs = 0;
+  /** Whether the module waits for the next report. */
+  isAwaited = false;
   readonly #link: ModuleLink;
   readonly #state: LogState;
   readonly #serviceId: number;
@@ -50,9 +50,7 @@ export class CostMeter {
   /** Whom the present piece of work is for, and the length of its message. */
   #current: SessionCost | undefined;
   #currentLength = 0;
-  /** Sessions whose first call of this term was reported. The module admits little until then. */
-  #known = new WeakSet<ClientSession>();
-  #knownTermId = -1;
+  #reportAtNs = Number.POSITIVE_INFINITY;
   /** The last query that was handled. */
   #queryId = 0;
   #callCount = 0;
@@ -98,7 +96,7 @@ export class CostMeter {
     if (current !== undefined) {
       current.durationNs += nowNs - this.startNs;
       this.#workNs += nowNs - this.startNs;
-      this.reportAtNs = Math.min(this.reportAtNs, nowNs + REPORT_DELAY_NS);
+      this.#reportAtNs = Math.min(this.#reportAtNs, nowNs + REPORT_DELAY_NS);
       if (!isWithinEntry) {
         this.#current = undefined;
         if (this.#workNs >= REPORT_WORK_NS || this.#costs.length >= MAX_SESSION_COUNT) {
@@ -111,8 +109,8 @@ export class CostMeter {
 
   /** Call it at the end of each duty cycle. */
   poll(nowNs: number): void {
-    const isDue = nowNs >= this.reportAtNs || this.#callCount >= REPORT_CALL_COUNT || this.#length >= REPORT_LENGTH;
-    if (isDue && this.#current === undefined) {
+    const isDue = nowNs >= this.#reportAtNs || this.#callCount >= REPORT_CALL_COUNT || this.#length >= REPORT_LENGTH;
+    if ((isDue || (this.isAwaited && this.#costs.length > 0)) && this.#current === undefined) {
       this.#report();
     }
   }
@@ -135,7 +133,6 @@ export class CostMeter {
       if (this.#link.hasExtendedProtocol && (isFirst || Math.abs(priceNs - price.priceNs) > price.priceNs / 4)) {
         price.priceNs = priceNs;
         this.#link.post(new CallPriceFlyweight(), { kind: kindOf(Buffer.from(name)), durationNs: priceNs });
-        this.#hurry();
       }
     }
   }
@@ -145,14 +142,6 @@ export class CostMeter {
     if (current?.clusterSessionId !== session.id) {
       current = { clusterSessionId: session.id, durationNs: 0, refusedLength: 0 };
       this.#costs.push(current);
-      if (this.#knownTermId !== this.#state.leadershipTermId) {
-        this.#knownTermId = this.#state.leadershipTermId;
-        this.#known = new WeakSet();
-      }
-      if (!this.#known.has(session)) {
-        this.#known.add(session);
-        this.#hurry();
-      }
     }
     this.#current = current;
     this.#currentLength = ENTRY_OVERHEAD_LENGTH + length;
@@ -161,7 +150,7 @@ export class CostMeter {
   }
 
   #hurry(): void {
-    this.reportAtNs = Number.NEGATIVE_INFINITY;
+    this.#reportAtNs = Number.NEGATIVE_INFINITY;
   }
 
   #report(): void {
@@ -173,10 +162,11 @@ export class CostMeter {
       const { logPosition } = this.#state;
       this.#link.postCosts({ serviceId: this.#serviceId, logPosition, queryId: this.#queryId, sessions });
     }
+    this.isAwaited = false;
     this.#costs = [];
     this.#callCount = 0;
     this.#workNs = 0;
     this.#length = 0;
-    this.reportAtNs = Number.POSITIVE_INFINITY;
+    this.#reportAtNs = Number.POSITIVE_INFINITY;
   }
 }

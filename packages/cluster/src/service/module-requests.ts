@@ -54,6 +54,9 @@ export class ModuleRequests {
       ScreeningRequest: (request) => {
         action = this.#actionAfter(this.#hasTime() && queries.screen(request));
       },
+      CostsRequest: () => {
+        meter.isAwaited = true;
+      },
       SessionOpenEvent: (event) => readers.onOpen(event),
       SessionCloseEvent: ({ clusterSessionId }) => readers.onClose(clusterSessionId),
       StandbyMark: (mark) => readers.onMark(mark.toObject()),

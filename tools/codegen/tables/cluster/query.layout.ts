@@ -105,6 +105,14 @@ export const serviceCosts = message(
   { doc: 'What the messages and queries of each session have cost a service since its last report.' },
 );
 
+export const costsRequest = message(
+  cluster,
+  1155,
+  'CostsRequest',
+  {},
+  { doc: 'A message waits for admission. So the services send their next ServiceCosts as soon as they have any.' },
+);
+
 export const callPrice = message(
   cluster,
   1152,

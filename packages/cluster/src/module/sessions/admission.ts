@@ -27,7 +27,7 @@ import { CallerAccount, type Load, SessionAccount, Turns, type Way } from './tur
 /** The price of a call that the service has never run. */
 const UNKNOWN_PRICE_NS = 50 * NS_PER_MS;
 /** A list is divided so that no entry takes much longer. */
-const MAX_PART_NS = 10 * NS_PER_MS;
+const MAX_PART_NS = 25 * NS_PER_MS;
 /** A byte of junk in the log is paid for by this many other bytes of its caller, or by waiting. */
 const JUNK_WEIGHT = 16;
 const FORGIVEN_LENGTH_PER_SECOND = 16 * 1024;
@@ -91,6 +91,8 @@ export class Admission implements CostListener {
   #probe: { readonly way: Way; readonly place: number; readonly startNs: number } | undefined;
   #partBuffer = AtomicBuffer.allocate(1024);
   #reviewAtNs = 0;
+  /** Whether the services were asked for their next report. */
+  #hasAsked = false;
 
   constructor(dependencies: SessionDependencies, serviceLink: ServiceLink, queries: Queries) {
     const { config, counters } = dependencies;
@@ -114,6 +116,15 @@ export class Admission implements CostListener {
     this.#sessions.clear();
     this.#callers.clear();
     this.#probe = undefined;
+    this.#hasAsked = false;
+  }
+
+  /** Call it after the ingress was read, if a message waits. */
+  endPass(fragmentCount: number): void {
+    if (fragmentCount === 0) {
+      this.turns.dropAbsent();
+    }
+    this.#hasAsked ||= this.#serviceLink.send('CostsRequest', {});
   }
 
   /** Only on a leader that appends. @returns false if the message must be delivered again. */
@@ -167,6 +178,7 @@ export class Admission implements CostListener {
         caller.debtLength = Math.min(caller.debtLength + JUNK_WEIGHT * Math.max(refusedLength, 0), MAX_DEBT_LENGTH);
       }
     }
+    this.#hasAsked = false;
     this.#logPositions[serviceId] = logPosition;
     this.#queryIds[serviceId] = queryId;
     this.turns.onDone(Math.min(...this.#logPositions), Math.min(...this.#queryIds));

@@ -100,9 +100,9 @@ export class Ingress {
   /** @returns the number of fragments read. */
   poll(nowNs: number): number {
     const { ingressFragmentLimit } = this.#dependencies.config;
-    const { turns } = this.#requests.admission;
+    const { admission } = this.#requests;
     let count = 0;
-    turns.beginPass(nowNs);
+    admission.turns.beginPass(nowNs);
     for (let i = 0; i < this.#streams.length; i++) {
       const stream = this.#streams[i] as IngressStream;
       if (stream.subscription === undefined) {
@@ -112,8 +112,8 @@ export class Ingress {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
-    if (count === 0 && turns.held.size > 0) {
-      turns.dropAbsent();
+    if (admission.turns.held.size > 0) {
+      admission.endPass(count);
     }
     if (this.#requests.isHeldUp) {
       this.#requests.isHeldUp = false;

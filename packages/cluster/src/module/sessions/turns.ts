@@ -20,6 +20,9 @@ const CALLER_WINDOW = 32;
 const WINDOW_PERIOD_NS = 250 * NS_PER_MS;
 /** Besides the way through the log, this much work keeps a service busy. */
 const BUSY_NS = 10 * NS_PER_MS;
+/** Only the way to the services is timed. The way back, and the wake-ups on both, take as long again. */
+const DELAYS_PER_WINDOW = 4;
+const PEAK_DECAY = 0.9;
 const MAX_DELAY_NS = 500 * NS_PER_MS;
 /** The time that is charged for a byte. It stands for network and disk, at 250 MB/s. */
 const BYTE_NS = 4;
@@ -48,7 +51,7 @@ class Account {
   }
 
   onDone(count: number): void {
-    const grownCount = Math.max(this.#provenCount, this.#earlierCount) + count;
+    const grownCount = Math.max(this.#provenCount, this.#earlierCount) + 2 * count;
     this.#provenCount = Math.max(this.#provenCount, Math.min(this.aheadCount, grownCount));
     this.aheadCount -= count;
   }
@@ -165,6 +168,8 @@ export class Turns {
   /** How long a message takes to reach the services. Work that is on its way does not keep them busy. */
   #delayNs = 0;
   #lastDelayNs = 0;
+  /** The longest recent delay. A window must bridge it, or a service on a busy machine would run dry. */
+  #peakDelayNs = 0;
 
   constructor(maxAheadNs: number) {
     this.#maxAheadNs = maxAheadNs;
@@ -194,8 +199,8 @@ export class Turns {
       return FIRST_WINDOW;
     }
     // Behind the work of others, it needs as much of its own to get its share.
-    const usefulNs = BUSY_NS + 2 * this.#delayNs + this.aheadNs - session.aheadNs;
-    const earned = session.earnedWindow(this.#nowNs, WINDOW_PERIOD_NS + 2 * this.#delayNs);
+    const usefulNs = BUSY_NS + DELAYS_PER_WINDOW * this.#peakDelayNs + this.aheadNs - session.aheadNs;
+    const earned = session.earnedWindow(this.#nowNs, this.#periodNs);
     return Math.max(SESSION_WINDOW, Math.min(earned, Math.ceil(usefulNs / Math.max(session.callNs, 1))));
   }
 
@@ -264,10 +269,15 @@ export class Turns {
     }
   }
 
-  /** A single long delay, such as a slow sync, changes nothing. */
+  /** A single long delay, such as a slow sync, makes no more room. */
   onDelay(delayNs: number): void {
     this.#delayNs = Math.min(delayNs, this.#lastDelayNs, MAX_DELAY_NS);
     this.#lastDelayNs = delayNs;
+    this.#peakDelayNs = Math.min(Math.max(delayNs, PEAK_DECAY * this.#peakDelayNs), MAX_DELAY_NS);
+  }
+
+  get #periodNs(): number {
+    return WINDOW_PERIOD_NS + 2 * this.#delayNs;
   }
 
   get #hasRoom(): boolean {
@@ -278,8 +288,7 @@ export class Turns {
     const { caller } = session;
     return (
       (session.aheadCount < FIRST_WINDOW || session.aheadCount < this.windowOf(session)) &&
-      (caller.aheadCount < CALLER_WINDOW ||
-        caller.aheadCount < caller.earnedWindow(this.#nowNs, WINDOW_PERIOD_NS + 2 * this.#delayNs))
+      (caller.aheadCount < CALLER_WINDOW || caller.aheadCount < caller.earnedWindow(this.#nowNs, this.#periodNs))
     );
   }
 
@@ -298,9 +307,8 @@ export class Turns {
         callers.add(caller);
       }
     }
-    const periodNs = WINDOW_PERIOD_NS + 2 * this.#delayNs;
     for (const caller of callers) {
-      if (caller.aheadCount < Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, periodNs))) {
+      if (caller.aheadCount < Math.max(CALLER_WINDOW, caller.earnedWindow(this.#nowNs, this.#periodNs))) {
         this.#line.add(caller, caller.wantedNs);
       }
     }

@@ -70,7 +70,8 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
       send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
   };
   compared.length = 0;
-  return { send, call, callerId, callerOf, answers, compared, state, cluster };
+  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message);
+  return { screen, send, call, callerId, callerOf, answers, compared, state, cluster };
 }
 
 describe('the service', () => {
@@ -197,6 +198,36 @@ describe('work', () => {
     send(Array(1000).fill(command(9, 'text', 400_000)));
     expect(answers).toHaveLength(0); // there was only the one that `send` has returned
     expect(send(Array(1001).fill([]))?.[1]).toBe('INVALID_MESSAGE');
+  });
+});
+
+describe('a permission', () => {
+  const service = base.command('set', v.string(), () => undefined);
+  const isAda = (_: unknown, name?: string) => name === 'ada';
+
+  it.each<[string, string, (context: { caller: string }, name: string) => boolean]>([
+    ['no parameter', 'FORBIDDEN', () => false],
+    ['only the context', 'FORBIDDEN', ({ caller }) => caller === 'ada'],
+    ['the input', 'INVALID_INPUT', isAda],
+    ['a default for the input', 'INVALID_INPUT', (_, name = '') => name === 'ada'],
+    ['a rest parameter', 'INVALID_INPUT', (...args) => isAda(...args)],
+  ])('with %s answers an invalid input with %s', (_, code, permission) => {
+    const { call } = start(service.allow('set', permission));
+    expect([call('set', 1)?.[0], call('set', 'ada')?.[0]]).toEqual([code, code === 'FORBIDDEN' ? code : null]);
+  });
+});
+
+describe('screening', () => {
+  it('lets the copy of a command that has run pass, although its caller has lost the permission', () => {
+    const service = base
+      .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
+      .allow('once', ({ state }) => !state.rows.has('done'));
+    const { answers, callerId, screen, send } = start(service);
+    const command = (id: number, key: string | null) => [1, id, callerId, SECRET, 0, key, 'once'];
+    expect(send(command(1, 'key'))).toEqual([1, null]);
+    const messages = [command(1, null), command(2, 'key'), [command(3, null), command(1, null)], command(3, null)];
+    expect(messages.map(screen)).toEqual([true, true, true, false]);
+    expect(answers).toEqual([[3, 'FORBIDDEN', expect.any(String), 'not-logged']]);
   });
 });
 

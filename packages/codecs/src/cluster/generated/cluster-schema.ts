@@ -27,6 +27,7 @@ import { ClusterMembersFlyweight } from './cluster-members.ts';
 import { ClusterSessionFlyweight } from './cluster-session.ts';
 import { CommitPositionFlyweight } from './commit-position.ts';
 import { ConsensusModuleFlyweight } from './consensus-module.ts';
+import { CostsRequestFlyweight } from './costs-request.ts';
 import { DiskQueryFlyweight } from './disk-query.ts';
 import { DiskReportFlyweight } from './disk-report.ts';
 import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
@@ -185,5 +186,6 @@ export const CLUSTER_SCHEMA = {
     CallPrice: { templateId: 1152, sinceVersion: 0, Flyweight: CallPriceFlyweight },
     ScreeningRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ScreeningRequestFlyweight },
     ScreeningResult: { templateId: 1154, sinceVersion: 0, Flyweight: ScreeningResultFlyweight },
+    CostsRequest: { templateId: 1155, sinceVersion: 0, Flyweight: CostsRequestFlyweight },
   },
 } as const satisfies SbeSchema;

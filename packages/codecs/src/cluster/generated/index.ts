@@ -35,6 +35,7 @@ export * from './cluster-session.ts';
 export * from './cluster-time-unit.ts';
 export * from './commit-position.ts';
 export * from './consensus-module.ts';
+export * from './costs-request.ts';
 export * from './disk-query.ts';
 export * from './disk-report.ts';
 export * from './event-code.ts';

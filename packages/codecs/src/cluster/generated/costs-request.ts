@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** CostsRequest, generated from tools/codegen/tables/cluster/query.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1155;
+const BLOCK_LENGTH = 0;
+const SCHEMA_ID = 111;
+const SCHEMA_VERSION = 17;
+
+/** The fields of CostsRequest as a plain object. */
+export type CostsRequestFields = Readonly<Record<string, never>>;
+
+/**
+ * A message waits for admission. So the services send their next ServiceCosts as soon as they have any.
+ *
+ * @source aeron-cluster-codecs.xml template 1155
+ */
+export class CostsRequestFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 8;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 0;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  toObject(): CostsRequestFields {
+    return {};
+  }
+
+  set(_values: CostsRequestFields): this {
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('CostsRequest', this);
+  }
+}
