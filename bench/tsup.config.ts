@@ -17,6 +17,7 @@ const PROGRAMS = [
   'everyday',
   'first-message',
   'heap-check',
+  'overload-clients',
   'ping',
   'pong',
   'publisher',

@@ -2,7 +2,8 @@
 /** Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and charts. A test compares the tables. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeEverydayChart, writeHeadlinesChart, writeSweepChart } from './report/chart.ts';
+import type { OverloadResults } from './overload.ts';
+import { writeEverydayChart, writeHeadlinesChart, writeOverloadChart, writeSweepChart } from './report/chart.ts';
 import { comparisonsPart } from './report/comparisons.ts';
 import {
   allRowsPart,
@@ -40,19 +41,22 @@ export async function writeDocs(root: string): Promise<string[]> {
   }
   const runs = runsOf(root);
   const everyday = everydayRun(runs);
-  const { curves } = latestSweep(root);
+  const { curves } = latest<SweepResults>(root, 'sweeps');
+  const { points } = latest<OverloadResults>(root, 'overloads');
   return [
     ...pages.map(([path]) => path),
     ...(everyday === undefined ? [] : [await writeEverydayChart(root, everyday.samples)]),
     await writeHeadlinesChart(root, headlineRows(runs)),
     await writeSweepChart(root, 'length', curves),
     await writeSweepChart(root, 'streams', curves),
+    await writeOverloadChart(root, 'answeredPerSecond', points),
+    await writeOverloadChart(root, 'lightP99Ms', points),
   ];
 }
 
 /** The names of the records begin with their dates. */
-function latestSweep(root: string): SweepResults {
-  const folder = join(root, 'bench', 'results', 'sweeps');
+function latest<Results>(root: string, kind: 'sweeps' | 'overloads'): Results {
+  const folder = join(root, 'bench', 'results', kind);
   return JSON.parse(readFileSync(join(folder, readdirSync(folder).sort().at(-1) ?? ''), 'utf8'));
 }
 

@@ -7,6 +7,7 @@ import { writeDocs } from './docs-page.ts';
 import { runMicro } from './micro-runner.ts';
 import { compareNodes } from './node-versions.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
+import { overload } from './overload.ts';
 import { prepareReference, REFERENCE_VERSION } from './reference/maven.ts';
 import { writeEverydayChart } from './report/chart.ts';
 import { describeMachine, machine } from './report/machine.ts';
@@ -29,6 +30,7 @@ const COMMANDS = {
   micro: ({ micro }: Options) => runMicro(ROOT, micro ?? ''),
   node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
   sweep: (options: Options) => sweep(ROOT, options),
+  overload: (options: Options) => overload(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

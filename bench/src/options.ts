@@ -7,6 +7,7 @@ export const HELP = `npm run bench -- [options]
   --quick         only the most telling workloads, briefly: within two minutes
   --headlines     only what docs/performance.md compares with the reference
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
+  --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves the reference and the peers out
   --rounds N      how often each is measured
@@ -29,7 +30,7 @@ export interface Options {
   readonly node: readonly string[] | undefined;
   readonly micro: string | undefined;
   readonly chart: string | undefined;
-  readonly command: 'run' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro' | 'sweep';
+  readonly command: 'run' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro' | 'sweep' | 'overload';
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -49,6 +50,7 @@ export function parseOptions(args: readonly string[]): Options {
       node: { type: 'string' },
       micro: { type: 'boolean', default: false },
       sweep: { type: 'boolean', default: false },
+      overload: { type: 'boolean', default: false },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -61,7 +63,7 @@ export function parseOptions(args: readonly string[]): Options {
     throw new Error(`--record must be a name of letters, digits, dots and dashes: ${values.record}`);
   }
   const base = values.quick ? QUICK : FULL;
-  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep'] as const;
+  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload'] as const;
   const command = flags.find((flag) => values[flag]) ?? (values.node === undefined ? 'run' : 'node');
   return {
     scale: values.rounds === undefined ? base : { ...base, rounds: roundsOf(values.rounds) },

@@ -25,6 +25,7 @@ export type ProgramName =
   | 'cluster-calls'
   | 'cluster-client'
   | 'counted-client'
+  | 'overload-clients'
   | 'typed-member'
   | 'typed-pause'
   | 'archive'

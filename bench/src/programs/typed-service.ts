@@ -27,3 +27,12 @@ export const accounts = defineService({ version: 1, state: { accounts: table<{ b
     const { balance, held } = state.accounts.get(id) ?? { balance: 0n, held: 0n };
     state.accounts.set(id, { balance: balance + 1n, held });
   });
+
+export const COSTLY_CALL_MS = 5;
+
+/** The time of its handler dominates all other costs, and is the same on each machine. */
+export const costly = defineService({ version: 1 })
+  .command('ping', v.void(), () => undefined)
+  .command('work', v.void(), () => {
+    for (const endMs = performance.now() + COSTLY_CALL_MS; performance.now() < endMs; );
+  });

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PlotOptions } from '@observablehq/plot';
 import { OURS } from '../contenders/contender.ts';
+import type { OverloadPoint } from '../overload.ts';
 import { AXES, type Axis, type Curve } from '../sweep.ts';
 import { EVERYDAY_JOBS, EVERYDAY_MEASURES, FLOOR_JOB } from '../workloads/everyday.ts';
 import type { Row } from './rows.ts';
@@ -68,6 +69,34 @@ export async function writeSweepChart(root: string, axis: Axis, curves: readonly
         Plot.text([way], { frameAnchor: 'top-right', textAnchor: 'start', dx: 15, dy: 20 * index, fill: () => way }),
       ),
     ],
+  });
+}
+
+const OVERLOAD_CHARTS = {
+  answeredPerSecond: { file: 'overload-answered.svg', label: 'answered calls of 5 ms, per second' },
+  lightP99Ms: { file: 'overload-light.svg', label: 'p99 of the light caller, ms' },
+} as const;
+
+/** One figure against the offered load. @returns the path of the picture. */
+export async function writeOverloadChart(
+  root: string,
+  figure: keyof typeof OVERLOAD_CHARTS,
+  points: readonly OverloadPoint[],
+): Promise<string> {
+  const Plot = await import('@observablehq/plot');
+  const { file, label } = OVERLOAD_CHARTS[figure];
+  return writePlot(join(root, 'docs', 'images', file), {
+    width: 430,
+    height: 260,
+    marginBottom: 40,
+    x: {
+      type: 'log',
+      label: 'offered load, times the capacity',
+      ticks: points.map(({ load }) => load),
+      tickFormat: String,
+    },
+    y: { label, grid: true, zero: true, nice: true },
+    marks: [Plot.line(points, { x: 'load', y: figure, stroke: '#1f78b4', marker: 'circle' })],
   });
 }
 

@@ -74,7 +74,8 @@ async function withMembers<T>(
   const folder = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   const data = PEERS.map((_, id) => join(folder, String(id)));
   const members = PEERS.map(
-    (self, id) => new Program(program('typed-member', { self, peers, data: data[id] as string }, folder)),
+    (self, id) =>
+      new Program(program('typed-member', { service: 'accounts', self, peers, data: data[id] as string }, folder)),
   );
   try {
     return await use(folder, data.join());
