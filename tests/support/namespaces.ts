@@ -6,6 +6,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import type { Host } from './udp-scene.ts';
+import { until } from './until.ts';
 
 const NAME = /^aeron-(\d+)-\w+$/;
 const SUBNET = '10.77.0';
@@ -38,6 +39,14 @@ export class Namespaces {
       address: `${SUBNET}.${index + 1}`,
       command: ['ip', 'netns', 'exec', this.#names[side]],
     }));
+  }
+
+  /** Resolves when programs see both interfaces. Linux reports a new carrier up to a second late. */
+  async untilRunning(): Promise<void> {
+    for (const side of ['near', 'far'] as const) {
+      const show = ['-n', this.#names[side], 'link', 'show', side];
+      await until(() => spawnSync('ip', show, { encoding: 'utf8' }).stdout.includes('state UP'), `the link ${side}`);
+    }
   }
 
   /** Sets the link down or up on one side. */

@@ -7,6 +7,7 @@
 import { Aeron } from '@aeron/client';
 import { Namespaces, namespacesProblem, type Side } from '../support/namespaces.ts';
 import { freePort } from '../support/ports.ts';
+import type { DriverSettings } from '../support/stage.ts';
 import { SHORT_TIMEOUTS } from '../support/timeouts.ts';
 import { runTool } from '../support/tools.ts';
 import { Flow } from '../support/udp-flow.ts';
@@ -18,11 +19,6 @@ jest.setTimeout(120_000);
 
 const GROUP = 'endpoint=224.20.30.39:40457|interface=10.77.0.0/24';
 const NETEM = ['netem', 'loss', '5%', 'delay', '2ms', '1ms', 'reorder', '95%', 'duplicate', '2%'];
-/** The drivers must disconnect while a link is down. */
-const SETTINGS = {
-  ...SHORT_TIMEOUTS.sender,
-  ...SHORT_TIMEOUTS.receiver,
-};
 const NO_WAY = '203.0.113.9';
 
 const problem = namespacesProblem();
@@ -32,16 +28,11 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   let namespaces: Namespaces;
   let scene: Scene;
 
-  beforeEach(async () => {
+  async function open(settings: DriverSettings = {}): Promise<void> {
     namespaces = Namespaces.open();
-    scene = new Scene({
-      threadingMode: 'DEDICATED',
-      datagramTransport: 'auto',
-      settings: SETTINGS,
-      hosts: namespaces.hosts,
-    });
-    await scene.open();
-  });
+    scene = new Scene({ threadingMode: 'DEDICATED', datagramTransport: 'auto', settings, hosts: namespaces.hosts });
+    await Promise.all([scene.open(), namespaces.untilRunning()]);
+  }
 
   afterEach(async () => {
     await scene.close();
@@ -68,12 +59,13 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   }
 
   it('recover all data that is lost during a short interruption of the link', async () => {
+    await open();
     const streams = await openStreams();
     const carrying = streams.map(({ flow, subscription, publication }) =>
       flow.carry([publication], [subscription], 300),
     );
     namespaces.setLink('far', 'down');
-    await new Promise((resolve) => setTimeout(resolve, 300)); // shorter than all timeouts
+    await new Promise((resolve) => setTimeout(resolve, 300));
     namespaces.setLink('far', 'up');
     await Promise.all(carrying);
     expect(scene.stage.view(scene.near.directory).system('RETRANSMITS_SENT')).toBeGreaterThan(0);
@@ -82,6 +74,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   it.each(variants<Side>(['near', 'far'], (side) => side === 'near'))(
     'disconnect when the link is down on the %s side, and reconnect when it is up',
     async (side) => {
+      await open({ ...SHORT_TIMEOUTS.sender, ...SHORT_TIMEOUTS.receiver });
       const streams = await openStreams();
       namespaces.setLink(side, 'down');
       for (const { flow, subscription, publication } of streams) {
@@ -103,6 +96,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   );
 
   it('report unreachable channels and destinations, and go on', async () => {
+    await open();
     const { near, far } = scene;
     const aeron = await Aeron.connect({ aeronDirectoryName: near.directory });
     await expect(aeron.addPublication(`aeron:udp?endpoint=${NO_WAY}:40123`, 1)).rejects.toMatchObject({
@@ -131,8 +125,8 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   });
 
   it('deliver all data over a slow link whose queue drops datagrams', async () => {
+    await open();
     namespaces.setQueue('near', 'tbf', 'rate', '40mbit', 'burst', '2kb', 'limit', '3kb');
-    // The window is less than half a term: see the limits for what padding does at one of just that.
     const channel = `${(await channels())[0]}|term-length=1m`;
     const flow = new Flow(scene);
     const subscription = await flow.subscription(scene.far, channel);
@@ -152,6 +146,7 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
   whereItLoses(
     `carry streams over a line that loses, delays, reorders and repeats${lossProblem === undefined ? '' : ` (${lossProblem})`}`,
     async () => {
+      await open();
       namespaces.setQueue('near', ...NETEM);
       namespaces.setQueue('far', ...NETEM);
       for (const channel of await channels()) {

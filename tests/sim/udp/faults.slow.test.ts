@@ -112,6 +112,37 @@ describe('a faulty network', () => {
   });
 });
 
+describe('padding that ends beyond a window of half a term', () => {
+  it.each(['the link was down', 'the subscriber has paused for 30 s'])('loses nothing after %s', async (fault) => {
+    const [world, a, b] = await start(12, 'a', 'b');
+    const subscription = world.addSubscription(b, CHANNEL);
+    const publication = world.addPublication(a, CHANNEL);
+    world.until('connection', () => publication.isConnected && subscription.isConnected);
+    let receivedLength = 0;
+    let sentLength = 0;
+    const poll = () => subscription.poll((_buffer, _offset, length) => (receivedLength += length), 10);
+    const hasAll = () => poll() === 0 && receivedLength === sentLength;
+    const offer = (count: number, length: number): void => {
+      for (let i = 0; i < count; i++) {
+        world.until('an offer', () => publication.offer(new Uint8Array(length)) > 0);
+        sentLength += length;
+      }
+    };
+    offer(28, 1024 - 32);
+    world.until('the first messages', hasAll);
+    world.elapse(500);
+    if (fault === 'the link was down') {
+      world.world.network.partition(A, B);
+    }
+    offer(30, 1024 - 32);
+    offer(1, 8000); // the last 6 KiB of the term become padding
+    world.elapse(fault === 'the link was down' ? 500 : 30_000);
+    world.world.network.heal();
+    world.until('all messages', hasAll, 5000);
+    expect(b.system(SystemCounterId.FLOW_CONTROL_OVER_RUNS)).toBeGreaterThan(0);
+  });
+});
+
 describe('flow control', () => {
   it('limits the publisher for a slow subscriber, and never overruns it', async () => {
     const [world, a, b] = await start(20, 'a', 'b');

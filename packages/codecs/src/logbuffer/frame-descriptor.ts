@@ -43,6 +43,11 @@ export function computeMaxMessageLength(termLength: number): number {
   return Math.min(termLength >> 3, MAX_MESSAGE_LENGTH);
 }
 
+/** How far behind its position a sender still resends: the largest window, and the padding that may end beyond it. */
+export function resendWindowLength(termLength: number): number {
+  return (termLength >> 1) + computeMaxMessageLength(termLength);
+}
+
 /** Bytes that a message occupies in a term when it is split into fragments of at most `maxPayloadLength`. */
 export function computeFragmentedFrameLength(length: number, maxPayloadLength: number): number {
   const remainder = length % maxPayloadLength;

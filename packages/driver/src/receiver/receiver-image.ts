@@ -24,6 +24,7 @@ import {
   insertPacket,
   putEndOfStreamPosition,
   putIsPublicationRevoked,
+  resendWindowLength,
   SETUP_BLOCK_LENGTH,
   type SetupFlyweight,
 } from '@aeron/codecs/internal';
@@ -182,6 +183,9 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     const position = termCount * this.#termLength + termOffset;
     if (position + covered > feedback.overRunThreshold) {
       counters.flowControlOverRuns.incrementRelease();
+      if (covered === HEARTBEAT_PACKET && termOffset === 0) {
+        this.#onHeartbeatAfterPadding(datagram, position);
+      }
     } else if (covered === HEARTBEAT_PACKET) {
       this.#onHeartbeat(datagram, position);
     } else if (position < feedback.lastSmPosition) {
@@ -342,6 +346,21 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     this.#isReportDue = true;
     this.job.wake();
     receiver.counters.heartbeatsReceived.incrementRelease();
+  }
+
+  /**
+   * Only the header of the padding at the end of a term has to fit the window, so a sender that obeys a window of half a
+   * term can stand beyond it. Its heartbeats must still keep the image alive and reveal lost data, as long as the sender
+   * can resend that. @cold
+   */
+  #onHeartbeatAfterPadding(datagram: ReceivedDatagram, position: number): void {
+    const { hwmPosition, rebuildPosition } = this.#dependencies;
+    if (position - rebuildPosition.get() <= resendWindowLength(this.#termLength)) {
+      this.#onPacket(datagram);
+      hwmPosition.proposeMaxRelease(this.feedback.overRunThreshold);
+      this.#isReportDue = true;
+      this.job.wake();
+    }
   }
 
   /** Marks the end of the stream once every transport has reported it. */

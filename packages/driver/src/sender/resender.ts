@@ -9,11 +9,11 @@
  * @source aeron-driver/NetworkPublication
  */
 import {
-  computeMaxMessageLength,
   computePosition,
   DATA_HEADER_TERM_ID_OFFSET,
   DATA_HEADER_TERM_OFFSET_OFFSET,
   indexByPosition,
+  resendWindowLength,
   TermScanner,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
@@ -147,7 +147,7 @@ class Resender {
     this.#mtuLength = mtuLength;
     this.#output = output;
     this.#counters = counters;
-    this.#windowLength = (log.termLength >> 1) + computeMaxMessageLength(log.termLength);
+    this.#windowLength = resendWindowLength(log.termLength);
   }
 
   /** Raises `start` to what is out of reach for every NAK. */
