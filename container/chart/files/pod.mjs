@@ -196,7 +196,7 @@ async function leave() {
       () => undefined,
       (failure) => failure,
     );
-    if (error === undefined) {
+    if (error === undefined || error.message.includes('no such member')) {
       return;
     }
     if (Date.now() > endMs) {

@@ -17,10 +17,8 @@ export { ClusterBackup } from './backup/cluster-backup.ts';
 export type { ClusterChannels } from './client/cluster-channels.ts';
 export {
   ClusterClient,
-  type ClusterClientEvents,
   type ClusterConnectOptions,
   type ClusterRequestOptions,
-  type ClusterSessionFacts,
   type ClusterWaitOptions,
 } from './client/cluster-client.ts';
 export type {
@@ -28,7 +26,7 @@ export type {
   ClusterClientOptions,
 } from './client/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/cluster-client-settings.ts';
-export type { SessionLossCause } from './client/cluster-link.ts';
+export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './client/cluster-link.ts';
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress-stream.ts';
 export { ClusterMessage } from './client/egress-stream.ts';
 export type { IngressEndpoints } from './client/ingress-endpoints.ts';

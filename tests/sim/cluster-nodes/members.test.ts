@@ -87,7 +87,8 @@ it('one member grows to three, and all are replaced, while a client keeps its se
 
     await join(cluster, client);
     await client.removeMember(second.address);
-    await client.removeMember(second.address);
+    await expect(client.removeMember(second.address)).rejects.toThrow('no such member');
+    await expect(client.removeMember(1)).rejects.toThrow('memberId=1, it was removed');
     expect([await roles(client), client.session?.clusterSessionId]).toEqual(['2:voter 3:voter', clusterSessionId]);
 
     // The client was given only the founder's address.
@@ -106,10 +107,11 @@ it('a standby neither votes nor is waited for, until it is promoted', () =>
     const followers = cluster.nodes.filter((node) => node !== leader && node !== standby);
     await expectService(cluster, client);
     expect((await tool(cluster, standby, 'list-members'))[1]).toMatch(/passiveMembers=\[ClusterMember{id=3,/);
-    const roleOf = (node: Node) =>
-      node === leader ? 'leads' : node === standby ? 'is a standby or a learner' : 'is a voter';
-    const lines = cluster.nodes.map((node) => `member ${node.id} ${roleOf(node)}: address=${node.address}`);
-    expect(await tool(cluster, standby, 'members')).toEqual([0, lines.join('\n')]);
+    const roleOf = (node: Node) => (node === leader ? 'leads' : node === standby ? 'is a standby' : 'is a voter');
+    const lines = cluster.nodes.map(
+      (node) => `member ${node.id} ${roleOf(node)}: address=${node.address} isReachable=true`,
+    );
+    expect((await tool(cluster, standby, 'members'))[1].replace(/ behindLength=\d+/g, '')).toBe(lines.join('\n'));
 
     followers.map((node) => node.kill());
     await expect(client.request('no quorum', () => true, { timeoutMs: 1000 })).rejects.toThrow();
@@ -181,7 +183,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow('keeps its consensus endpoint');
     await expect(client.promoteMember(7)).rejects.toThrow('no such member');
     expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([
-      0,
+      255,
       expect.stringContaining('no such member'),
     ]);
     expect(await tool(cluster, alive, 'remove-member', 'nonsense')).toEqual([255, expect.stringContaining('nonsense')]);

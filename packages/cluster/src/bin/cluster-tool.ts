@@ -48,6 +48,7 @@ void runProgram({
     if (parent === undefined && REPLAYING_COMMANDS.includes(command)) {
       return await runInChild(options.scratchDirectoryName, call.signal);
     }
-    return await new ClusterTool(directory, { ...options, ...parent }).run(command, ...args);
+    const status = await new ClusterTool(directory, { ...options, ...parent }).run(command, ...args);
+    return call.signal.aborted && status === FAILURE ? undefined : status; // the signal has set the status
   },
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The requests of a client to the leader itself: for a snapshot, and about the members. */
-import { AeronError, type Clock } from '@aeron/core/internal';
+import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
@@ -26,6 +26,8 @@ export class AdminRequests {
   readonly #dependencies: AdminDependencies;
   /** The last response to each pending request, by correlation id. */
   readonly #responses = new Map<number | bigint, ClusterAdminResponse | undefined>();
+  /** The error of each pending request that must not go on. */
+  readonly #failures = new Map<number | bigint, Error>();
 
   constructor(dependencies: AdminDependencies) {
     this.#dependencies = dependencies;
@@ -41,6 +43,12 @@ export class AdminRequests {
     }
   }
 
+  failAll(error: Error): void {
+    for (const correlationId of this.#responses.keys()) {
+      this.#failures.set(correlationId, error);
+    }
+  }
+
   async snapshot(options: WaitOptions): Promise<void> {
     let isSent = false;
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
@@ -53,6 +61,15 @@ export class AdminRequests {
     }
   }
 
+  /** A name that is no member's is an error. The removal names the id, so that it can be repeated with the next leader. */
+  async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
+    const { clock } = this.#dependencies;
+    const startNs = clock.nanoTime();
+    const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
+    const remainingMs = Math.max(0, Math.round(timeoutMs - (clock.nanoTime() - startNs) / NS_PER_MS));
+    await this.members({ action: 'remove', target: String(memberId), address: '' }, { signal, timeoutMs: remainingMs });
+  }
+
   /** Repeats the request, also with the next leader, until it is done or refused. */
   async members(
     request: MemberRequest,
@@ -60,6 +77,7 @@ export class AdminRequests {
   ): Promise<MemberReport> {
     const { clock, session } = this.#dependencies;
     let repeatAtNs = Number.NEGATIVE_INFINITY;
+    let isSent = false;
     let reason = 'no leader answers; one that is a Java member never does';
     const step = (correlationId: number, response: ClusterAdminResponse | undefined) => {
       if (response !== undefined && (response.code !== 'OK' || response.payload.length > 0)) {
@@ -67,12 +85,16 @@ export class AdminRequests {
       }
       reason = response?.message ?? reason;
       if (clock.nanoTime() >= repeatAtNs && session()?.sendMemberRequest(request, correlationId)) {
+        isSent = true;
         repeatAtNs = clock.nanoTime() + REPEAT_INTERVAL_NS;
       }
       return undefined;
     };
-    const facts = `action=${request.action}${request.target && ` member=${request.target}`}`;
-    const what = (): string => `the members (${reason}): ${facts}`;
+    const { action, target } = request;
+    const facts = `action=${action === 'find' ? 'remove' : action}${target && ` member=${target}`}`;
+    const outcome = (): string =>
+      isSent && action !== 'find' ? 'the change may still happen' : 'the members are unchanged';
+    const what = (): string => `the members (${reason}${action === 'list' ? '' : `; ${outcome()}`}): ${facts}`;
     const { code, message, payload } = await this.#exchange(what, step, { signal, timeoutMs });
     if (code !== 'OK') {
       const advice =
@@ -96,8 +118,16 @@ export class AdminRequests {
     const correlationId = nextCorrelationId();
     this.#responses.set(correlationId, undefined);
     try {
-      return await until(what, () => step(correlationId, this.#responses.get(correlationId)), options);
+      const probe = (): ClusterAdminResponse | undefined => {
+        const failure = this.#failures.get(correlationId);
+        if (failure !== undefined) {
+          throw failure;
+        }
+        return step(correlationId, this.#responses.get(correlationId));
+      };
+      return await until(what, probe, options);
     } finally {
+      this.#failures.delete(correlationId);
       this.#responses.delete(correlationId);
     }
   }

@@ -35,6 +35,7 @@ import { AeronError, AtomicBuffer, StateMachine } from '@aeron/core/internal';
 import { checkLength, type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import { newSessionHeader, offerWithHeader, QUERY_MARK, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { withoutHistoryId } from '../state/session-owner.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import {
   type ClusterClientConfig,
@@ -44,7 +45,8 @@ import {
 import type { ClusterSessionEvent, EgressListener, NewLeader } from './egress-stream.ts';
 import { EgressStream } from './egress-stream.ts';
 import { parseEndpoints } from './ingress-endpoints.ts';
-import { IngressMembers, withEndpoints } from './ingress-members.ts';
+import { IngressMembers } from './ingress-members.ts';
+import type { KnownCluster } from './known-cluster.ts';
 import { MemberIngress } from './member-ingress.ts';
 
 const STATES = {
@@ -99,6 +101,7 @@ export class AeronCluster {
   readonly #egress: EgressStream;
   readonly #newLeaderTimeoutNs: number;
   readonly #siblings: Siblings;
+  readonly #known: KnownCluster;
   readonly #header = newSessionHeader();
   readonly #state = new StateMachine<AeronClusterState>('cluster session', STATES, 'CONNECTED');
   #egressImage: Image;
@@ -106,8 +109,6 @@ export class AeronCluster {
   /** The publications to all members, while the client has no leader. */
   #members: IngressMembers | undefined;
   #callAtNs = 0;
-  /** The members that the last new leader has named. */
-  #ingressEndpoints = '';
   #leaderMemberId: number;
   #deadlineNs = Number.POSITIVE_INFINITY;
   #closeReason: AeronError | undefined;
@@ -120,6 +121,7 @@ export class AeronCluster {
     this.clusterSessionId = clusterSessionId;
     this.#correlationId = session.correlationId;
     this.#listener = listener;
+    this.#known = session.known;
     this.#siblings = siblingsOf(aeron, config);
     this.#egress = new EgressStream(session.subscription, clusterSessionId, listener, {
       onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
@@ -403,13 +405,17 @@ export class AeronCluster {
     if (this.isClosed || leader.leadershipTermId < this.leadershipTermId) {
       return;
     }
+    // A cluster that was restored from a backup may have this session, too.
+    if (this.#known.isForeign(leader.ingressEndpoints)) {
+      return;
+    }
     const { clock } = this.config.platform;
     const endpoint = parseEndpoints(leader.ingressEndpoints).get(leader.leaderMemberId);
     this.#enter('AWAIT_NEW_LEADER_CONNECTION', clock.nanoTime() + this.config.settings.messageTimeoutNs);
     this.#siblings.contactedNs = clock.nanoTime();
     this.#egressImage = image;
     this.#leaderMemberId = leader.leaderMemberId;
-    this.#ingressEndpoints = leader.ingressEndpoints;
+    this.#known.learnMembers(leader.ingressEndpoints);
     this.#header.leadershipTermId = leader.leadershipTermId;
     this.#ingress.close();
     this.#ingress = new MemberIngress(
@@ -419,7 +425,7 @@ export class AeronCluster {
       { clusterSessionId: this.clusterSessionId, correlationId: this.#correlationId },
     );
     this.#egress.dropIncomplete();
-    this.#listener.onNewLeader?.(leader);
+    this.#listener.onNewLeader?.({ ...leader, ingressEndpoints: withoutHistoryId(leader.ingressEndpoints) });
   }
 
   #awaitNewLeader(): void {
@@ -441,7 +447,7 @@ export class AeronCluster {
     const nowNs = this.config.platform.clock.nanoTime();
     if (nowNs >= this.#callAtNs && this.config.channels.endpoints !== undefined && this.#tryBeCaller(nowNs)) {
       this.#callAtNs = nowNs + CALL_INTERVAL_NS;
-      this.#members ??= new IngressMembers(this.aeron, withEndpoints(this.config, this.#ingressEndpoints));
+      this.#members ??= new IngressMembers(this.aeron, this.#known.config);
       const message = new SessionKeepAliveFlyweight().wrapAndApplyHeader(buffer, 0);
       message.set({ leadershipTermId: -1, clusterSessionId: this.clusterSessionId });
       this.#members.offerToAll(buffer, message.encodedLength);

@@ -28,12 +28,15 @@ import { loopbackAdvice } from './cluster-channels.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import { type ClusterSessionEvent, sessionEventOf } from './egress-stream.ts';
 import { type ConnectedMember, IngressMembers } from './ingress-members.ts';
+import { KnownCluster } from './known-cluster.ts';
 import type { MemberIngress } from './member-ingress.ts';
 import { offerChallengeResponse, offerConnectRequest } from './session-request.ts';
 
 const FRAGMENT_LIMIT = 10;
 /** After this time without an answer, the next member is asked. One that starts an election drops requests silently. */
 const RESPONSE_TIMEOUT_NS = 3e9;
+/** A member of another history may be the only one that answers, for a long time. */
+const STRANGER_PAUSE_NS = 250e6;
 const NO_HANDLERS = { availableImageHandler: null, unavailableImageHandler: null };
 
 /** A session as the cluster has opened it, for the constructor of `AeronCluster`. */
@@ -50,6 +53,8 @@ export interface OpenedSession {
   readonly image: Image;
   /** @internal */
   readonly ingress: MemberIngress;
+  /** @internal */
+  readonly known: KnownCluster;
   /** -1 if the cluster's version does not send it. */
   readonly leaderHeartbeatTimeoutNs: number;
 }
@@ -72,6 +77,7 @@ export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;
   readonly #replaced: SessionName | undefined;
+  readonly #known: KnownCluster;
   readonly #members: IngressMembers;
   readonly #cancelSubscription: (() => void)[] = [];
   readonly #task: Task<OpenedSession, ConnectStep>;
@@ -92,12 +98,15 @@ export class AsyncConnect {
     config: ClusterClientConfig,
     replaced?: Pick<OpenedSession, 'clusterSessionId' | 'correlationId'>,
     likelyLeader?: string,
+    /** @internal What earlier sessions of this client have learnt. */
+    known = new KnownCluster(config),
   ) {
+    this.#known = known;
     this.#replaced = replaced;
     this.#aeron = aeron;
     this.#config = config;
     this.#reach(this.#step);
-    this.#members = new IngressMembers(aeron, config, likelyLeader);
+    this.#members = new IngressMembers(aeron, this.#known.config, likelyLeader);
     this.#task = this.#run();
   }
 
@@ -161,6 +170,7 @@ export class AsyncConnect {
     const answers = new AnswerReader(subscription);
     let answer: Answer | undefined;
     for (;;) {
+      const namedHistory = this.#known.requiredHistoryId !== undefined;
       answer = answer?.challenge
         ? yield* this.#answerChallenge(answer.member, answer.challenge, answers)
         : yield* this.#requestSession(responseChannel, answers);
@@ -168,6 +178,17 @@ export class AsyncConnect {
         continue; // CLOSED comes from a member that takes part in an election
       }
       const { event, image, leaderHeartbeatTimeoutNs, member } = answer;
+      const known = this.#known;
+      if (event.code === 'REDIRECT') {
+        const mayFollow = known.onRedirect(member.ingress.endpoint, event.detail);
+        // A standby of another history sends its reader on only because of the history.
+        if (!mayFollow || (namedHistory && known.isForeign(event.detail))) {
+          yield* this.#pause(mayFollow ? 0 : STRANGER_PAUSE_NS);
+          continue;
+        }
+      } else if (namedHistory) {
+        known.onOwnMemberHeard(member.ingress.endpoint); // a member of another history would have sent the client on
+      }
       // A leader of the reference knows no readers, and opens an ordinary session.
       const isFromVoter = event.code === 'REDIRECT' || (event.code === 'OK' && !isReaderId(event.clusterSessionId));
       if (isFromVoter && this.#config.settings.readsStandby) {
@@ -177,7 +198,8 @@ export class AsyncConnect {
       switch (event.code) {
         case 'OK':
           this.#members.close(member.ingress);
-          return { ...event, subscription, image, ingress: member.ingress, leaderHeartbeatTimeoutNs };
+          known.onOpened(event.detail);
+          return { ...event, subscription, image, ingress: member.ingress, known, leaderHeartbeatTimeoutNs };
         case 'REDIRECT':
           this.#reach('REDIRECT');
           this.#members.redirect(event.detail, event.leaderMemberId);
@@ -187,6 +209,14 @@ export class AsyncConnect {
         default:
           throw new AeronError('CLUSTER', `the cluster refuses a session: ${event.detail}`);
       }
+    }
+  }
+
+  *#pause(durationNs: number): Task<void, ConnectStep> {
+    const { clock } = this.#config.platform;
+    this.#overdueNs = clock.nanoTime() + durationNs;
+    while (clock.nanoTime() < this.#overdueNs) {
+      yield 'AWAIT_CONNECT_RESPONSE';
     }
   }
 
@@ -206,7 +236,8 @@ export class AsyncConnect {
     }
     // By the same id, a member recognises a request that it is still working on.
     const correlationId = answers.pendingIdOf(member) ?? newSessionSecret(this.#config.platform.host);
-    const request = { correlationId, responseChannel, replaced: this.#replaced };
+    const historyId = this.#known.requiredHistoryId;
+    const request = { correlationId, responseChannel, replaced: this.#replaced, historyId };
     answers.expect(correlationId, member);
     const offer = (): number => offerConnectRequest(member.publication, this.#config, request);
     return yield* this.#exchange(['SEND_CONNECT_REQUEST', 'AWAIT_CONNECT_RESPONSE'], member, offer, answers);
@@ -265,7 +296,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const facts =
       `step=${this.#step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ingress=${this.#members} ` +
-      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}`;
+      `ingressStreamId=${settings.ingressStreamId} egressChannel=${channels.egress}${loopbackAdvice(channels)}${this.#known.strangersText}`;
     const error = new AeronError('TIMEOUT', `no session with the cluster: ${CONNECT_STEPS[this.#step]} ${facts}`);
     if (this.onTimeout === undefined) {
       throw error;

@@ -25,35 +25,13 @@ import {
   type ClusterClientOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
-import type { SessionLossCause } from './cluster-link.ts';
+import type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './cluster-link.ts';
 import { ClusterLink, type ClusterLinkListener } from './cluster-link.ts';
 import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import type { RequestKey } from './pending-requests.ts';
 import { type Envelope, PendingRequests, type RequestLimits } from './pending-requests.ts';
-
-/** A session with the leader of a cluster. */
-export interface ClusterSessionFacts {
-  readonly clusterSessionId: number;
-  readonly leadershipTermId: number;
-  readonly leaderMemberId: number;
-}
-
-/** The events of a {@link ClusterClient}, with the arguments of their listeners. */
-export interface ClusterClientEvents {
-  message: [message: ClusterMessage];
-  /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
-  leaderChanged: [session: ClusterSessionFacts];
-  /**
-   * The session has ended. The cluster may have handled the last messages or not. The client tries to open another one.
-   */
-  sessionLost: [reason: Error];
-  /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
-  sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
-  /** An attempt to open another session has failed, or is overdue. The client keeps trying. */
-  connectError: [error: Error];
-}
 
 /** The timeout and the abort signal of a call that waits for the cluster. */
 export interface ClusterWaitOptions {
@@ -127,6 +105,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       onNewLeader: () => this.#onNewLeader(),
       onAdminResponse: (response) => this.#adminRequests.onResponse(response),
       onConnected: (cause) => this.#onConnected(cause),
+      onHistoryChanged: (error) => this.#onHistoryChanged(error),
       onConnectError: (error) => this.#onConnectError(error),
       onSessionLost: (reason, isClosedByService) => {
         this.#lossReason = reason;
@@ -233,6 +212,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return session && sessionFacts(session);
   }
 
+  /** Names the cluster since it was founded or restored. Undefined for a cluster with Java members. */
+  get historyId(): string | undefined {
+    return this.#link.known.historyId;
+  }
+
   /** Whether the leader takes messages. */
   get isConnected(): boolean {
     return this.#link.session?.state === 'CONNECTED';
@@ -305,8 +289,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    *
    * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Functions are
    * asked from the oldest request on, so they are as fast as keys only while all messages are answers in that order.
-   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLOSED; the signal's reason. Then it is unknown whether the
-   * cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without `keyOf`.
+   * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED, CLOSED; the signal's reason. Then it is
+   * unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without `keyOf`.
    */
   request(
     message: MessageBytes | MessageParts,
@@ -436,6 +420,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Adds a member, which is then started with `join`. It votes as soon as it has caught up, unless it is a `standby`.
    * Like the other changes, it needs authorisation, may be repeated, and resolves when a quorum has stored it.
+   * After an abort, the change may still happen.
    *
    * @param address `host:port` as given to `serve`, or all endpoints as in `aeron.cluster.member.endpoints`.
    * @throws AeronError CLUSTER with the reason if the cluster refuses; otherwise as `members`.
@@ -461,9 +446,9 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#change({ action: 'move', target: String(idOrAddress), address }, options);
   }
 
-  /** Removes a member, which then ends. No error if there is none. @throws as `addMember`. */
-  async removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
-    await this.#change({ action: 'remove', target: String(idOrAddress), address: '' }, options);
+  /** Removes a member, which then ends. @throws as `addMember`, also if the cluster has no such member. */
+  removeMember(idOrAddress: number | string, options: ClusterWaitOptions = {}): Promise<void> {
+    return this.#adminRequests.remove(String(idOrAddress), options);
   }
 
   async #change(request: MemberRequest, options: ClusterWaitOptions): Promise<ClusterMemberInfo> {
@@ -592,6 +577,15 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     this.#hadSession = true;
   }
 
+  #onHistoryChanged(error: AeronError): void {
+    this.#offers.close(error);
+    this.#requests.onHistoryChanged(error);
+    this.#adminRequests.failAll(error);
+    if (!this.emit('historyChanged', error)) {
+      this.config.errorHandler(error);
+    }
+  }
+
   #onConnectError(error: Error): void {
     this.#connectError = error;
     if (isAeronError(error, 'CLUSTER_NOT_STANDBY')) {
@@ -630,7 +624,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       const reason = this.#connectError ?? this.#lossReason;
       return isAeronError(this.#connectError, 'TIMEOUT')
         ? `; ${reason?.message}`
-        : `; there is no session: ${reason?.message}`;
+        : `; there is no session: ${reason?.message}${this.#link.known.strangersText}`;
     }
     return this.isConnected ? '' : '; the client waits for a new leader';
   }

@@ -5,24 +5,54 @@
  */
 import { type Aeron, type MessageBytes, type MessageParts, NOT_CONNECTED } from '@aeron/client';
 import { RETRY_SOON, ReconnectingLink } from '@aeron/client/internal';
+import { AeronError } from '@aeron/core';
 import { firstTermIdOf, type SessionName } from '../state/session-owner.ts';
 import { AeronCluster, CALL_INTERVAL_NS } from './aeron-cluster.ts';
 import { AsyncConnect, type OpenedSession } from './async-connect.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 import type { ConnectTurn } from './connect-turns.ts';
-import type { EgressListener } from './egress-stream.ts';
-import { withEndpoints } from './ingress-members.ts';
+import type { ClusterMessage, EgressListener } from './egress-stream.ts';
+import { KnownCluster } from './known-cluster.ts';
 
 /** Pause after a service has closed the session. It doubles as long as sessions last less than the longest pause. */
 const FIRST_BACK_OFF_NS = 200_000_000;
 const LONGEST_BACK_OFF_NS = 10e9;
 const POLLS_PER_TURN = 16;
 
+/** A session with the leader of a cluster. */
+export interface ClusterSessionFacts {
+  readonly clusterSessionId: number;
+  readonly leadershipTermId: number;
+  readonly leaderMemberId: number;
+}
+
+/** The events of a {@link ClusterClient}, with the arguments of their listeners. */
+export interface ClusterClientEvents {
+  message: [message: ClusterMessage];
+  /** Another member leads, and the session goes on. Messages that were on their way to the old leader may be lost. */
+  leaderChanged: [session: ClusterSessionFacts];
+  /**
+   * The session has ended. The cluster may have handled the last messages or not. The client tries to open another one.
+   */
+  sessionLost: [reason: Error];
+  /** There is a new session after `sessionLost`. The cluster does not know that it is the same client. */
+  sessionRestored: [session: ClusterSessionFacts, cause: SessionLossCause];
+  /**
+   * The new session is with a cluster that was restored or founded anew, so confirmed messages may be missing. All waiting
+   * calls fail with this error. Without a listener, the error handler gets it.
+   */
+  historyChanged: [error: Error];
+  /** An attempt to open another session has failed, or is overdue. The client keeps trying. */
+  connectError: [error: Error];
+}
+
 export interface ClusterLinkListener extends EgressListener {
   /** @param cause why the session before was lost; undefined for the first one. */
   onConnected(cause: SessionLossCause | undefined): void;
   /** An attempt to connect has failed, or is overdue. The link keeps trying. */
   onConnectError(error: Error): void;
+  /** The new session is with another history. Nothing has been sent to it yet. */
+  onHistoryChanged(error: AeronError): void;
   onSessionLost(reason: Error, isClosedByService: boolean): void;
   /** Asks for a turn to connect again. If the link has to wait for it, the listener then causes a poll. */
   takeTurn(signal: AbortSignal): ConnectTurn | Promise<ConnectTurn>;
@@ -33,6 +63,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   leaderSeenNs = 0;
   /** Whether the last poll has left the session without a leader. Then nothing can be sent until a message arrives. */
   awaitsLeader = false;
+  readonly known: KnownCluster;
   readonly #config: ClusterClientConfig;
   readonly #listener: ClusterLinkListener;
   readonly #closed = new AbortController();
@@ -41,8 +72,7 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   #session: AeronCluster | undefined;
   #lastSession: SessionName | undefined;
   #lastTermId = -1;
-  /** The members that the last new leader has named. */
-  #ingressEndpoints = '';
+  #lastHistoryId: string | undefined;
   /** Set if the cause was known when the last session ended. */
   #knownCause: SessionLossCause | undefined;
   #lastSentNs = 0;
@@ -53,14 +83,11 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   /** @param turn for the first attempt. */
   constructor(aeron: Aeron, config: ClusterClientConfig, listener: ClusterLinkListener, turn: ConnectTurn) {
     super(aeron, config);
+    this.known = new KnownCluster(config);
     this.#turn = turn;
     this.#config = config;
     this.#listener = {
       ...listener,
-      onNewLeader: (leader) => {
-        this.#ingressEndpoints = leader.ingressEndpoints;
-        listener.onNewLeader?.(leader);
-      },
       onSessionEvent: (event) => {
         if (event.code === 'CLOSED' && event.detail === 'SERVICE_ACTION') {
           this.#knownCause = 'CLOSED_BY_SERVICE';
@@ -189,8 +216,8 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
   }
 
   protected beginAttempt(): AsyncConnect {
-    const config = withEndpoints(this.#config, this.#ingressEndpoints);
-    const attempt = new AsyncConnect(this.aeron, config, this.#lastSession, this.#turn?.leaderEndpoint);
+    const leaderEndpoint = this.#turn?.leaderEndpoint;
+    const attempt = new AsyncConnect(this.aeron, this.#config, this.#lastSession, leaderEndpoint, this.known);
     attempt.onTimeout = (error) => this.onAttemptFailed(error);
     return attempt;
   }
@@ -203,6 +230,14 @@ export class ClusterLink extends ReconnectingLink<OpenedSession> {
     this.#openedNs = nowNs;
     this.#lastSentNs = nowNs;
     this.#session = new AeronCluster(this.aeron, this.#config, this.#listener, opened);
+    const lastHistoryId = this.#lastHistoryId;
+    const { historyId } = this.known;
+    this.#lastHistoryId = historyId;
+    if (lastHistoryId !== undefined && historyId !== lastHistoryId) {
+      const problem = 'the cluster has another history, because it was restored or founded anew';
+      const text = `${problem}: historyId=${historyId} lastHistoryId=${lastHistoryId}. It may lack what it has confirmed before`;
+      this.#listener.onHistoryChanged(new AeronError('CLUSTER_HISTORY_CHANGED', text));
+    }
     this.#listener.onConnected(cause);
   }
 }

@@ -27,19 +27,6 @@ export interface ConnectedMember {
   readonly publication: Publication;
 }
 
-/**
- * The options of a client that has learned the members from a leader. Its own endpoints stay, because the cluster may be
- * restored there, and because a name can stand for any member.
- */
-export function withEndpoints(config: ClusterClientConfig, list: string): ClusterClientConfig {
-  const { channels } = config;
-  if (channels.endpoints === undefined || list === '') {
-    return config;
-  }
-  const all = new Set([...parseEndpoints(list).values(), ...channels.endpoints.values()]);
-  return { ...config, channels: { ...channels, endpoints: new Map([...all].entries()) } };
-}
-
 export class IngressMembers {
   readonly #aeron: Aeron;
   readonly #config: ClusterClientConfig;

@@ -43,6 +43,8 @@ export interface RequestLimits {
   readonly onSent: (() => void) | undefined;
   /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
   readonly itemLength: number;
+  /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
+  readonly outlivesHistory?: boolean;
 }
 
 export class PendingRequests {
@@ -94,7 +96,7 @@ export class PendingRequests {
   add<Answer>(
     message: unknown,
     match: PendingRequest['match'],
-    { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength }: RequestLimits,
+    { signal, timeoutMs, isRepeatable, isQuery, onSent, itemLength, outlivesHistory = false }: RequestLimits,
   ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -112,6 +114,7 @@ export class PendingRequests {
         match,
         isRepeatable,
         isQuery,
+        outlivesHistory,
         onSent,
         timeoutMs,
         deadlineNs: this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS,
@@ -184,6 +187,13 @@ export class PendingRequests {
       this.#calls.fail(request, lost('the session was lost before the answer of the cluster came'));
     }
     this.repeat();
+  }
+
+  /** The callers have made their requests with the old history in mind. */
+  onHistoryChanged(error: Error): void {
+    for (const request of this.#calls.all().filter(({ outlivesHistory }) => !outlivesHistory)) {
+      this.#calls.fail(request, error);
+    }
   }
 
   failAll(reason: Error): void {
@@ -295,6 +305,7 @@ export interface PendingRequest extends PendingCall {
   readonly match: RequestKey | ((message: ClusterMessage) => boolean);
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
+  readonly outlivesHistory: boolean;
   readonly onSent?: (() => void) | undefined;
   readonly timeoutMs: number;
   resolve(answer: unknown): void;

@@ -4,7 +4,7 @@ import type { Publication } from '@aeron/client';
 import { ChallengeResponseFlyweight, SessionConnectRequestFlyweight } from '@aeron/codecs/cluster';
 import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
-import { asReader, type SessionName, withReplacedSession } from '../state/session-owner.ts';
+import { asReader, type SessionName, withHistoryId, withReplacedSession } from '../state/session-owner.ts';
 import type { ClusterClientConfig } from './cluster-client-options.ts';
 
 export interface ConnectFacts {
@@ -12,6 +12,8 @@ export interface ConnectFacts {
   readonly responseChannel: string;
   /** The last session of this client, which the cluster may end at once. */
   readonly replaced: SessionName | undefined;
+  /** The history that the session must have. */
+  readonly historyId?: string | undefined;
 }
 
 /** The ids that tie a response to its challenge. */
@@ -24,11 +26,11 @@ export interface ChallengeFacts {
 export function offerConnectRequest(
   publication: Publication,
   config: ClusterClientConfig,
-  { correlationId, responseChannel, replaced }: ConnectFacts,
+  { correlationId, responseChannel, replaced, historyId }: ConnectFacts,
 ): number {
   const { clientName, readsStandby } = config.settings;
   const encodedCredentials = config.credentialsSupplier.encodedCredentials();
-  const facts = `name=${clientName} version=${VERSION} commit=${COMMIT}`;
+  const facts = withHistoryId(`name=${clientName} version=${VERSION} commit=${COMMIT}`, historyId);
   const info = readsStandby ? asReader(facts) : facts;
   const clientInfo = replaced === undefined ? info : withReplacedSession(info, replaced);
   const length = SessionConnectRequestFlyweight.computeLength(

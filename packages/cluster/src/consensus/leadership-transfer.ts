@@ -22,7 +22,7 @@ import type { Handlers } from './state-rules.ts';
 /** Members ignore each other while they close their logs, so the first messages of an election are often lost. */
 const STATUS_INTERVAL_MS = 5;
 /** In an idle cluster a dead follower has the whole log too. */
-const MISSED_HEARTBEATS_MAX = 3;
+export const MISSED_HEARTBEATS_MAX = 3;
 
 /** These rules apply in every election state. */
 export const leadershipTransferRules: Handlers = {

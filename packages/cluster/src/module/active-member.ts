@@ -126,7 +126,7 @@ export class ActiveMember {
     const trySnapshot = (): boolean => toggle.tryRequest('SNAPSHOT');
     const sessions = { ...shared, view, state, publisher: log.publisher, authenticator, authorisationService };
     this.#queries = new Queries(sessions, settings, { links, serviceLink, hasReferencePeer });
-    const changes = new MemberChanges(sessions, started, maintenance);
+    const changes = new MemberChanges(sessions, started, maintenance, dependencies.progresses);
     this.changes = changes;
     this.#clients = new ClientSide(sessions, { queries: this.#queries, changes, links, serviceLink }, trySnapshot);
     this.#divergence = this.#createDivergenceGuard(dependencies, hasReferencePeer, trySnapshot);

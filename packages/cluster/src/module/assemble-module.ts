@@ -15,6 +15,7 @@ import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
+import { keepAccessGuards } from '../files/access-guards.ts';
 import {
   candidateTermOfMarkFile,
   clusterMarkFileOptions,
@@ -77,6 +78,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
       }
     }
     checkNotRemoved(files, clusterDirectoryName);
+    keepAccessGuards(files, clusterDirectoryName, plan.policy);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let membership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
@@ -154,6 +156,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
   const shared = {
     config,
+    policy: plan.policy,
     platform,
     aeron,
     clusterClock,

@@ -8,9 +8,12 @@ import type { MemberRole } from '../consensus/configuration.ts';
 const MAX_REQUEST_LENGTH = 3000;
 
 /** In the order of their codes on the wire. */
-const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove'] as const;
+const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
-/** It names a goal, so it may be repeated. */
+/**
+ * It names a goal, so it may be repeated. The leader keeps no request, so it can't tell a finished removal from a mistyped
+ * name. Whoever removes a member therefore asks for its id with `find` first. A tool takes back its request with `withdraw`.
+ */
 export interface MemberRequest {
   readonly action: (typeof MEMBER_ACTIONS)[number];
   /** The id or the address of a member. */
@@ -20,25 +23,39 @@ export interface MemberRequest {
 }
 
 /** In the order of their codes on the wire. */
-export const ANSWER_CODES = ['DONE', 'ASK_AGAIN', 'REFUSED'] as const;
+export const ANSWER_CODES = ['DONE', 'ASK_AGAIN', 'REFUSED', 'BEGUN'] as const;
 
 export interface MemberAnswer {
+  /** BEGUN is an ASK_AGAIN after which the change can happen without another request. */
   readonly code: (typeof ANSWER_CODES)[number];
   readonly text: string;
   /** The member that the request is about, if it is done. */
-  readonly memberId?: number;
+  readonly memberId?: number | undefined;
+  /** The answer to `list`. */
+  readonly states?: readonly MemberState[];
+}
+
+/** What a leader knows about a member at present. */
+export interface MemberState {
+  readonly id: number;
+  readonly isLeader: boolean;
+  /** Whether the leader has heard the member lately. */
+  readonly isReachable: boolean;
+  /** Whether it is reachable, and has caught up. */
+  readonly isInStep: boolean;
+  /** The time since the leader last heard it; -1 if it never has. */
+  readonly silentMs: number;
+  /** The bytes of the committed log that it lacked when it was last heard; -1 if the leader does not know. */
+  readonly behindLength: number;
 }
 
 /** A member of a cluster, as its leader sees it. */
-export interface ClusterMemberInfo {
+export interface ClusterMemberInfo extends MemberState {
   /** No other member of the cluster ever has it. */
   readonly id: number;
   /** `host:port` as given to `serve`. If the member has other ports than the five above that one, all its endpoints. */
   readonly address: string;
   readonly role: MemberRole;
-  readonly isLeader: boolean;
-  /** Whether the leader has heard the member lately, and it has caught up. */
-  readonly isInStep: boolean;
 }
 
 /** What a client gets when its request is done. */

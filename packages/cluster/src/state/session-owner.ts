@@ -103,14 +103,17 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // displays.
 //
 // The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
-// they time out. The leader names the first term since its start. From that the client learns whether the cluster was
-// restarted.
+// they time out. It also names its history, and a member of another history opens no session for it.
+//
+// A member introduces itself to our clients with `0=host:port,1=host:port,historyId=…`. A leader that opens a session adds
+// the first term since its start. From that the client learns whether the cluster was restarted.
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
-const FIRST_TERM = /^firstTermId=(\d{1,15})$/;
+const FIRST_TERM = /,firstTermId=(\d{1,15})$/;
+const HISTORY = /,historyId=([0-9a-f]{12,14})\b/;
 
 /** @returns the client information of a connect request, with the name of the old session. */
 export function withReplacedSession(clientInfo: string, { clusterSessionId, correlationId }: SessionName): string {
@@ -129,9 +132,22 @@ export function replacedSession(
     : undefined;
 }
 
-/** @returns the detail of the event that opens a session. It is empty for new clients, as in the reference. */
-export function openEventDetail(clientInfo: string, firstTermId: number): string {
-  return REPLACES.test(clientInfo) ? `firstTermId=${firstTermId}` : '';
+/** Adds the history to the client information of a connect request, or to a list of ingress endpoints. */
+export function withHistoryId(text: string, historyId: string | undefined): string {
+  return historyId === undefined ? text : `${text},historyId=${historyId}`;
+}
+
+/** @returns undefined if the text names no history. */
+export function historyIdOf(text: string): string | undefined {
+  return HISTORY.exec(text)?.[1];
+}
+
+export function withoutHistoryId(text: string): string {
+  return text.replace(HISTORY, '');
+}
+
+export function withFirstTermId(introduction: string, firstTermId: number): string {
+  return `${introduction},firstTermId=${firstTermId}`;
 }
 
 /** @returns the first term since the start of the leader; -1 if the detail does not tell it. */

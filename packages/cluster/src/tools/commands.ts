@@ -11,7 +11,7 @@ import { forceNewCluster } from './force-new-cluster.ts';
 import { inspect } from './inspect.ts';
 import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
-import { isLeader, printMembers, readableLines, referenceLines } from './members.ts';
+import { isLeader, listMembers, showMembers } from './members.ts';
 import { addMember, backupQuery, changeMembers, purge, transferLeadership } from './operator-commands.ts';
 import {
   invalidateLatestSnapshot,
@@ -40,10 +40,13 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   describe: { doc: 'Prints the mark files of the member and its services.', run: describe },
   pid: { doc: 'Prints the process id of the member or backup.', run: printPid },
   errors: { doc: 'Prints the error logs of member, media driver and services.', run: printErrors },
-  members: { doc: 'Prints the role and the address of each member.', run: withMark(printMembers(readableLines)) },
+  members: {
+    doc: 'Prints the role and the address of each member, whether it is reachable, and how far it is behind.',
+    run: withMark(showMembers),
+  },
   'list-members': {
     doc: 'Prints the leader and all members, in the format of the reference.',
-    run: withMark(printMembers(referenceLines)),
+    run: withMark(listMembers),
   },
   'add-member': {
     usage: '<address> [standby]',

@@ -70,6 +70,11 @@ export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): st
     : / version=(\S+)/.exec(countersReader.getCounterLabel(counterId))?.[1];
 }
 
+/** Whether the consensus module is that of the reference, which lacks our counters and skips our requests. */
+export function isJavaMember(node: LiveNode): boolean {
+  return nodeCounter(node, 'PROBLEMS') === undefined;
+}
+
 /** A counter of the node, to read or to set. */
 export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterName): AtomicCounter | undefined {
   const counterId = findClusterCounter(aeron.countersReader, name, header.clusterId);
@@ -77,11 +82,17 @@ export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterNam
 }
 
 const FRAGMENT_LIMIT = 10;
+/** Longer than a member waits to learn what became of a withdrawn request. */
+const WITHDRAWAL_TIMEOUT_MS = 5000;
 
 interface Question<Name extends ClusterMessageName, Answer> {
   readonly name: Name;
   readonly fields: ClusterMessageFields<Name>;
   readonly timeoutMs: number;
+  /** Sent if the command is interrupted after the question. Then the answer is awaited for a short time more. */
+  readonly withdrawal?: ClusterMessageFields<Name> | undefined;
+  /** Called when the question has been sent. */
+  readonly onSent?: () => void;
   /** Each handler returns undefined for the answer to another request. */
   readonly handlers: SbeHandlers<typeof CLUSTER_SCHEMA.messages, void, Answer | undefined>;
 }
@@ -90,7 +101,7 @@ interface Question<Name extends ClusterMessageName, Answer> {
 export async function askModule<Name extends ClusterMessageName, Answer>(
   call: ClusterToolCall,
   { aeron, header }: LiveNode,
-  { name, fields, timeoutMs, handlers }: Question<Name, Answer>,
+  { name, fields, timeoutMs, handlers, withdrawal, onSent }: Question<Name, Answer>,
 ): Promise<Answer | undefined> {
   const subscription = await aeron.addSubscription(header.controlChannel, header.serviceStreamId);
   const publication = await aeron.addPublication(header.controlChannel, header.consensusModuleStreamId);
@@ -101,12 +112,24 @@ export async function askModule<Name extends ClusterMessageName, Answer>(
   });
   const writer = new MessageWriter();
   let isSent = false;
-  try {
-    return await waitFor(call, limitMs(call, timeoutMs), () => {
-      isSent = isSent || (subscription.isConnected && writer.send(publication, name, fields));
+  const exchange = (waiter: ClusterToolCall, waitMs: number, message: ClusterMessageFields<Name>) => {
+    isSent = false;
+    return waitFor(waiter, waitMs, () => {
+      if (!isSent && subscription.isConnected && writer.send(publication, name, message)) {
+        isSent = true;
+        onSent?.();
+      }
       subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
       return answer;
     });
+  };
+  try {
+    return await exchange(call, limitMs(call, timeoutMs), fields);
+  } catch (error) {
+    if (!(isSent && call.signal.aborted && withdrawal !== undefined)) {
+      throw error;
+    }
+    return await exchange({ ...call, signal: new AbortController().signal }, WITHDRAWAL_TIMEOUT_MS, withdrawal);
   } finally {
     // The services share this stream. A subscription that nobody polls would hold up their messages.
     subscription.close();

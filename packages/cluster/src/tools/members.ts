@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
+import type { OperatorResponseFields } from '@aeron/codecs/cluster';
+import { NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
-import { askModule, type LiveNode, nodeCounter, withNode } from './live-node.ts';
+import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
+import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
 import { type ClusterToolCall, fail, fieldsText, SUCCESS } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
+/** Five of the reference's default heartbeat intervals. */
+const JAVA_SILENCE_MS = 1000;
 
 /** The cluster as one member sees it. */
 export interface ClusterMembership {
@@ -57,45 +62,113 @@ export function isLeader(node: LiveNode): boolean {
   );
 }
 
-/** The command that prints the members in this form. */
-export function printMembers(linesOf: (membership: ClusterMembership) => string[]) {
-  return async (call: ClusterToolCall): Promise<number> => {
-    const membership = await withNode(call, (node) => queryMembers(call, node));
-    if (membership === undefined) {
-      return fail(call, 'timeout waiting for response from node');
-    }
-    for (const line of linesOf(membership)) {
-      call.print(line);
-    }
-    return SUCCESS;
-  };
+export async function listMembers(call: ClusterToolCall): Promise<number> {
+  const membership = await withNode(call, (node) => queryMembers(call, node));
+  if (membership === undefined) {
+    return fail(call, 'timeout waiting for response from node');
+  }
+  call.print(referenceLine(membership));
+  return SUCCESS;
+}
+
+/** A member as the command `members` shows it. A fact is null if the member that was asked can't tell it. */
+type MemberRow = Pick<ClusterMemberInfo, 'address' | 'id' | 'isLeader'> & {
+  readonly [Name in 'role' | 'isReachable' | 'isInStep' | 'silentMs' | 'behindLength']: ClusterMemberInfo[Name] | null;
+};
+
+export async function showMembers(call: ClusterToolCall): Promise<number> {
+  const shown = await withNode(call, async (node) => {
+    const membership = await queryMembers(call, node);
+    const known = membership && !isJavaMember(node) ? await askForStates(call, node) : undefined;
+    return membership && { askedId: membership.memberId, members: (known ?? statesOf(membership)).map(rowOf) };
+  });
+  if (shown === undefined) {
+    return fail(call, 'timeout waiting for response from node');
+  }
+  const { askedId, members } = shown;
+  const leaderId = members.find((member) => member.isLeader)?.id ?? null;
+  const lines = [...members.map(readableLine), ...(leaderId === null ? [`member ${askedId} knows no leader`] : [])];
+  for (const line of call.settings.isJson ? [JSON.stringify({ askedId, leaderId, members })] : lines) {
+    call.print(line);
+  }
+  return SUCCESS;
+}
+
+type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;
+
+/** The member asks its leader. @returns undefined while it starts. */
+async function askForStates(call: ClusterToolCall, node: LiveNode): Promise<KnownMember[] | undefined> {
+  const correlationId = node.aeron.nextCorrelationId();
+  const answer = await askModule<'MemberRequest', OperatorResponseFields>(call, node, {
+    name: 'MemberRequest',
+    fields: memberRequestFields({ action: 'list', target: '', address: '' }, correlationId),
+    timeoutMs: QUERY_TIMEOUT_MS,
+    handlers: {
+      OperatorResponse: (response) => (response.correlationId === correlationId ? response.toObject() : undefined),
+    },
+  });
+  return answer?.isDone ? JSON.parse(answer.text) : undefined;
+}
+
+/** What the answer of the reference tells. Only a leader knows the positions of the others. */
+function statesOf({ activeMembers, currentTimeNs, leaderMemberId, memberId, passiveMembers }: ClusterMembership) {
+  const ownPosition = activeMembers.find((member) => member.memberId === memberId)?.logPosition ?? 0;
+  return [...activeMembers, ...passiveMembers].map((member): KnownMember => {
+    const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;
+    const endpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint].join();
+    const silentMs =
+      id === memberId ? 0 : Math.round((Number(currentTimeNs) - Number(member.timeOfLastAppendNs)) / NS_PER_MS);
+    const isHeard = id === memberId || member.logPosition >= 0;
+    const progress = { silentMs, behindLength: Math.max(0, ownPosition - member.logPosition) };
+    return {
+      id,
+      address: addressOf(memberWith({ id, endpoints })),
+      isLeader: id === leaderMemberId,
+      ...(activeMembers.includes(member) && { role: 'voter' }),
+      ...(memberId === leaderMemberId && {
+        isReachable: isHeard && silentMs <= JAVA_SILENCE_MS,
+        ...(isHeard && progress),
+      }),
+    };
+  });
+}
+
+function rowOf(member: KnownMember): MemberRow {
+  const { id, address, role = null, isLeader = false, isReachable = null, isInStep = null } = member;
+  const known = (amount = -1): number | null => (amount < 0 ? null : amount);
+  const amounts = { silentMs: known(member.silentMs), behindLength: known(member.behindLength) };
+  return { id, address, role, isLeader, isReachable, isInStep, ...amounts };
 }
 
 /** The addresses have the form that the other commands take. */
-export function readableLines({
-  activeMembers,
-  leaderMemberId,
-  memberId,
-  passiveMembers,
-}: ClusterMembership): string[] {
-  const lineOf = (member: ClusterMemberStatus, role: string): string => {
-    const { memberId: id, ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint } = member;
-    const endpoints = [ingressEndpoint, consensusEndpoint, logEndpoint, catchupEndpoint, archiveEndpoint].join();
-    return `member ${id} ${id === leaderMemberId ? 'leads' : role}: address=${addressOf(memberWith({ id, endpoints }))}`;
-  };
-  return [
-    ...activeMembers.map((member) => lineOf(member, 'is a voter')),
-    ...passiveMembers.map((member) => lineOf(member, 'is a standby or a learner')),
-    ...(leaderMemberId < 0 ? [`member ${memberId} knows no leader`] : []),
-  ];
+function readableLine({
+  id,
+  address,
+  role,
+  isLeader,
+  isReachable,
+  isInStep,
+  silentMs,
+  behindLength,
+}: MemberRow): string {
+  const title = isLeader ? 'leads' : `is a ${role ?? 'standby or a learner'}`;
+  const isBehind = (behindLength ?? 0) > 0 && isInStep !== true;
+  const remark = isReachable === false ? ', and is not reachable' : isBehind ? ', and is behind' : '';
+  const facts = Object.entries({
+    address,
+    isReachable: isReachable ?? 'unknown',
+    silentMs: isReachable === false ? silentMs : null,
+    behindLength: isLeader ? null : behindLength,
+  }).filter(([, value]) => value !== null);
+  return `member ${id} ${title}${remark}: ${fieldsText(Object.fromEntries(facts), ' ')}`;
 }
 
-export function referenceLines(membership: ClusterMembership): string[] {
+function referenceLine(membership: ClusterMembership): string {
   const { currentTimeNs, leaderMemberId, memberId } = membership;
   const activeMembers = membership.activeMembers.map((member) => memberText(member, leaderMemberId));
   const passiveMembers = membership.passiveMembers.map((member) => memberText(member, leaderMemberId));
   const fields = { currentTimeNs, leaderMemberId, memberId, activeMembers };
-  return [fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers })];
+  return fieldsText(passiveMembers.length === 0 ? fields : { ...fields, passiveMembers });
 }
 
 /** The constant fields are there for scripts that parse the output of the reference. */

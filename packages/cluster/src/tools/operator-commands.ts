@@ -4,13 +4,15 @@
 import { localTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/cluster';
 import { AeronError, NS_PER_MS, parseDurationNs } from '@aeron/core/internal';
+import { memberAt } from '../config/cluster-members.ts';
 import { type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import type { ClusterMessageFields } from '../protocol/message-writer.ts';
-import { askModule, nodeCounter, withNode } from './live-node.ts';
+import { askModule, isJavaMember, nodeCounter, withNode } from './live-node.ts';
 import { readMark } from './mark-files.ts';
-import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, FAILURE, fail, SUCCESS, waitFor } from './tool-call.ts';
 
 const TIMEOUT_MS = 30_000;
+const LOOKUP_TIMEOUT_MS = 2000;
 
 export function transferLeadership(call: ClusterToolCall, [memberId]: readonly string[]): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
@@ -43,34 +45,72 @@ export function addMember(call: ClusterToolCall, [address = '', ...rest]: readon
 }
 
 export function changeMembers(action: MemberRequest['action']) {
-  return (call: ClusterToolCall, args: readonly string[]): number | Promise<number> => {
+  return async (call: ClusterToolCall, args: readonly string[]): Promise<number> => {
     const [target = '', address = ''] = args;
-    return args.length > (action === 'move' ? 2 : 1)
-      ? fail(call, `the command changes one member at a time: ${args.join(' ')}`)
-      : request(call, 'MemberRequest', (correlationId) =>
-          memberRequestFields({ action, target, address }, correlationId),
-        );
+    if (args.length > (action === 'move' ? 2 : 1)) {
+      return fail(call, `the command changes one member at a time: ${args.join(' ')}`);
+    }
+    const status = await request(
+      call,
+      'MemberRequest',
+      (correlationId) => memberRequestFields({ action, target, address }, correlationId),
+      (correlationId) => memberRequestFields({ action: 'withdraw', target: '', address: '' }, correlationId),
+    );
+    if (status === SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !call.signal.aborted) {
+      await warnIfUnresolved(call, action === 'move' ? address : target);
+    }
+    return status;
   };
 }
 
+/** It is no error, because the name of a pod resolves only when the pod runs. */
+async function warnIfUnresolved(call: ClusterToolCall, address: string): Promise<void> {
+  const host = memberAt(0, address)
+    .consensusEndpoint.replace(/:\d+$/, '')
+    .replace(/^\[|\]$/g, '');
+  const lookup = call.platform.names.lookup(host);
+  await waitFor(call, LOOKUP_TIMEOUT_MS, () => (lookup.state === 'pending' ? undefined : true));
+  if (lookup.state !== 'resolved') {
+    call.print(
+      `warning: the name does not resolve on this machine: host=${host}. If it is mistyped, remove or move that member`,
+    );
+  }
+}
+
+/** Says what became of the request, also if the command is interrupted or the member does not answer. */
 async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest' | 'MemberRequest'>(
   call: ClusterToolCall,
   name: Name,
   fieldsOf: (correlationId: number) => ClusterMessageFields<Name>,
+  withdrawalOf?: (correlationId: number) => ClusterMessageFields<Name>,
 ): Promise<number> {
+  let isSent = false;
   const answer = await withNode(call, (node) => {
+    if (isJavaMember(node)) {
+      return { isDone: false, text: 'Java members do not support this command' };
+    }
     const correlationId = node.aeron.nextCorrelationId();
-    return askModule<Name, OperatorResponseFields>(call, node, {
+    return askModule<Name, Omit<OperatorResponseFields, 'correlationId'>>(call, node, {
       name,
       fields: fieldsOf(correlationId),
+      withdrawal: withdrawalOf?.(correlationId),
+      onSent: () => {
+        isSent = true;
+      },
       timeoutMs: TIMEOUT_MS,
       handlers: {
         OperatorResponse: (response) => (response.correlationId === correlationId ? response.toObject() : undefined),
       },
     });
-  });
+  }).catch((error) => (call.signal.aborted ? undefined : Promise.reject(error)));
   if (answer === undefined) {
-    return fail(call, 'timeout waiting for response from node; Java members do not support this command');
+    const cause = call.signal.aborted ? 'interrupted' : 'timed out';
+    return fail(
+      call,
+      isSent
+        ? `${cause}, but the change may still happen: the member has the request, and has not answered`
+        : `${cause}. The member has not got the request, so nothing has changed`,
+    );
   }
   for (const line of answer.text.split('\n')) {
     call.print(line);

@@ -81,9 +81,12 @@ async function toggle(
     return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get())}`;
   }
   const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
-  const isDone = await waitFor(call, timeoutMs, () => !isAwaited || counter.get() === VALUES.NEUTRAL || undefined);
+  const hasEnded = (): boolean => !isAwaited || counter.get() === VALUES.NEUTRAL;
+  await waitFor(call, timeoutMs, () => hasEnded() || call.signal.aborted || undefined);
+  const isDone = hasEnded();
   if (isDone && snapshotCounter !== undefined && snapshotCounter.get() === snapshotCount) {
     return 'SNAPSHOT has failed. The command errors says why.';
   }
-  return isDone ? undefined : `Timed out after ${timeoutMs}ms waiting for ${action} to complete.`;
+  const cause = call.signal.aborted ? 'Interrupted while' : `Timed out after ${timeoutMs}ms`;
+  return isDone ? undefined : `${cause} waiting for ${action} to complete. It may still happen.`;
 }

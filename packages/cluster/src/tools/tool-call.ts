@@ -109,7 +109,7 @@ export const clusterToolSettings = settingsTable({
     doc: 'inspect, compare: begin after this log position.',
   }),
   toPosition: integer({ min: 0, max: Number.MAX_SAFE_INTEGER, doc: 'inspect, compare: end at this log position.' }),
-  isJson: boolean({ default: false, doc: 'inspect: print one JSON object on each line.' }),
+  isJson: boolean({ default: false, doc: 'members, inspect: print one JSON object on each line.' }),
   scratchDirectoryName: text({
     doc: 'verify-backup, inspect, compare: where to put temporary files. Unset: the temporary directory.',
   }),

@@ -54,6 +54,10 @@ export const ERROR_CODES = {
     category: 'ERROR',
     doc: 'The session with the cluster has ended. It is unknown whether the cluster has handled the last messages.',
   },
+  CLUSTER_HISTORY_CHANGED: {
+    category: 'ERROR',
+    doc: 'The client has changed to a cluster that was restored or founded anew. That cluster may lack what the old one has confirmed.',
+  },
   CLUSTER_CLOCK: {
     category: 'WARN',
     doc: 'The wall clock of a member is wrong. Cluster time does not follow it. Check the time service of that machine.',

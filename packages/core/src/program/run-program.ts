@@ -54,8 +54,10 @@ export async function runProgram<T extends SettingsTable>(
   args: readonly string[] = process.argv.slice(2),
 ): Promise<void> {
   process.stdout.on('error', program.isServer === true ? () => undefined : onOutputError);
+  let signal: AbortSignal | undefined;
   try {
     const call = await prepare(program, args);
+    signal = call.signal;
     const result = program.run(call);
     if (result instanceof Promise) {
       process.exitCode = (await result) ?? process.exitCode;
@@ -65,6 +67,11 @@ export async function runProgram<T extends SettingsTable>(
   } catch (error) {
     if (error instanceof ProgramExit) {
       process.exitCode = error.status;
+      return;
+    }
+    if (signal?.aborted && error === signal.reason) {
+      console.error(`${program.name}: interrupted`);
+      process.exitCode ||= EXIT_FAILURE;
       return;
     }
     const lines = (program.explain ?? explainError)(error) ?? [String((error as Error)?.stack ?? error)];

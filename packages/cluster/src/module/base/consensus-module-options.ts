@@ -15,6 +15,7 @@ import {
   type ConsensusModuleSettingsOptions,
   resolveConsensusModuleConfig,
 } from '../../config/consensus-module-config.ts';
+import { type MemberPolicy, policyOf } from '../../config/member-policy.ts';
 import { type AppVersionValidator, withAppVersionValidator } from '../../config/versions.ts';
 import { consoleText } from '../../protocol/console-text.ts';
 import type { ConsensusModuleExtension } from './consensus-module-extension.ts';
@@ -48,6 +49,7 @@ export interface ConsensusModulePlan {
   readonly callingThread: ThreadUse | 'invoked';
   readonly authenticator: Authenticator;
   readonly authorisationService: AuthorisationService;
+  readonly policy: MemberPolicy;
   readonly extension: ConsensusModuleExtension | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -87,8 +89,9 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     ...settings
   } = options;
   const config = resolveConsensusModuleConfig({ options: settings, environment, properties }, platform);
-  const { authenticatorSupplier, authorisationServiceSupplier } = config;
+  const access = await resolveAccess(config, { authenticator, authorisationService });
   return {
+    ...access,
     config: await withAppVersionValidator(config, appVersionValidator),
     platform: options.platform ?? nodePlatform({ fileAccess: config.fileAccess }),
     notice,
@@ -96,19 +99,30 @@ export async function planConsensusModule(options: ConsensusModuleOptions): Prom
     signal,
     extension: await resolveExtension(config, extension),
     onError: errorHandler ?? ((error) => notice(`consensus module: ${consoleText(error)}`)),
-    authenticator:
-      authenticator ??
-      AUTHENTICATORS.get(authenticatorSupplier) ??
-      (await createConfigured('aeron.cluster.authenticator.supplier', authenticatorSupplier, 'createAuthenticator')),
-    authorisationService:
-      authorisationService ??
-      AUTHORISATION_SERVICES.get(authorisationServiceSupplier) ??
-      (await createConfigured(
-        'aeron.cluster.authorisation.service.supplier',
-        authorisationServiceSupplier,
-        'createAuthorisationService',
-      )),
   };
+}
+
+async function resolveAccess(
+  config: ConsensusModuleConfig,
+  given: { authenticator: Authenticator | undefined; authorisationService: AuthorisationService | undefined },
+): Promise<Pick<ConsensusModulePlan, 'authenticator' | 'authorisationService' | 'policy'>> {
+  const { authenticatorSupplier, authorisationServiceSupplier } = config;
+  const authenticator: Authenticator =
+    given.authenticator ??
+    AUTHENTICATORS.get(authenticatorSupplier) ??
+    (await createConfigured('aeron.cluster.authenticator.supplier', authenticatorSupplier, 'createAuthenticator'));
+  const authorisationService: AuthorisationService =
+    given.authorisationService ??
+    AUTHORISATION_SERVICES.get(authorisationServiceSupplier) ??
+    (await createConfigured(
+      'aeron.cluster.authorisation.service.supplier',
+      authorisationServiceSupplier,
+      'createAuthorisationService',
+    ));
+  const [authorisationName = 'custom'] =
+    [...AUTHORISATION_SERVICES].find(([, each]) => each === authorisationService) ?? [];
+  const hasAuthenticator = authenticator !== ALLOW_ALL_AUTHENTICATOR;
+  return { authenticator, authorisationService, policy: policyOf({ ...config, hasAuthenticator, authorisationName }) };
 }
 
 async function resolveExtension(

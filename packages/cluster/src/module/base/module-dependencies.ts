@@ -5,6 +5,7 @@ import type { Aeron } from '@aeron/client';
 import type { ErrorHandler } from '@aeron/core';
 import type { Platform } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import type { MemberPolicy } from '../../config/member-policy.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
@@ -16,6 +17,7 @@ import type { Roster } from './roster.ts';
 
 export interface ModuleDependencies {
   readonly config: ConsensusModuleConfig;
+  readonly policy: MemberPolicy;
   readonly platform: Platform;
   /** Invoked by the agent. */
   readonly aeron: Aeron;

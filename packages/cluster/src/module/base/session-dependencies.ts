@@ -4,10 +4,13 @@
 import type { Authenticator, AuthorisationService } from '@aeron/client';
 import type { PeerWarner } from '@aeron/client/internal';
 import { type LedgerBounds, shareOf } from '@aeron/codecs/internal';
+import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
+import { isSessionSecret, withHistoryId } from '../../state/session-owner.ts';
 import type { LogPublisher } from './log-publisher.ts';
 import type { ModuleDependencies } from './module-dependencies.ts';
 
@@ -46,6 +49,18 @@ export function sessionEvent(
     version: CLUSTER_PROTOCOL_VERSION,
     leaderHeartbeatTimeoutNs: config.leaderHeartbeatTimeoutNs,
   };
+}
+
+/** The history as clients know it. A cluster with Java members has none. */
+export function ownHistoryId({ memberFiles }: Pick<HostDependencies, 'memberFiles'>): string | undefined {
+  const { historyId = NO_HISTORY } = memberFiles.record;
+  return historyId === NO_HISTORY ? undefined : historyText(historyId);
+}
+
+/** The voters, and the history. A client of the reference gets only the voters, because it can't read more. */
+export function introduction(dependencies: HostDependencies, correlationId: number | bigint): string {
+  const endpoints = formatIngressEndpoints(dependencies.roster.votingMembers);
+  return isSessionSecret(correlationId) ? withHistoryId(endpoints, ownHistoryId(dependencies)) : endpoints;
 }
 
 /** A cluster with few sessions still has to turn away or replace many clients. */

@@ -161,7 +161,7 @@ export class Maintenance {
 
 interface RunningMember {
   readonly maintenance: Maintenance;
-  readonly changes: { run(request: MemberRequest, onEnd: (answer: MemberAnswer) => void): void };
+  readonly changes: { runForTool(request: MemberRequest, toolId: number, onEnd: (answer: MemberAnswer) => void): void };
 }
 
 /** Takes requests to transfer leadership, to purge or to change the members, from the application and from tools. */
@@ -207,7 +207,7 @@ export class Operator {
         const onEnd = ({ code, text }: MemberAnswer) => (code === 'DONE' ? resolve?.(text) : reject(new Error(text)));
         try {
           if (this.#started(reject)) {
-            this.#member()?.changes.run(requestOf(message.toObject()), onEnd);
+            this.#member()?.changes.runForTool(requestOf(message.toObject()), Number(message.correlationId), onEnd);
           }
         } catch (error) {
           reject(toError(error));

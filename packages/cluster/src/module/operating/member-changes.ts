@@ -4,13 +4,16 @@
  *
  *     tool, new member ─▶ any member ─▶ leader ◀─ client
  *
- * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached.
+ * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached. So a
+ * request is withdrawn by no longer asking, unless a leader has begun the change or still owes an answer.
  */
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
 import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { policyDifference } from '../../config/member-policy.ts';
+import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { memberLike } from '../../files/member-configuration.ts';
@@ -21,32 +24,46 @@ import {
   checkLength,
   type MemberAnswer,
   type MemberRequest,
+  type MemberState,
   memberRequestFields,
   requestOf,
 } from '../../protocol/member-request.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
+import type { MemberProgresses } from '../log/service-requests.ts';
 import type { ChangeMessage } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
 import type { Peers } from '../recovery/install-snapshot.ts';
 import type { Maintenance } from './maintenance.ts';
-import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
+import { type ChangePlan, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
 /** Shorter than the time that a tool waits, so that it learns the reason. */
 const TOOL_TIMEOUT_NS = 25e9;
+/** After this time, a member lists the others as it sees them itself. */
+const LIST_TIMEOUT_NS = 1e9;
+/** How long a member that has stopped asking waits to learn what became of a tool's request. */
+const OUTCOME_TIMEOUT_NS = 3e9;
 /** A new member repeats its request. */
 const JOIN_TIMEOUT_NS = 2e9;
 /** A follower may be late for a moment. So a change is refused only if it stays unsafe for this time. */
 const UNSAFE_LIMIT_NS = 3e9;
 const ELECTING = 'the cluster elects a leader';
 const NEEDS_LEADER = 'A change needs a leader. If a majority is lost for good, see force-new-cluster';
+const NO_LEADER = { leaderId: NULL_VALUE, idsInStep: [] };
 const JOIN_TEMPLATE_ID = CLUSTER_SCHEMA.messages.MemberJoinRequest.templateId;
 
 interface PendingRequest {
   readonly request: MemberRequest;
   readonly deadlineNs: number;
   readonly onEnd: (answer: MemberAnswer) => void;
+  /** The correlation id of the tool's request. Undefined for a new member. */
+  readonly toolId: number | undefined;
   lastText: string;
+  /** The copies that were sent to a leader and have no answer. Each can still begin the change. */
+  unansweredCount: number;
+  isBegun: boolean;
+  /** Set when this member has stopped asking. */
+  stop?: { readonly cause: string; readonly untilNs: number };
 }
 
 interface Attempt {
@@ -61,27 +78,23 @@ export class MemberChanges {
   readonly #dependencies: SessionDependencies;
   readonly #peers: Peers;
   readonly #maintenance: Maintenance;
+  readonly #progresses: MemberProgresses;
   /** The requests that this member repeats for tools and new members, by correlation id. */
   readonly #pending = new Map<number, PendingRequest>();
   /** The requests for which the leader waits for followers. */
   readonly #attempts = new Map<string, Attempt>();
   #retryAtNs = 0;
 
-  constructor(dependencies: SessionDependencies, peers: Peers, maintenance: Maintenance) {
+  constructor(dependencies: SessionDependencies, peers: Peers, maintenance: Maintenance, progresses: MemberProgresses) {
+    this.#progresses = progresses;
     this.#dependencies = dependencies;
     this.#peers = peers;
     this.#maintenance = maintenance;
   }
 
+  /** As this member sees them. Call it on a leader. */
   get members(): ClusterMemberInfo[] {
-    const { roster, view } = this.#dependencies;
-    const { followerIdsInStep, leaderMemberId } = view;
-    return roster.configuration.members.map((member) => {
-      const { id, role } = member;
-      const isLeader = id === leaderMemberId;
-      const isInStep = isLeader || followerIdsInStep.includes(id);
-      return { id, address: addressOf(memberWith(member)), role, isLeader, isInStep };
-    });
+    return this.#membersWith(this.#states()) as ClusterMemberInfo[];
   }
 
   /** Call it every few milliseconds. */
@@ -90,12 +103,16 @@ export class MemberChanges {
       return;
     }
     this.#retryAtNs = nowNs + RETRY_INTERVAL_NS;
-    for (const [correlationId, { deadlineNs, lastText, request }] of this.#pending) {
-      const text = `timed out, but the change may still happen: ${lastText}`;
-      this.#onAnswer(
-        correlationId,
-        nowNs >= deadlineNs ? { code: 'ASK_AGAIN', text } : this.#ask(request, correlationId),
-      );
+    for (const [correlationId, pending] of this.#pending) {
+      if (nowNs >= pending.deadlineNs) {
+        this.#stop(pending, 'timed out');
+      }
+      const outcome = pending.stop === undefined ? undefined : this.#outcome(pending, pending.stop, nowNs);
+      if (outcome !== undefined) {
+        this.#end(correlationId, outcome);
+      } else if (pending.stop === undefined) {
+        this.#onAnswer(correlationId, this.#ask(pending, correlationId));
+      }
     }
     const { roster, view } = this.#dependencies;
     for (const { id, role } of roster.configuration.members) {
@@ -105,20 +122,23 @@ export class MemberChanges {
     }
   }
 
-  /** Repeats the request until it is done or refused. After a timeout, `onEnd` gets the code ASK_AGAIN. */
-  run(request: MemberRequest, onEnd: PendingRequest['onEnd'], timeoutNs = TOOL_TIMEOUT_NS): void {
-    const { aeron, platform, roster } = this.#dependencies;
-    const deadlineNs = platform.clock.nanoTime() + timeoutNs;
-    // The leader can't tell a finished removal from a mistyped name, because it keeps no request.
-    const removed = request.action === 'remove' ? findMember(roster.configuration, request.target) : undefined;
-    const text = removed && `member ${removed.id} was removed: address=${addressOf(memberWith(removed))}`;
-    this.#pending.set(aeron.nextCorrelationId(), {
-      request,
-      deadlineNs,
-      onEnd: (answer) => onEnd(answer.code === 'DONE' ? { ...answer, text: text ?? answer.text } : answer),
-      lastText: 'the leader does not answer',
-    });
-    this.#retryAtNs = 0;
+  /** Repeats the request of a tool until it is done, refused or withdrawn. The text of the answer to `list` is JSON. */
+  runForTool(request: MemberRequest, toolId: number, onEnd: PendingRequest['onEnd']): void {
+    if (request.action === 'withdraw') {
+      for (const pending of this.#pending.values()) {
+        if (pending.toolId === toolId) {
+          this.#stop(pending, 'interrupted');
+        }
+      }
+    } else if (request.action === 'list') {
+      const onList = ({ states }: MemberAnswer): void =>
+        onEnd({ code: 'DONE', text: JSON.stringify(this.#membersWith(states ?? this.#states())) });
+      this.#run(request, onList, LIST_TIMEOUT_NS, toolId);
+    } else if (request.action === 'remove') {
+      this.#runRemoval(request, toolId, onEnd);
+    } else {
+      this.#run(request, onEnd, TOOL_TIMEOUT_NS, toolId);
+    }
   }
 
   /** Takes the next step, if this member leads. */
@@ -130,7 +150,7 @@ export class MemberChanges {
     const facts = { leaderId: roster.memberId, idsInStep: view.followerIdsInStep };
     const plan = planChange(roster.configuration, request, facts);
     if (plan.type === 'done') {
-      return { ...plan, code: 'DONE' };
+      return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
     }
     const obstacle = this.#obstacle();
     if (obstacle !== undefined || plan.type === 'invalid') {
@@ -150,7 +170,13 @@ export class MemberChanges {
   onMessage(message: ChangeMessage): void {
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
-      this.#onAnswer(Number(correlationId), { code: ANSWER_CODES[message.code] ?? 'REFUSED', text: message.text });
+      const { code, states, targetId, text } = message;
+      const pending = this.#pending.get(Number(correlationId));
+      if (pending !== undefined) {
+        pending.unansweredCount--;
+      }
+      const facts = { text, memberId: targetId, ...(states.length > 0 && { states }) };
+      this.#onAnswer(Number(correlationId), { ...facts, code: ANSWER_CODES[code] ?? 'REFUSED' });
     } else {
       this.#peers.links.send(memberId, this.#response(correlationId, this.decide(requestOf(message))));
     }
@@ -179,16 +205,110 @@ export class MemberChanges {
     } else if (known !== undefined) {
       configurations.sendTo(known.id, message.joinId);
     } else if (!targets.includes(endpoints) && targets.length < MAX_MEMBER_COUNT) {
-      this.run({ action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' }, onEnd, JOIN_TIMEOUT_NS);
+      this.#run({ action: isStandby ? 'addStandby' : 'add', target: endpoints, address: '' }, onEnd, JOIN_TIMEOUT_NS);
     }
   }
 
-  #ask(request: MemberRequest, correlationId: number): MemberAnswer | undefined {
+  /** After a timeout or a withdrawal, `onEnd` gets the code ASK_AGAIN unless the change was made. */
+  #run(request: MemberRequest, onEnd: PendingRequest['onEnd'], timeoutNs: number, toolId?: number): PendingRequest {
+    const { aeron, platform } = this.#dependencies;
+    const deadlineNs = platform.clock.nanoTime() + timeoutNs;
+    const progress = { lastText: 'the leader does not answer', unansweredCount: 0, isBegun: false };
+    const pending = { request, deadlineNs, onEnd, toolId, ...progress };
+    this.#pending.set(aeron.nextCorrelationId(), pending);
+    this.#retryAtNs = 0;
+    return pending;
+  }
+
+  #runRemoval(request: MemberRequest, toolId: number, onEnd: PendingRequest['onEnd']): void {
+    const onFound = (found: MemberAnswer): void => {
+      if (found.code !== 'DONE') {
+        onEnd(found);
+        return;
+      }
+      const text = found.text.replace(/ is a \w+:/, ' was removed:');
+      const removal = this.#run(
+        { ...request, target: String(found.memberId) },
+        (answer) => onEnd(answer.code === 'DONE' ? { ...answer, text } : answer),
+        search.deadlineNs - this.#dependencies.platform.clock.nanoTime(),
+        toolId,
+      );
+      if (search.stop !== undefined) {
+        this.#stop(removal, search.stop.cause);
+      }
+    };
+    const search = this.#run({ ...request, action: 'find' }, onFound, TOOL_TIMEOUT_NS, toolId);
+  }
+
+  #stop(pending: PendingRequest, cause: string): void {
+    const waitNs = pending.toolId === undefined ? 0 : OUTCOME_TIMEOUT_NS;
+    pending.stop ??= { cause, untilNs: this.#dependencies.platform.clock.nanoTime() + waitNs };
+  }
+
+  /** What became of a request for which this member has stopped asking. Undefined while it waits to learn that. */
+  #outcome(
+    pending: PendingRequest,
+    stop: NonNullable<PendingRequest['stop']>,
+    nowNs: number,
+  ): MemberAnswer | undefined {
+    const { roster, view } = this.#dependencies;
+    const { request, isBegun, lastText, unansweredCount } = pending;
+    const onlyReads = request.action === 'list' || request.action === 'find';
+    if (onlyReads || (!isBegun && unansweredCount <= 0)) {
+      const text = `${stop.cause}. The change was withdrawn, and the members are unchanged. It had waited because ${lastText}`;
+      return { code: 'ASK_AGAIN', text };
+    }
+    const { ending } = this.#peers.configurations;
+    const plan = planChange(ending?.configuration ?? roster.configuration, request, NO_LEADER);
+    if (plan.type === 'done' && (ending !== undefined || view.isConfigurationCommitted)) {
+      return { ...plan, code: 'DONE' };
+    }
+    const reason = isBegun ? 'the leader has begun it' : 'the leader has the request, and has not answered';
+    const text = `${stop.cause}, but the change may still happen: ${reason}. The command members shows the result`;
+    return nowNs >= stop.untilNs ? { code: 'ASK_AGAIN', text } : undefined;
+  }
+
+  /** A follower hears only its leader, so it leaves out the members that it does not hear. */
+  #states(): MemberState[] {
+    const { config, platform, roster, view } = this.#dependencies;
+    const { commitPosition, followerIdsInStep, leaderMemberId, role } = view;
+    const nowMs = platform.clock.nanoTime() / NS_PER_MS;
+    const maxSilentMs = (MISSED_HEARTBEATS_MAX * config.leaderHeartbeatIntervalNs) / NS_PER_MS;
+    const states = roster.configuration.members.map(({ id }) => {
+      const isSelf = id === roster.memberId;
+      const isLeader = id === leaderMemberId;
+      const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
+      const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
+      const isInStep = isLeader || followerIdsInStep.includes(id);
+      return {
+        id,
+        isLeader,
+        isReachable: followerIdsInStep.includes(id) || silentMs <= maxSilentMs,
+        isInStep,
+        silentMs: Number.isFinite(silentMs) ? silentMs : NULL_VALUE,
+        behindLength: role === 'LEADER' && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
+      };
+    });
+    const follows = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;
+    return follows ? states.filter(({ isLeader, isReachable }) => isLeader || isReachable) : states;
+  }
+
+  #membersWith(states: readonly MemberState[]): Partial<ClusterMemberInfo>[] {
+    return this.#dependencies.roster.configuration.members.map((member) => {
+      const { id, role } = member;
+      return { id, address: addressOf(memberWith(member)), role, ...states.find((each) => each.id === id) };
+    });
+  }
+
+  #ask(pending: PendingRequest, correlationId: number): MemberAnswer | undefined {
+    const { request } = pending;
     const { roster, view } = this.#dependencies;
     const { ending } = this.#peers.configurations;
     if (ending !== undefined) {
-      const plan = planChange(ending.configuration, request, { leaderId: NULL_VALUE, idsInStep: [] });
-      return { code: plan.type === 'done' ? 'DONE' : 'REFUSED', text: ending.reason };
+      const plan = planChange(ending.configuration, request, NO_LEADER);
+      return plan.type === 'done' && request.action !== 'find'
+        ? { code: 'DONE', text: ending.reason }
+        : { code: 'REFUSED', text: ending.reason };
     }
     if (view.role === 'LEADER' || view.leaderMemberId === NULL_VALUE) {
       return this.decide(request);
@@ -198,6 +318,7 @@ export class MemberChanges {
     }
     const fields = memberRequestFields(request, correlationId, roster.memberId);
     this.#peers.links.send(view.leaderMemberId, { ...fields, type: 'MemberRequest' });
+    pending.unansweredCount++;
     return undefined;
   }
 
@@ -206,12 +327,18 @@ export class MemberChanges {
     if (pending === undefined || answer === undefined) {
       return;
     }
-    if (answer.code === 'ASK_AGAIN' && this.#dependencies.platform.clock.nanoTime() < pending.deadlineNs) {
+    if (answer.code === 'ASK_AGAIN' || answer.code === 'BEGUN') {
       pending.lastText = answer.text;
+      pending.isBegun ||= answer.code === 'BEGUN';
     } else {
-      this.#pending.delete(correlationId);
-      pending.onEnd(answer);
+      this.#end(correlationId, answer);
     }
+  }
+
+  #end(correlationId: number, answer: MemberAnswer): void {
+    const pending = this.#pending.get(correlationId);
+    this.#pending.delete(correlationId);
+    pending?.onEnd(answer);
   }
 
   #begin(request: MemberRequest, plan: ChangePlan): MemberAnswer {
@@ -234,7 +361,7 @@ export class MemberChanges {
     } else {
       this.#maintenance.transferLeadership(NULL_VALUE, { reject: () => undefined }); // the next request tries again
     }
-    return { code: 'ASK_AGAIN', text: plan.text };
+    return { code: plan.type === 'change' ? 'BEGUN' : 'ASK_AGAIN', text: plan.text };
   }
 
   #noteAttempt(key: string, nowNs: number): Attempt {
@@ -266,10 +393,10 @@ export class MemberChanges {
   }
 
   #difference(message: MemberJoinRequestFields): string | undefined {
-    const { config } = this.#dependencies;
+    const { config, policy } = this.#dependencies;
     const difference =
       message.serviceCount === config.serviceCount
-        ? settingsDifference(config, message)
+        ? (settingsDifference(config, message) ?? policyDifference(policy, message))
         : `another number of services: found=${message.serviceCount} own=${config.serviceCount}`;
     return difference && `the new member has ${difference}`;
   }
@@ -289,8 +416,9 @@ export class MemberChanges {
     return isAllowed ? undefined : `the new member is not authorised to add itself. ${advice}`;
   }
 
-  #response(correlationId: number | bigint, { code, text }: MemberAnswer): ChangeMessage {
+  #response(correlationId: number | bigint, { code, text, states = [], ...answer }: MemberAnswer): ChangeMessage {
     const { memberId } = this.#dependencies.roster;
-    return { type: 'MemberResponse', correlationId, memberId, code: ANSWER_CODES.indexOf(code), text };
+    const ids = { correlationId, memberId, targetId: answer.memberId ?? NULL_VALUE };
+    return { type: 'MemberResponse', ...ids, code: ANSWER_CODES.indexOf(code), states, text };
   }
 }

@@ -17,6 +17,8 @@ import type { MemberRequest } from '../../protocol/member-request.ts';
 export const MAX_MEMBER_COUNT = 32;
 /** A configuration must fit one message at the shortest term length. */
 const MAX_ENDPOINTS_LENGTH = 7000;
+/** Of the members that an error names. */
+const MAX_LIST_LENGTH = 1000;
 
 export interface LeaderFacts {
   readonly leaderId: number;
@@ -54,6 +56,9 @@ function planGoal(
   if (action === 'list') {
     return { type: 'done', text: '' };
   }
+  if (action === 'withdraw') {
+    return { type: 'invalid', text: 'only the member that runs a request for a tool can withdraw it' };
+  }
   if (action === 'add' || action === 'addStandby') {
     return planAddition(current, target, action === 'add' ? 'learner' : 'standby');
   }
@@ -62,10 +67,20 @@ function planGoal(
   const member =
     findMember(current, target) ?? (isId(target) ? undefined : moved && memberLike(current.members, moved));
   if (member === undefined) {
+    const wasMember = isId(target) && Number(target) < current.nextMemberId;
+    const known = current.members.map((each) => `${each.id}=${addressOf(memberWith(each))}`).join(' ');
     const text = `the cluster has no such member: ${isId(target) ? 'memberId' : 'address'}=${target}`;
-    return { type: action === 'remove' ? 'done' : 'invalid', text };
+    return wasMember && action === 'remove'
+      ? { type: 'done', text: `member ${target} was removed` }
+      : {
+          type: 'invalid',
+          text: `${text}${wasMember ? ', it was removed' : ''}. It has ${known.slice(0, MAX_LIST_LENGTH)}`,
+        };
   }
   const { id } = member;
+  if (action === 'find') {
+    return done(member);
+  }
   if (action === 'remove') {
     const members = current.members.filter((each) => each !== member);
     return { type: 'change', configuration: { ...current, members }, text: `removes member ${id}` };

@@ -71,6 +71,7 @@ export async function joinCluster(
           serviceCount,
           isStandby,
           joinId,
+          ...plan.policy,
           endpoints,
         });
       }
@@ -94,14 +95,14 @@ export async function joinCluster(
 
 /** @returns a function that reads the consensus channel. It throws if the cluster has refused. */
 function answerReader(
-  { config, notice, platform }: ConsensusModulePlan,
+  { config, notice, platform, policy }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
   joinId: number,
 ) {
   let membership: StoredMembership | undefined;
   let refusal: string | undefined;
   let strangerNoticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
-  const trailer = new ClusterTrailer(config);
+  const trailer = new ClusterTrailer(config, policy);
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, boolean>(CLUSTER_SCHEMA, {
     MemberResponse: ({ text }) => {
       refusal = text;

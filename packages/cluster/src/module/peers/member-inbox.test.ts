@@ -23,6 +23,7 @@ const OWN: PeerSettings = {
   isAppVersionStrict: true,
   timeUnit: 'MILLIS',
 };
+const POLICY = { authenticator: 0, authorisation: 0, maxSessions: 10, peerMaxSessions: 0 };
 const COMMIT = { leadershipTermId: 1, logPosition: 640, leaderMemberId: 1 };
 const VOTE_REQUEST = {
   logLeadershipTermId: 0,
@@ -41,7 +42,7 @@ function encode<Name extends ClusterMessageName>(
   sender?: Partial<PeerSettings>,
 ): AtomicBuffer {
   const settings = { ...OWN, ...sender };
-  const trailer = new ClusterTrailer(settings);
+  const trailer = new ClusterTrailer(settings, POLICY);
   trailer.setConfiguration({ ...foundersOf(settings.members), changeTermId: settings.changeTermId });
   const writer = new MessageWriter(sender && trailer.buffer);
   return writer.buffer.slice(0, writer.encode(name, fields));
@@ -61,6 +62,7 @@ function receive(...received: AtomicBuffer[]): { errors: string[]; types: string
     { images: [{ controlledPoll }] } as never,
     {
       config: OWN,
+      policy: POLICY,
       memberFiles: { record: {} },
       roster: new Roster({ change: () => undefined }, { memberId: 0, configuration: foundersOf(members) }),
       onError: ({ message }) => errors.push(message),

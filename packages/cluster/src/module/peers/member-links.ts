@@ -37,7 +37,7 @@ export class MemberLinks {
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
-    this.#trailer = new ClusterTrailer(dependencies.config);
+    this.#trailer = new ClusterTrailer(dependencies.config, dependencies.policy);
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#trailer.buffer);
     const { roster } = dependencies;
@@ -79,6 +79,7 @@ export class MemberLinks {
     if (this.#strangers.has(endpoint) || this.#strangers.size < MAX_STRANGER_COUNT) {
       const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
       this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+      this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
       link.send(message);
@@ -92,6 +93,7 @@ export class MemberLinks {
       return;
     }
     const nowNs = this.#clock.nanoTime();
+    this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
     this.#trailer.setWallMs(this.#clock.epochMs());
     this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
     if (message.type === 'CommitPosition') {

@@ -9,6 +9,7 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
+import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
 import { hasOtherRules, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -18,6 +19,7 @@ import type { Roster } from '../base/roster.ts';
 
 export interface GateDependencies {
   readonly config: TrailerSettings;
+  readonly policy: MemberPolicy;
   readonly memberFiles: { readonly record: { readonly historyId?: number | undefined } };
   readonly roster: Pick<Roster, 'configuration' | 'onChange' | 'others'>;
   readonly onError: ErrorHandler;
@@ -59,11 +61,13 @@ export class PeerGate {
 
   /** The peers of another history that were reported. */
   readonly #foreign = new WeakSet<Image>();
+  /** The peers with another policy that were reported. */
+  readonly #differing = new WeakSet<Image>();
 
-  constructor({ config, memberFiles, onError, roster }: GateDependencies) {
+  constructor({ config, memberFiles, onError, policy, roster }: GateDependencies) {
     this.#memberFiles = memberFiles;
     this.#config = config;
-    this.#trailer = new ClusterTrailer(config);
+    this.#trailer = new ClusterTrailer(config, policy);
     this.#onError = onError;
     const update = (): void => {
       this.#trailer.setConfiguration(roster.configuration);
@@ -80,7 +84,8 @@ export class PeerGate {
     if (this.#refused.has(header.context as Image)) {
       return false;
     }
-    const difference = this.#trailer.difference(buffer, offset, length);
+    const difference =
+      this.#policyRefusal(buffer, offset, length, header) ?? this.#trailer.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
     if (difference !== undefined && historyIdOfTrailer(buffer, offset, length) !== NO_HISTORY) {
       this.stranger = (header.context as Image).sourceIdentity;
@@ -103,6 +108,25 @@ export class PeerGate {
         ? 'no trailer, like a Java member, but this cluster has changed its members'
         : this.#difference(message, senderId);
     return this.#judge(difference, header);
+  }
+
+  /** Only a new member is refused. Others may differ for a while, or no setting could change by one restart after the other. */
+  #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): string | undefined {
+    const difference = this.#trailer.policyDifference(buffer, offset, length);
+    if (
+      difference === undefined ||
+      this.#memberFiles.record.historyId === undefined ||
+      isFromNewMember(buffer, offset, length)
+    ) {
+      return difference;
+    }
+    const image = header.context as Image;
+    if (!this.#differing.has(image)) {
+      this.#differing.add(image);
+      const text = `the member at ${image.sourceIdentity} would answer clients differently: it has ${difference}`;
+      this.#onError(new AeronError('CLUSTER', `${text}. Give all members the same settings`, { category: 'WARN' }));
+    }
+    return undefined;
   }
 
   #admitsHistory(buffer: AtomicBuffer, offset: number, length: number, header: Header): boolean {
@@ -180,10 +204,12 @@ const OFFSETS = {
   endpoints: 16,
   wallMs: 20,
   historyId: 28,
-  marker: 36,
-  markerEnd: 40,
+  isNew: 36,
+  policy: 40,
+  marker: 56,
+  markerEnd: 60,
 } as const;
-const TRAILER_LENGTH = 44;
+const TRAILER_LENGTH = 64;
 const MARKER = -0x2c51a3e7;
 /** Replaces the hash of the endpoints if the sender accepts any. */
 const ANY = 0;
@@ -200,8 +226,13 @@ const FNV_PRIME = 0x01000193;
 export class ClusterTrailer {
   readonly buffer = AtomicBuffer.allocate(TRAILER_LENGTH);
   readonly #config: TrailerSettings;
+  readonly #policy: MemberPolicy;
 
-  constructor(config: TrailerSettings) {
+  constructor(config: TrailerSettings, policy: MemberPolicy) {
+    this.#policy = policy;
+    for (const [index, name] of POLICY_NAMES.entries()) {
+      this.buffer.putInt32(OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT, policy[name]);
+    }
     const { appVersion, clusterId, timeUnit } = config;
     this.#config = config;
     this.buffer.putInt32(OFFSETS.clusterId, clusterId);
@@ -224,6 +255,27 @@ export class ClusterTrailer {
 
   setHistoryId(historyId: number): void {
     this.buffer.putInt64Unaligned(OFFSETS.historyId, historyId);
+  }
+
+  /** A new member has not learnt the history of its cluster yet. */
+  setIsNew(isNew: boolean): void {
+    this.buffer.view.setInt32(OFFSETS.isNew, isNew ? 1 : 0, true);
+  }
+
+  /** @returns how the sender's policy differs. Undefined if it does not, or if the message has no trailer. */
+  policyDifference(buffer: AtomicBuffer, offset: number, length: number): string | undefined {
+    const start = offset + length - TRAILER_LENGTH;
+    let isSame = true;
+    for (let at = OFFSETS.policy; start >= offset && at < OFFSETS.marker; at += Int32Array.BYTES_PER_ELEMENT) {
+      isSame &&= buffer.view.getInt32(start + at, true) === this.buffer.view.getInt32(at, true);
+    }
+    if (isSame || !hasTrailer(buffer, offset, length)) {
+      return undefined;
+    }
+    const valueAt = (index: number): number =>
+      buffer.getInt32(start + OFFSETS.policy + index * Int32Array.BYTES_PER_ELEMENT);
+    const found = Object.fromEntries(POLICY_NAMES.map((name, index) => [name, valueAt(index)]));
+    return policyDifference(this.#policy, found as MemberPolicy);
   }
 
   /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no trailer. */
@@ -298,6 +350,10 @@ export function hasTrailer(buffer: AtomicBuffer, offset: number, length: number)
     buffer.view.getInt32(start + OFFSETS.marker, true) === MARKER &&
     buffer.view.getInt32(start + OFFSETS.markerEnd, true) === MARKER
   );
+}
+
+function isFromNewMember(buffer: AtomicBuffer, offset: number, length: number): boolean {
+  return buffer.getInt32(offset + length - TRAILER_LENGTH + OFFSETS.isNew) !== 0;
 }
 
 /** The wall clock of the sender of a message with a trailer. */

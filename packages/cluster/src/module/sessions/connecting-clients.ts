@@ -18,11 +18,17 @@ import {
   uriParameter,
 } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
-import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
-import { isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
+import { historyIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
-import { type HostDependencies, peerAllowance, sessionEvent, sessionShare } from '../base/session-dependencies.ts';
+import {
+  type HostDependencies,
+  introduction,
+  ownHistoryId,
+  peerAllowance,
+  sessionEvent,
+  sessionShare,
+} from '../base/session-dependencies.ts';
 import { ResponseStream } from './response-stream.ts';
 
 const NO_SESSION = -1;
@@ -270,12 +276,19 @@ export class ConnectingClients {
   }
 
   #refusal(
-    { version, identity, clientInfo }: Pick<ConnectRequest, 'clientInfo' | 'identity'> & { readonly version: number },
+    {
+      version,
+      identity,
+      clientInfo,
+      correlationId,
+    }: Omit<ConnectRequest, 'clusterSessionId'> & { readonly version: number },
     replacedId: number,
   ): Refusal | undefined {
-    const { roster, state, view, isForReaders = false } = this.#dependencies;
-    if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders) {
-      return { code: EventCode.REDIRECT, detail: formatIngressEndpoints(roster.votingMembers) };
+    const { state, view, isForReaders = false } = this.#dependencies;
+    const historyId = ownHistoryId(this.#dependencies);
+    const wantsOtherHistory = historyId !== undefined && (historyIdOf(clientInfo) ?? historyId) !== historyId;
+    if (view.role !== 'LEADER' || isReaderInfo(clientInfo) !== isForReaders || wantsOtherHistory) {
+      return { code: EventCode.REDIRECT, detail: introduction(this.#dependencies, correlationId) };
     }
     if (majorVersion(version) !== majorVersion(CLUSTER_PROTOCOL_VERSION)) {
       const versions = `${formatVersion(version)}, cluster is ${formatVersion(CLUSTER_PROTOCOL_VERSION)}`;

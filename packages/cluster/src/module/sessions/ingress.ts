@@ -380,7 +380,10 @@ export class ClientRequests {
       return;
     }
     const request = requestOf(message);
-    const isTrusted = request.action === 'list' || (header.context as Image).identity.startsWith('member:');
+    const isTrusted =
+      request.action === 'list' ||
+      request.action === 'find' ||
+      (header.context as Image).identity.startsWith('member:');
     const denial = isTrusted ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', client.principal, header);
     const answer = denial === undefined ? changes.decide(request) : undefined;
     const report: MemberReport | undefined =

@@ -11,13 +11,12 @@ import { type AdminResponseFields, CloseReason, EventCode } from '@aeron/codecs/
 import type { Identity } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { EGRESS_ADDS_AT_ONCE } from '../../protocol/concurrent-publication.ts';
-import { mayBeOwner, openEventDetail } from '../../state/session-owner.ts';
+import { isSessionSecret, mayBeOwner, withFirstTermId } from '../../state/session-owner.ts';
 import type { SessionIdentity, SessionRecord } from '../../state/session-table.ts';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import { logEvent, logSessionState } from '../base/member-events.ts';
-import { type HostDependencies, sessionEvent } from '../base/session-dependencies.ts';
+import { type HostDependencies, introduction, sessionEvent } from '../base/session-dependencies.ts';
 import type { ConnectingClient } from './connecting-clients.ts';
 import { ResponseStream } from './response-stream.ts';
 
@@ -38,8 +37,6 @@ interface OpenClient {
   /** Unknown for a session from a snapshot. */
   readonly principal: Uint8Array | undefined;
   readonly counter: SessionCounter;
-  /** Unknown if an earlier leader has opened the session. */
-  readonly clientInfo?: string;
   /** Correlation id of the client's ingress image. Undefined until this leader has heard from the client. */
   imageId: number | undefined;
   readonly pendingEvent: PendingEvent;
@@ -79,7 +76,7 @@ export class OpenClients {
     const { clientInfo, imageId, ingressSessionId, sourceIdentity } = request;
     const counter = this.#newCounter(sessionId, `${clientInfo} sourceIdentity=${sourceIdentity}`, ingressSessionId);
     counter.start();
-    this.#add(sessionId, { stream, principal, counter, clientInfo, imageId, pendingEvent: 'OPENED' });
+    this.#add(sessionId, { stream, principal, counter, imageId, pendingEvent: 'OPENED' });
   }
 
   /** The member leads or follows. */
@@ -231,8 +228,8 @@ export class OpenClients {
     return new SessionCounter(aeron, { clusterId, clusterSessionId, clientInfo, ingressSessionId });
   }
 
-  #sendEvent(clusterSessionId: number, { stream, pendingEvent, clientInfo = '' }: OpenClient): boolean {
-    const { config, roster, state, view } = this.#dependencies;
+  #sendEvent(clusterSessionId: number, { stream, pendingEvent }: OpenClient): boolean {
+    const { config, state, view } = this.#dependencies;
     const session = state.sessions.get(clusterSessionId);
     if (session === undefined) {
       return true;
@@ -242,7 +239,9 @@ export class OpenClients {
         return false; // the next leader may not know the session
       }
       const { correlationId } = session;
-      const detail = openEventDetail(clientInfo, this.#firstTermId ?? view.leadershipTermId);
+      const detail = isSessionSecret(correlationId)
+        ? withFirstTermId(introduction(this.#dependencies, correlationId), this.#firstTermId ?? view.leadershipTermId)
+        : '';
       const event = { clusterSessionId, correlationId, code: EventCode.OK, detail };
       return stream.send('SessionEvent', sessionEvent(this.#dependencies, event));
     }
@@ -252,7 +251,7 @@ export class OpenClients {
         leadershipTermId: view.leadershipTermId,
         clusterSessionId,
         leaderMemberId: config.clusterMemberId,
-        ingressEndpoints: formatIngressEndpoints(roster.votingMembers),
+        ingressEndpoints: introduction(this.#dependencies, session.correlationId),
       })
     );
   }

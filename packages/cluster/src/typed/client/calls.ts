@@ -9,6 +9,7 @@ import { decode, encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
+  CURSOR,
   DROP_CONSUMER,
   decodeAnswer,
   FIELDS_LENGTH,
@@ -21,6 +22,7 @@ import {
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
+  READ_EVENTS,
   type Request,
   requestFields,
   STATUS,
@@ -178,7 +180,17 @@ export class Calls {
     const bytes = Buffer.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
     const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER;
-    const limits = { signal, timeoutMs, isRepeatable: true, isQuery, onSent: undefined, itemLength: 0 };
+    // These carry a fingerprint of the events before them, which the service checks.
+    const outlivesHistory = request.type === READ_EVENTS || request.type === CURSOR;
+    const limits = {
+      signal,
+      timeoutMs,
+      isRepeatable: true,
+      isQuery,
+      onSent: undefined,
+      itemLength: 0,
+      outlivesHistory,
+    };
     const answered = this.#client.addRequest<Outcome | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.waits.turns
       .pass(answered)
@@ -220,6 +232,7 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
     TIMEOUT: 'TIMEOUT',
     CLOSED: 'CLOSED',
     CLUSTER_SESSION_LOST: 'SESSION_LOST',
+    CLUSTER_HISTORY_CHANGED: 'HISTORY_CHANGED',
     CLUSTER_NOT_STANDBY: 'NOT_STANDBY',
   };
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];

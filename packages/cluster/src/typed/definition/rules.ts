@@ -164,21 +164,35 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
+/** The declarations that decide what an entry of the log does, and who gets an answer. */
+const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
+  commands: ({ commands }) => commands.keys(),
+  timers: ({ timers }) => timers.keys(),
+  'unique indexes': ({ tables }) =>
+    [...tables].flatMap(([table, indexes]) =>
+      [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
+    ),
+  limits: ({ limits }) => Object.entries(limits).map(([name, limit]) => `${name}=${limit}`),
+  permissions: ({ permissions }) => permissions.keys(),
+};
+
 /**
- * A hash of the declarations that decide what an entry of the log does. It covers no code, no queries, and no indexes
- * that refuse nothing, so a release can change those. It stays the same when older versions are dropped from the code.
+ * A hash for each part of the outline. It covers no code, no queries, and no indexes that refuse nothing, so a release
+ * can change those. It stays the same when older versions are dropped from the code.
  */
-export function outlineOf({ commands, timers, limits, tables }: Rules): string {
-  const uniqueIndexes = [...tables].flatMap(([table, indexes]) =>
-    [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `unique ${table} ${fields}`),
-  );
-  const lines = [
-    ...Array.from(commands.keys(), (name) => `command ${name}`),
-    ...Array.from(timers.keys(), (name) => `timer ${name}`),
-    ...Object.entries(limits).map(([name, limit]) => `limit ${name}=${limit}`),
-    ...uniqueIndexes,
-  ];
-  return (mixText(0, lines.sort().join('\n')) >>> 0).toString(16).padStart(8, '0');
+export function outlineOf(rules: Rules): string {
+  const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
+  return Object.values(OUTLINE_PARTS)
+    .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
+    .join('-');
+}
+
+/** Names the parts in which the rules differ from an outline, with the declarations that the rules have there. */
+export function outlineDifferences(rules: Rules, outline: string): string[] {
+  const [own, found] = [outlineOf(rules).split('-'), outline.split('-')];
+  return Object.entries(OUTLINE_PARTS)
+    .filter((_, index) => own[index] !== found[index])
+    .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
 }
 
 function checkSchema(name: string, schema: unknown): void {

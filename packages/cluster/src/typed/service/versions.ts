@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
 import { AgentTerminationError } from '@aeron/core';
-import { outlineOf, type Rules, versionsOf } from '../definition/rules.ts';
+import { outlineDifferences, outlineOf, type Rules, versionsOf } from '../definition/rules.ts';
 import type { Announcement } from '../wire/envelope.ts';
 
 /** The version that a member announces. */
@@ -46,7 +46,7 @@ export function requireRules(newest: Rules, version: number, outline: string, lo
   }
   if (outline !== outlineOf(rules)) {
     throw new AgentTerminationError(
-      `this code has other commands, timers, unique indexes or limits than the version had when it began: ${facts}. ` +
+      `this code has other ${outlineDifferences(rules, outline).join(' and ')} than the version had when it began: ${facts}. ` +
         'Restore them, and make the change in a new version with upgrade()',
     );
   }

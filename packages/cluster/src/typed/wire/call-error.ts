@@ -17,7 +17,8 @@ export const CALL_ERRORS = {
   NOT_READY: 'The version can not be activated, because not all members run it.',
   CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
   EVENTS_GONE: 'The position is not among the retained events.',
-  HISTORY_CHANGED: 'The events before the checkpoint are not those of this cluster: it was restored or founded anew.',
+  HISTORY_CHANGED:
+    'The cluster was restored or founded anew while the call waited, or it lacks the events before the checkpoint.',
   READ_ONLY: 'A standby serves no commands, no named consumers, and nothing else that writes.',
   TOO_OLD: 'The state of the standby may be older than `maxAgeMs`.',
   NOT_STANDBY: 'The member is no standby any more, because it was promoted.',

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1013;
-const BLOCK_LENGTH = 24;
+const BLOCK_LENGTH = 40;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -27,6 +27,10 @@ export interface MemberJoinRequestFields {
   readonly serviceCount: number;
   readonly isStandby: boolean;
   readonly joinId: number;
+  readonly authenticator: number;
+  readonly authorisation: number;
+  readonly maxSessions: number;
+  readonly peerMaxSessions: number;
   readonly endpoints: string;
 }
 
@@ -120,6 +124,41 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 20, value);
   }
 
+  /** 0: none, 1: custom. */
+  get authenticator(): number {
+    return this.buffer.getInt32(this.offset + 24);
+  }
+
+  set authenticator(value: number) {
+    this.buffer.putInt32(this.offset + 24, value);
+  }
+
+  /** 0: the default, 1: ALLOW_ALL, 2: DENY_ALL, 3: custom. */
+  get authorisation(): number {
+    return this.buffer.getInt32(this.offset + 28);
+  }
+
+  set authorisation(value: number) {
+    this.buffer.putInt32(this.offset + 28, value);
+  }
+
+  get maxSessions(): number {
+    return this.buffer.getInt32(this.offset + 32);
+  }
+
+  set maxSessions(value: number) {
+    this.buffer.putInt32(this.offset + 32, value);
+  }
+
+  /** 0: unset. */
+  get peerMaxSessions(): number {
+    return this.buffer.getInt32(this.offset + 36);
+  }
+
+  set peerMaxSessions(value: number) {
+    this.buffer.putInt32(this.offset + 36, value);
+  }
+
   /** Where the bytes of `endpoints` start in the buffer. */
   get endpointsOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -140,7 +179,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(endpointsLength: number): number {
-    return 36 + endpointsLength;
+    return 52 + endpointsLength;
   }
 
   get encodedLength(): number {
@@ -150,7 +189,7 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 24;
+    const required = 40;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -171,6 +210,10 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
       serviceCount: this.serviceCount,
       isStandby: this.isStandby,
       joinId: this.joinId,
+      authenticator: this.authenticator,
+      authorisation: this.authorisation,
+      maxSessions: this.maxSessions,
+      peerMaxSessions: this.peerMaxSessions,
       endpoints: this.endpoints,
     };
   }
@@ -183,6 +226,10 @@ export class MemberJoinRequestFlyweight implements SbeFlyweight {
     this.serviceCount = values.serviceCount;
     this.isStandby = values.isStandby;
     this.joinId = values.joinId;
+    this.authenticator = values.authenticator;
+    this.authorisation = values.authorisation;
+    this.maxSessions = values.maxSessions;
+    this.peerMaxSessions = values.peerMaxSessions;
     this.endpoints = values.endpoints;
     return this;
   }

@@ -108,7 +108,7 @@ export class MemberRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value);
   }
 
-  /** 0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove. */
+  /** 0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove, 6: find, 7: withdraw. */
   get action(): number {
     return this.buffer.getInt32(this.offset + 28);
   }

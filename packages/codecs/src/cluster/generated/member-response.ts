@@ -14,18 +14,208 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1012;
-const BLOCK_LENGTH = 16;
+const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** What follows the fixed fields of a MemberResponse until something is set: empty groups and data. */
-const EMPTY_TAIL = new Uint8Array(4);
+const EMPTY_TAIL = Uint8Array.of(32, 0, 0, 0, 0, 0, 0, 0);
+
+/** What follows the fixed fields of an element of MemberResponseStates until something is set: empty groups and data. */
+const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(4);
+
+/** The fields of MemberResponseStates as a plain object. */
+export interface MemberResponseStatesFields {
+  readonly silentMs: number;
+  readonly behindLength: number;
+  readonly id: number;
+  readonly isLeader: boolean;
+  readonly isReachable: boolean;
+  readonly isInStep: boolean;
+}
+
+/** The elements of `states` of a MemberResponse, one at a time. */
+export class MemberResponseStates {
+  buffer: AtomicBuffer = NO_BUFFER;
+  /** Where the current element starts. */
+  offset = 0;
+  actingBlockLength = 32;
+  actingVersion = 17;
+  /** Number of elements. */
+  count = 0;
+  #start = 0;
+  #passed = 0;
+
+  /** Moves to the group whose header is at `start`, before its first element. */
+  wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
+    this.buffer = buffer;
+    this.offset = start + 4;
+    this.actingBlockLength = buffer.view.getUint16(start, true);
+    this.actingVersion = actingVersion;
+    this.count = buffer.view.getUint16(start + 2, true);
+    this.#start = start;
+    this.#passed = 0;
+    return this;
+  }
+
+  get hasNext(): boolean {
+    return this.#passed < this.count;
+  }
+
+  /** Moves to the next element. */
+  next(): this {
+    if (this.#passed >= this.count) {
+      throw new RangeError(`no more elements: count=${this.count}`);
+    }
+    return this.#advance();
+  }
+
+  /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
+  add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
+    while (this.hasNext) {
+      this.#advance();
+    }
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in MemberResponseStates: count=${this.count}`);
+    }
+    this.count++;
+    this.buffer.putUint16(this.#start + 2, this.count);
+    this.#advance();
+    this.buffer.putUint8Array(this.offset + this.actingBlockLength, MEMBER_RESPONSE_STATES_EMPTY_TAIL);
+    return this;
+  }
+
+  /** Adds an element for each plain object. */
+  addAll(elements: readonly MemberResponseStatesFields[]): this {
+    for (const element of elements) {
+      this.add().set(element);
+    }
+    return this;
+  }
+
+  #advance(): this {
+    if (this.#passed > 0) {
+      this.offset = this.#end;
+    }
+    this.#passed++;
+    return this;
+  }
+
+  /** Where the current element ends. */
+  get #end(): number {
+    return this.offset + this.actingBlockLength;
+  }
+
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<MemberResponseStates> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new MemberResponseStates().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
+    }
+  }
+
+  /** -1: the leader has never heard the member. */
+  get silentMs(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set silentMs(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** -1: unknown. */
+  get behindLength(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
+  }
+
+  set behindLength(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
+  }
+
+  get id(): number {
+    return this.buffer.getInt32(this.offset + 16);
+  }
+
+  set id(value: number) {
+    this.buffer.putInt32(this.offset + 16, value);
+  }
+
+  get isLeader(): boolean {
+    return this.buffer.getInt32(this.offset + 20) === 1;
+  }
+
+  set isLeader(value: boolean) {
+    this.buffer.putInt32(this.offset + 20, value ? 1 : 0);
+  }
+
+  get isReachable(): boolean {
+    return this.buffer.getInt32(this.offset + 24) === 1;
+  }
+
+  set isReachable(value: boolean) {
+    this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
+  }
+
+  get isInStep(): boolean {
+    return this.buffer.getInt32(this.offset + 28) === 1;
+  }
+
+  set isInStep(value: boolean) {
+    this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): MemberResponseStatesFields {
+    return {
+      silentMs: this.silentMs,
+      behindLength: this.behindLength,
+      id: this.id,
+      isLeader: this.isLeader,
+      isReachable: this.isReachable,
+      isInStep: this.isInStep,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: MemberResponseStatesFields): this {
+    this.silentMs = values.silentMs;
+    this.behindLength = values.behindLength;
+    this.id = values.id;
+    this.isLeader = values.isLeader;
+    this.isReachable = values.isReachable;
+    this.isInStep = values.isInStep;
+    return this;
+  }
+
+  /** Where the group with its header at `start` ends, or -1 if it does not end before `limit`. */
+  static end(buffer: AtomicBuffer, start: number, _actingVersion: number, limit = buffer.capacity): number {
+    if (start + 4 > limit) {
+      return -1;
+    }
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
+    if (count > 0 && blockLength < 32) {
+      return -1;
+    }
+    const end = start + 4 + count * blockLength;
+    return end > limit ? -1 : end;
+  }
+}
 
 /** The fields of MemberResponse as a plain object. */
 export interface MemberResponseFields {
   readonly correlationId: number | bigint;
   readonly memberId: number;
   readonly code: number;
+  readonly targetId: number;
+  readonly states: readonly MemberResponseStatesFields[];
   readonly text: string;
 }
 
@@ -87,7 +277,7 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 8, value);
   }
 
-  /** 0: done, 1: ask again, 2: refused. */
+  /** 0: done, 1: ask again, 2: refused, 3: begun. */
   get code(): number {
     return this.buffer.getInt32(this.offset + 12);
   }
@@ -96,9 +286,33 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 12, value);
   }
 
+  /** The member that a request was about, if it is done, or -1. */
+  get targetId(): number {
+    return this.buffer.getInt32(this.offset + 16);
+  }
+
+  set targetId(value: number) {
+    this.buffer.putInt32(this.offset + 16, value);
+  }
+
+  get #statesStart(): number {
+    return this.offset + this.actingBlockLength;
+  }
+
+  /** Each access gives a new cursor, before the first element. */
+  get states(): MemberResponseStates {
+    return this.statesWith(new MemberResponseStates());
+  }
+
+  /** Moves a cursor that you keep to the start of `states`, which allocates nothing. */
+  statesWith(cursor: MemberResponseStates): MemberResponseStates {
+    return cursor.wrap(this.buffer, this.#statesStart, this.actingVersion);
+  }
+
   /** Where the bytes of `text` start in the buffer. */
   get textOffset(): number {
-    return this.offset + this.actingBlockLength + 4;
+    const end = MemberResponseStates.end(this.buffer, this.#statesStart, this.actingVersion);
+    return end + 4;
   }
 
   get textLength(): number {
@@ -113,11 +327,6 @@ export class MemberResponseFlyweight implements SbeFlyweight {
     putAsciiData(this.buffer, this.textOffset, value);
   }
 
-  /** Bytes of a message with its header, for variable-length fields of these lengths. */
-  static computeLength(textLength: number): number {
-    return 28 + textLength;
-  }
-
   get encodedLength(): number {
     const start = this.textOffset;
     return start + this.buffer.getInt32(start - 4) - this.messageStart;
@@ -125,10 +334,14 @@ export class MemberResponseFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 16;
+    const required = 20;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
+    }
+    end = MemberResponseStates.end(this.buffer, end, this.actingVersion, limit);
+    if (end < 0) {
+      return tooShortFor('states', length);
     }
     end = dataEnd(this.buffer, end, limit);
     if (end < 0) {
@@ -143,15 +356,20 @@ export class MemberResponseFlyweight implements SbeFlyweight {
       correlationId: this.correlationId,
       memberId: this.memberId,
       code: this.code,
+      targetId: this.targetId,
+      states: Array.from(this.states, (element) => element.toObject()),
       text: this.text,
     };
   }
 
   /** Sets all fields in the order of the schema. */
   set(values: MemberResponseFields): this {
+    this.buffer.putUint8Array(this.offset + this.actingBlockLength, EMPTY_TAIL);
     this.correlationId = values.correlationId;
     this.memberId = values.memberId;
     this.code = values.code;
+    this.targetId = values.targetId;
+    this.states.addAll(values.states);
     this.text = values.text;
     return this;
   }

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The settings that decide which clients a member admits, and what it lets them do. All members need the same. See ADR 228. */
+
+const AUTHENTICATORS = ['none', 'custom'] as const;
+const AUTHORISATIONS = ['ALLOW_BACKUP_AND_STANDBY', 'ALLOW_ALL', 'DENY_ALL', 'custom'] as const;
+
+interface PolicyRow {
+  readonly what: string;
+  readonly property: string;
+  /** The names of the values, if they are codes. */
+  readonly names?: readonly string[];
+}
+
+/** Messages between members carry each row as an int32, in this order. Code can't be compared, so only its presence is. */
+export const POLICY_ROWS = {
+  authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
+  authorisation: {
+    what: 'authorisation service',
+    property: 'aeron.cluster.authorisation.service.supplier',
+    names: AUTHORISATIONS,
+  },
+  maxSessions: { what: 'session limit', property: 'aeron.cluster.max.sessions' },
+  peerMaxSessions: { what: 'session limit for a peer', property: 'aeron.cluster.peer.max.sessions', names: ['unset'] },
+} as const satisfies Record<string, PolicyRow>;
+
+export type MemberPolicy = Readonly<Record<keyof typeof POLICY_ROWS, number>>;
+
+export const POLICY_NAMES = Object.keys(POLICY_ROWS) as readonly (keyof MemberPolicy)[];
+
+interface PolicyFacts {
+  readonly hasAuthenticator: boolean;
+  /** A built-in name, or anything else for custom code. */
+  readonly authorisationName: string;
+  readonly maxConcurrentSessions: number;
+  readonly peerMaxSessions: number | undefined;
+}
+
+export function policyOf(facts: PolicyFacts): MemberPolicy {
+  const builtIn = (AUTHORISATIONS as readonly string[]).indexOf(facts.authorisationName);
+  return {
+    authenticator: AUTHENTICATORS.indexOf(facts.hasAuthenticator ? 'custom' : 'none'),
+    authorisation: builtIn < 0 ? AUTHORISATIONS.indexOf('custom') : builtIn,
+    maxSessions: facts.maxConcurrentSessions,
+    peerMaxSessions: facts.peerMaxSessions ?? 0,
+  };
+}
+
+/** @returns all differences, or undefined. */
+export function policyDifference(own: MemberPolicy, found: MemberPolicy): string | undefined {
+  const differences = POLICY_NAMES.filter((name) => own[name] !== found[name]).map((name) => {
+    const { what, property, names = [] }: PolicyRow = POLICY_ROWS[name];
+    return `another ${what} (${property}): found=${names[found[name]] ?? found[name]} own=${names[own[name]] ?? own[name]}`;
+  });
+  return differences.length === 0 ? undefined : differences.join(', and ');
+}
+
+/** The rows that keep clients out. A member that has had one does not start without it by accident. */
+export function guardsOf({
+  authenticator,
+  authorisation,
+}: MemberPolicy): Record<'authenticator' | 'authorisation', boolean> {
+  return {
+    authenticator: AUTHENTICATORS[authenticator] === 'custom',
+    authorisation: ['DENY_ALL', 'custom'].includes(AUTHORISATIONS[authorisation] ?? ''),
+  };
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * An empty file in the cluster directory says that the member has had an authenticator, and another one that it has had an
+ * authorisation service. A forgotten setting would otherwise open the member's data to everybody. See ADR 228.
+ */
+import { ConfigurationError, type Files } from '@aeron/core/internal';
+import { guardsOf, type MemberPolicy, POLICY_ROWS } from '../config/member-policy.ts';
+
+/** @throws ConfigurationError if the member has lost a guard since its last start. */
+export function keepAccessGuards(files: Files, directory: string, policy: MemberPolicy): void {
+  const guards = guardsOf(policy);
+  for (const name of Object.keys(guards) as (keyof typeof guards)[]) {
+    const path = `${directory}/needs-${name}`;
+    const hadGuard = files.kind(path) !== 'none';
+    if (hadGuard && !guards[name]) {
+      const { what, property } = POLICY_ROWS[name];
+      throw new ConfigurationError(
+        `this member had an ${what} at its last start, and now has none. Set ${property} again. ` +
+          `To run without one, delete this file first: path=${path}`,
+      );
+    }
+    if (guards[name] && !hadGuard) {
+      files.write(path, new Uint8Array(0));
+      files.syncDirectory(directory);
+    }
+  }
+}
