@@ -105,10 +105,12 @@ describe('a command', () => {
       .query('count', v.void(), ({ state }) => state.rows.get('n'));
     await simulateService({ service }, async ({ cluster, connect }) => {
       const client = await connect();
-      const { entryCount } = cluster;
       const call = () => Promise.all(Array.from({ length: 50 }, () => client.next(1000).then(([count]) => count)));
       const counts = (first: number) => Array.from({ length: 50 }, (_, index) => first + index);
-      expect(await Promise.all([call(), client.count()])).toEqual([counts(1), 50]);
+      // Admission divides the lists of a client until it knows that its calls are cheap.
+      expect([await call(), await call()]).toEqual([counts(1), counts(51)]);
+      const { entryCount } = cluster;
+      expect(await Promise.all([call(), client.count()])).toEqual([counts(101), 150]);
       expect(cluster.entryCount - entryCount).toBe(1);
 
       muteCluster(cluster);
@@ -116,7 +118,7 @@ describe('a command', () => {
       await expect(hurried).rejects.toMatchObject({ code: 'TIMEOUT', outcome: 'unknown' });
       cluster.leader?.kill();
       cluster.heal();
-      expect([await before, await after, await client.count()]).toEqual([counts(51), counts(102), 151]);
+      expect([await before, await after, await client.count()]).toEqual([counts(151), counts(202), 251]);
     });
   });
 
