@@ -149,7 +149,7 @@ it("a query can't act on the cluster", () =>
     expect(hasReported(await cluster.awaitLeader(), 'scheduleTimer is not possible in onQuery')).toBe(true);
   }));
 
-it('a full queue holds the client back, and loses nothing', () =>
+it('a service that stalls holds the client back, and loses nothing', () =>
   simulate({ service }, async (cluster) => {
     const client = await connect(cluster);
     const leader = await cluster.awaitLeader();
@@ -160,13 +160,13 @@ it('a full queue holds the client back, and loses nothing', () =>
       while (client.offerQuery(`read none ${padding}`) > 0) {
         count++;
       }
-      return count > 250;
+      return count > 5;
     });
     for (let i = 0; i < 300; i++) {
       count += client.offerQuery(`read none ${padding}`) > 0 ? 1 : 0;
       await cluster.advance(1);
     }
-    expect(count).toBeLessThan(330);
+    expect(count).toBeLessThan(30);
     leader.resume();
     await read(client);
     expect(leader.service.queryCount).toBe(count + 1);

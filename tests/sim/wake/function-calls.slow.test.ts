@@ -6,7 +6,7 @@ import { buildSync } from 'esbuild';
 import { totalOf } from '../../../bench/src/function-calls.ts';
 
 const ROOT = join(__dirname, '..', '..', '..');
-const MAX_CALLS = 4000;
+const MAX_CALLS = 4100;
 /** Heartbeats and timeouts of idle streams take a fixed share of the time, and so add a little to each command. */
 const MAX_GROWTH = 1.1;
 

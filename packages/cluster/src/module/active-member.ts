@@ -258,7 +258,9 @@ export class ActiveMember {
     workCount += extension?.work(nowNs, view, submit) ?? 0;
     publishCommitPosition(this.#logDependencies, view, this.#commitWaitQueue);
     workCount += this.#queries.poll(nowNs);
-    this.#clients.admission.checkDelay(nowNs);
+    if (this.#clients.admission.probe !== undefined) {
+      this.#clients.admission.checkDelay(nowNs);
+    }
     const sentCount = this.#links.sendDue(nowNs);
     // A follower's new position may let it read entries that were committed meanwhile.
     if (workCount > 0 || (progressCount > 0 && !isAppending && reader.isBefore(view.pollLimit))) {

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { encode } from '../typed/wire/encoding.ts';
-import { kindAt, kindOf, listCount, NO_KIND, putListHeader, skipValues } from './typed-calls.ts';
+import { COMMAND, MAX_LIST_COUNT, QUERY, requestFields } from '../typed/wire/envelope.ts';
+import { kindAt, kindOf, listCount, NO_KIND, putListHeader, skipPackedValues } from './typed-calls.ts';
 
 const bytesOf = (value: unknown): Uint8Array => encode(value).slice();
 const kindIn = (bytes: Uint8Array): number => kindAt(bytes, 0, bytes.length);
 
 it.each(['a', 'ü'.repeat(20), 'ü'.repeat(255)])('finds the name in commands and queries: %#', (name) => {
+  const call = { id: 70_000, name, traceparent: undefined, input: 'x' };
   const requests = [
     [1, 2 ** 40, 7, 2 ** 52 + 1, 300, 'key', name, { list: [1n, 0.5] }],
     [1, 0, 7, 1, 0, null, [name, 'traceparent']],
-    [2, 70_000, name],
+    requestFields({ ...call, type: QUERY }),
+    requestFields({ ...call, type: COMMAND, callerId: 1, secret: 2, oldestPendingId: 3, idempotencyKey: null }),
   ];
   expect(new Set(requests.map((request) => kindIn(bytesOf(request))))).toEqual(new Set([kindOf(Buffer.from(name))]));
 });
@@ -24,17 +27,20 @@ it('gives no known kind to a call that is cut off or oddly encoded', () => {
   expect(kindIn(bytesOf([5, 1]))).toBe(NO_KIND);
 });
 
-it.each([1, 15, 16, 1000])('counts a list of %d commands, and writes the same header', (count) => {
+it.each([1, 15, 16, MAX_LIST_COUNT])('counts a list of %d commands, and writes the same header', (count) => {
   const list = bytesOf(Array(count).fill([1, 'x']));
   const header = new Uint8Array(3);
   const length = putListHeader(header, count);
   expect(listCount(list, 0, list.length)).toBe(count);
   expect(header.subarray(0, length)).toEqual(list.subarray(0, length));
-  expect(skipValues(list, length, list.length, count)).toBe(list.length);
-  expect(skipValues(list, length, list.length - 1, count)).toBeGreaterThanOrEqual(list.length);
+  expect(skipPackedValues(list, length, list.length, count)).toBe(list.length);
+  expect(skipPackedValues(list, length, list.length - 1, count)).toBeGreaterThanOrEqual(list.length);
 });
 
-it.each([[[1, [1]]], [[]], ['text'], [Array(1001).fill([])]])('takes no other message for a list: %#', (message) => {
-  const bytes = bytesOf(message);
-  expect(listCount(bytes, 0, bytes.length)).toBe(0);
-});
+it.each([[[1, [1]]], [[]], ['text'], [Array(MAX_LIST_COUNT + 1).fill([])]])(
+  'takes no other message for a list: %#',
+  (message) => {
+    const bytes = bytesOf(message);
+    expect(listCount(bytes, 0, bytes.length)).toBe(0);
+  },
+);

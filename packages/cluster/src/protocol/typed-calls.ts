@@ -4,10 +4,10 @@
  * begin, and their names. `typed/wire/envelope.ts` has the whole format. The bytes come from clients, and can be anything.
  */
 
-export const COMMAND = 1;
-export const QUERY = 2;
-/** No list of `MAX_LIST_LENGTH` bytes has more commands. */
-export const MAX_LIST_COUNT = 1000;
+const COMMAND = 1;
+const QUERY = 2;
+/** A longer list is invalid. */
+const MAX_LIST_COUNT = 1000;
 /** The most that `putListHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The kind of a request that runs no handler, such as a read of events. */
@@ -23,8 +23,8 @@ const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 
 /** The number of those bytes that hold a length or a count. */
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
-/** @returns the offset behind this many values. It is beyond `end` if the bytes lack something that they announce. */
-export function skipValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
+/** Steps over MessagePack values without decoding them. @returns the offset behind `count` values. It is beyond `end` if the bytes lack something that they announce. */
+export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
   let position = offset;
   let missingCount = count;
   for (; missingCount > 0 && position < end; missingCount--) {
@@ -85,11 +85,16 @@ export function kindAt(bytes: Uint8Array, offset: number, end: number): number {
   if (type !== COMMAND && type !== QUERY) {
     return NO_KIND;
   }
-  let position = skipValues(bytes, typeOffset + 1, end, type === COMMAND ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT);
+  let position = skipPackedValues(
+    bytes,
+    typeOffset + 1,
+    end,
+    type === COMMAND ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
+  );
   position += arrayHeaderLength(bytes[position]); // a name can come with its traceparent
   const marker = bytes[position] ?? 0;
   const headerLength = marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
-  const nameEnd = skipValues(bytes, position, end, 1);
+  const nameEnd = skipPackedValues(bytes, position, end, 1);
   return headerLength === 0 || nameEnd > end ? ODD_KIND : kindOf(bytes, position + headerLength, nameEnd);
 }
 

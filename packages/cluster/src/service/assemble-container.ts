@@ -388,11 +388,13 @@ class ServiceAgent implements Agent {
     if (commitPosition !== undefined && isFreed(aeron.countersReader, commitPosition)) {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
-    this.#lag.check(
-      nowNs,
-      this.#dependencies.state.logPosition,
-      this.#life.isBehind ? commitPosition?.get() : undefined,
-    );
+    if (nowNs >= this.#lag.checkAtNs) {
+      this.#lag.check(
+        nowNs,
+        this.#dependencies.state.logPosition,
+        this.#life.isBehind ? commitPosition?.get() : undefined,
+      );
+    }
     const nowMs = clock.epochMs();
     if (nowMs >= this.#nextActivityMs) {
       this.#nextActivityMs = nowMs + ACTIVITY_INTERVAL_MS;

@@ -258,7 +258,7 @@ export class Cluster {
     this.#meter.onRefused();
   }
 
-  /** @internal A handler of a typed service has taken this time. */
+  /** For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared. */
   noteCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }

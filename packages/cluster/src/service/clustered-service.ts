@@ -64,7 +64,10 @@ export interface StandbyQuery {
  * @source aeron-cluster/ClusteredService
  */
 export interface ClusteredService {
-  /** @internal Whether its messages are those of typed services. Then admission divides lists, and prices calls by name. */
+  /**
+   * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and prices
+   * each call by its name, as `cluster.noteCall` tells it.
+   */
   readonly hasTypedCalls?: boolean;
   /**
    * The node starts. It may wait here, and nowhere else.

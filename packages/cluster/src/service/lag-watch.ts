@@ -3,11 +3,14 @@
 import type { Readiness } from '../status/readiness.ts';
 
 const SUBJECT = 'lag';
+const CHECK_INTERVAL_NS = 100_000_000;
 const FAR_BEHIND_SECONDS = 3;
 /** It is lower, so that readiness does not flap. */
 const CAUGHT_UP_NS = 1e9;
 
 export class LagWatch {
+  /** The time from which the next `check` is due. */
+  checkAtNs = 0;
   readonly #readiness: Readiness;
   /** A position that was committed at that time, and that the service has not reached. */
   #markPosition = 0;
@@ -19,6 +22,7 @@ export class LagWatch {
 
   /** @param commitPosition undefined if the service has applied all that is committed. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
+    this.checkAtNs = nowNs + CHECK_INTERVAL_NS;
     const lagNs = nowNs - this.#markNs;
     if (commitPosition === undefined || logPosition >= this.#markPosition) {
       if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The door between the ingress and the services. A message that may not pass stays in the stream of its client, which
- * is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
+ * Decides when a message goes from the ingress to the services. One that may not pass stays in the stream of its client,
+ * which is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
  *
  *     ingress ─▶ screening, if the caller has sent junk ─▶ its turn ─▶ the log, or the read barrier ─▶ services
  *                                                             ▲──────────────── what it has cost ────────┘
@@ -17,7 +17,7 @@ import {
   MAX_LIST_HEADER_LENGTH,
   NO_KIND,
   putListHeader,
-  skipValues,
+  skipPackedValues,
 } from '../../protocol/typed-calls.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
@@ -75,6 +75,8 @@ export class Admission implements CostListener {
   /** Called when a message that waits may be able to go. */
   onRoom: (() => void) | undefined;
   turns: Turns;
+  /** The message whose way to the services is being timed. */
+  probe: { readonly way: Way; readonly place: number; readonly startNs: number } | undefined;
   readonly #dependencies: SessionDependencies;
   readonly #serviceLink: ServiceLink;
   readonly #queries: Queries;
@@ -87,8 +89,6 @@ export class Admission implements CostListener {
   readonly #heldCallers = new Set<Caller>();
   readonly #label: string;
   #shownNames = '';
-  /** The message whose way to the services is being timed. */
-  #probe: { readonly way: Way; readonly place: number; readonly startNs: number } | undefined;
   #partBuffer = AtomicBuffer.allocate(1024);
   #reviewAtNs = 0;
   /** Whether the services were asked for their next report. */
@@ -115,7 +115,7 @@ export class Admission implements CostListener {
     this.turns = new Turns(this.#dependencies.config.admissionAheadNs);
     this.#sessions.clear();
     this.#callers.clear();
-    this.#probe = undefined;
+    this.probe = undefined;
     this.#hasAsked = false;
   }
 
@@ -199,15 +199,15 @@ export class Admission implements CostListener {
     }
   }
 
-  /** Call it whenever the commit position may have moved, and after queries were released. */
+  /** While there is a probe, call it whenever the commit position may have moved, and after queries were released. */
   checkDelay(nowNs: number): void {
-    const probe = this.#probe;
+    const probe = this.probe;
     if (probe === undefined) {
       return;
     }
     if ((probe.way === 'log' ? this.#dependencies.view.commitPosition : this.#queries.releasedId) >= probe.place) {
       this.turns.onDelay(Math.max(nowNs - probe.startNs, 0));
-      this.#probe = undefined;
+      this.probe = undefined;
     }
   }
 
@@ -333,7 +333,7 @@ export class Admission implements CostListener {
         break;
       }
       pricedNs += priceNs;
-      position = ++callCount === count ? end : Math.min(skipValues(bytes, position, end, 1), end);
+      position = ++callCount === count ? end : Math.min(skipPackedValues(bytes, position, end, 1), end);
     } while (callCount + 1 <= maxCount && position < end);
     return { callCount, pricedNs, length: position - start, end: position };
   }
@@ -361,8 +361,8 @@ export class Admission implements CostListener {
 
   /** The delay matters only while somebody waits, so only then is it measured. */
   #onAdmitted(session: Session, load: Load, way: Way, place: number, mayTime: boolean): void {
-    if (mayTime && this.#probe === undefined && this.turns.held.size > 0) {
-      this.#probe = { way, place, startNs: this.#dependencies.platform.clock.nanoTime() };
+    if (mayTime && this.probe === undefined && this.turns.held.size > 0) {
+      this.probe = { way, place, startNs: this.#dependencies.platform.clock.nanoTime() };
     }
     this.turns.onAdmitted(session, load, way, place);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** MessagePack, with one extension for bigint. The only file that knows the library. */
 import { Decoder, Encoder, ExtensionCodec } from '@msgpack/msgpack';
-import { skipValues } from '../../protocol/typed-calls.ts';
+import { skipPackedValues } from '../../protocol/typed-calls.ts';
 import { MAX_BIGINT_DIGITS } from './frozen-copier.ts';
 
 /** Decimal digits in ASCII. A native integer would come back as a number, or make each long number a bigint. */
@@ -48,5 +48,5 @@ export function decodeAll(bytes: Uint8Array): Iterable<unknown> {
  * So a short message could use up the memory of all members, again at each replay.
  */
 function isComplete(bytes: Uint8Array): boolean {
-  return skipValues(bytes, 0, bytes.length, 1) === bytes.length;
+  return skipPackedValues(bytes, 0, bytes.length, 1) === bytes.length;
 }

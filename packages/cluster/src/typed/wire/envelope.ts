@@ -7,10 +7,7 @@
  * All other code has objects with named fields, and converts them here:
  * `decodeX` takes the array, and `xFields` makes it.
  */
-import { COMMAND, MAX_LIST_COUNT, QUERY } from '../../protocol/typed-calls.ts';
 import { isTraceparent } from './tracing.ts';
-
-export { COMMAND, MAX_LIST_COUNT, QUERY };
 
 export const PROTOCOL_VERSION = 1;
 /** The longest input, result or event. It fits the 512 KiB messages of a development cluster. */
@@ -21,12 +18,16 @@ export const MAX_LIST_LENGTH = 8000;
 export const FIELDS_LENGTH = 64;
 /** A longer message is not decoded. The rest is for the fields of a command. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
+/** No list of `MAX_LIST_LENGTH` bytes has more commands. */
+export const MAX_LIST_COUNT = 1000;
 export const MAX_FILTER_COUNT = 64;
 /** The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may still run. */
 export const NOT_LOGGED = 'not-logged';
 const MAX_NAME_LENGTH = 255;
 
 export const HELLO = 0;
+export const COMMAND = 1;
+export const QUERY = 2;
 export const READ_EVENTS = 3;
 export const CURSOR = 4;
 export const STATUS = 5;
