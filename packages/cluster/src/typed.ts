@@ -28,6 +28,7 @@ export {
   type Frozen,
   type IndexField,
   type IndexSpec,
+  type MemoryLimits,
   type Merged,
   type Named,
   type None,

@@ -4,6 +4,8 @@ import { ClusterTool, type ClusterToolOptions } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter } from './counter-service.ts';
 
+type Node = SimulatedNode<ReturnType<typeof createCounter>>;
+
 const options = { service: createCounter, stepMs: 8 };
 
 async function tool(
@@ -27,7 +29,7 @@ async function interrupted(cluster: SimulatedCluster, node: SimulatedNode, words
 
 it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
   simulate(options, async (cluster) => {
-    const [asked, ...others] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
+    const [asked, ...others] = cluster.nodes as [Node, Node, Node];
     const client = await cluster.connect();
     others.map((node) => node.pause());
     await cluster.until(() => !asked.isReady);
@@ -84,7 +86,7 @@ it('members shows, at any member, who leads, who is reachable and who is behind'
   simulate(options, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
-    const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [SimulatedNode, SimulatedNode];
+    const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     await tool(cluster, leader, ['add-member', 'node9:9000']);
     await cluster.settle();
     dead.kill();

@@ -8,6 +8,8 @@ import { createCounter, hasReported } from './counter-service.ts';
 
 const AUTHORISATION = 'aeron.cluster.authorisation.service.supplier';
 const MAX_SESSIONS = 'aeron.cluster.max.sessions';
+type Node = SimulatedNode<ReturnType<typeof createCounter>>;
+
 const options = { service: createCounter, stepMs: 20, allowsNodeFailures: true };
 const properties = { [AUTHORISATION]: 'ALLOW_ALL' };
 const authenticator = (): Authenticator =>
@@ -29,7 +31,7 @@ it('a new member with other settings is not added, and learns all differences', 
 
 it('a setting changes by one restart after the other, with a warning, but a member with an empty disk must have it', () =>
   simulate(options, async (cluster) => {
-    const [first, second, third] = cluster.nodes as [SimulatedNode, SimulatedNode, SimulatedNode];
+    const [first, second, third] = cluster.nodes as [Node, Node, Node];
     for (const node of [first, second]) {
       await node.stop();
       node.properties[MAX_SESSIONS] = '2000';

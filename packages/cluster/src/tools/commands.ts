@@ -21,6 +21,7 @@ import {
   seedRecordingLog,
   sortRecordingLog,
 } from './recording-log-commands.ts';
+import { setServiceLimit } from './set-limit.ts';
 import { restore, takeBackup } from './take-and-restore.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
 import { type ClusterToolCall, FAILURE, fail, SUCCESS } from './tool-call.ts';
@@ -97,6 +98,11 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     usage: '[member-id]',
     doc: 'On the leader: transfers leadership to another member.',
     run: withMark(transferLeadership),
+  },
+  'set-limit': {
+    usage: '<name> <size-or-default>',
+    doc: 'Changes a memory limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
+    run: withMark(setServiceLimit),
   },
   purge: {
     usage: '[sets-to-keep]',

@@ -135,7 +135,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    * FORBIDDEN, or the event is left out for that caller. Three names are special:
    *
    * - `consumers` is asked with the name of a consumer, before the cluster stores its position and keeps events for it.
-   * - `admin` allows `activate`, and dropping the consumers of others. Without it, only members may, or anybody if
+   * - `admin` allows `activate`, `setLimit`, and dropping the consumers of others. Without it, only members may, or anybody if
    *   the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
    */

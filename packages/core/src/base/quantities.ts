@@ -24,6 +24,8 @@ export const INT32_MAX = 2 ** 31 - 1;
 const INT64_LIMIT = 2 ** 63;
 
 /**
+ * Reads a size as the settings have it, such as `64k`.
+ *
  * @returns bytes; undefined unless `text` is digits with an optional `k`, `m` or `g` (of 1024), or if the value is above 2^53.
  * @source agrona/SystemUtil
  */

@@ -419,6 +419,10 @@ export interface Host {
   readonly pidNamespace: number;
   /** Changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
+  /** The bytes that this process may use, shared memory included: the limit of its cgroup, or else the machine's memory. */
+  readonly memoryLength: number;
+  /** The bytes of long-lived objects that the calling thread can hold. It is at most half of `memoryLength`. */
+  readonly heapLength: number;
   /** Whether a process or thread with this id exists. */
   isProcessAlive(id: number): boolean;
   /** Whether this is the `threadId` of a running thread of this process. */

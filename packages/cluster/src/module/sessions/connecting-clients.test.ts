@@ -13,6 +13,7 @@ it('an authenticator that fails does not stop the leader', () => {
       sessions: { takeId: () => 1, get: () => undefined, hasRoom: () => true, [Symbol.iterator]: () => [].values() },
     },
     platform: { clock: { epochMs: () => 0 } },
+    memberFiles: { record: {} },
     view: { role: 'LEADER' },
     authenticator: {
       onConnectRequest: () => {
@@ -48,6 +49,7 @@ it.each([
     warn: () => undefined,
     state: { sessions: Object.assign(sessions, { takeId: () => 1, get: () => undefined, hasRoom: () => true }) },
     platform: { clock: { epochMs: () => 0 } },
+    memberFiles: { record: {} },
     view: { role: 'LEADER' },
     authenticator: { onConnectRequest: () => servedCount++ },
   };

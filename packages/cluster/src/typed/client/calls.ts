@@ -25,6 +25,7 @@ import {
   READ_EVENTS,
   type Request,
   requestFields,
+  SET_LIMIT,
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
@@ -179,7 +180,7 @@ export class Calls {
     const request = build(id);
     const bytes = Buffer.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
-    const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER;
+    const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER || request.type === SET_LIMIT;
     // These carry a fingerprint of the events before them, which the service checks.
     const outlivesHistory = request.type === READ_EVENTS || request.type === CURSOR;
     const limits = {

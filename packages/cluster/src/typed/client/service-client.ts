@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The object that has a function for each command and query of a service. */
+
+import { parseSize } from '@aeron/core';
 import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-client.ts';
+import { limitProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
-import type { InputOf, OutputOf, Shape } from '../definition/shape.ts';
+import type { InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import { CallError } from '../wire/call-error.ts';
-import { ACTIVATE, DROP_CONSUMER, decodeAgedOutcome, type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { ACTIVATE, DROP_CONSUMER, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions, invalid, resultOf } from './calls.ts';
 import { type EventOptions, EventReader } from './event-reader.ts';
 
@@ -55,7 +58,14 @@ export interface ClientBase<S extends Shape> extends AsyncDisposable {
    * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration has failed.
    */
   activate(version: number, options?: CallOptions): Promise<void>;
-  /** The current version, the progress of an upgrade, and the range of events. */
+  /**
+   * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions declare.
+   * It needs the permission `admin`.
+   *
+   * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
+   */
+  setLimit(name: keyof MemoryLimits, length: number | string | null, options?: CallOptions): Promise<ServiceStatus>;
+  /** The current version, the progress of an upgrade, the range of events, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /** Ends the session, and the media driver if the client has brought it. Calls that wait fail with CLOSED. */
   close(): Promise<void>;
@@ -125,6 +135,8 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
         calls.ask((id) => ({ type: DROP_CONSUMER, id, name, identity: options?.caller }), 'dropConsumer', options),
       activate: (version: number, options?: CallOptions) =>
         calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
+      setLimit: (name: string, length: number | string | null, options?: CallOptions) =>
+        setLimit(calls, name, length, options),
       ...(readsStandby && standbyMembers(rules, calls, cluster, plan.eventBatchLength)),
       close,
       [Symbol.asyncDispose]: close,
@@ -133,6 +145,18 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     await close();
     throw error;
   }
+}
+
+/** @throws CallError. */
+export async function setLimit(calls: Calls, name: string, given: number | string | null, options?: CallOptions) {
+  const length = typeof given === 'string' ? parseSize(given) : given;
+  const problem =
+    length === undefined ? `expected a size such as 512m or 2g: ${name}=${given}` : limitProblem(name, length);
+  if (problem !== undefined) {
+    throw invalid(problem);
+  }
+  const status = await calls.ask((id) => ({ type: SET_LIMIT, id, name, length: length ?? null }), 'setLimit', options);
+  return status as ServiceStatus;
 }
 
 // The client that reads at a standby. Each answer of a standby is wrapped in one that tells its age. See ADR 208.

@@ -17,7 +17,7 @@ import { isSchema, type Schema } from './shape.ts';
 
 const MIB = 1024 ** 2;
 /** The client has these itself. With `then` it would pass for a promise. */
-const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'close', 'cluster', 'then'];
+const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'setLimit', 'close', 'cluster', 'then'];
 /** Permissions that belong to no handler or event. */
 const PERMISSION_NAMES = ['*', 'consumers', 'admin'];
 const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
@@ -36,7 +36,9 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
+  /** Those for memory are upper bounds, unless they are declared. See `withMemoryLimits`. */
   readonly limits: ServiceLimits;
+  readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
   readonly needsActivation: boolean;
   readonly migrate: ((context: never) => unknown) | undefined;
@@ -56,12 +58,14 @@ export const NO_RULES: Rules = {
     maxWork: 4_000_000,
     keyTtlMs: 120_000,
     keyMaxTtlMs: 3_600_000,
+    tableMemoryLength: Number.MAX_SAFE_INTEGER,
     keyMemoryLength: 256 * MIB,
     answerMemoryLength: 64 * MIB,
     eventMemoryLength: 16 * MIB,
     eventDiskLength: 1024 * MIB,
     whenEventsFull: 'drop',
   },
+  declaredLimits: new Set(),
   permissions: new Map(),
   needsActivation: false,
   migrate: undefined,
@@ -94,6 +98,7 @@ export function nextRules(
     events: new Map([...previous.events, ...Object.entries(events)]),
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
     limits: limitsOf(previous.limits, options.limits ?? {}),
+    declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
     needsActivation: activation === 'manual',
     migrate,
     previous,
@@ -172,7 +177,7 @@ const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>
     [...tables].flatMap(([table, indexes]) =>
       [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
     ),
-  limits: ({ limits }) => Object.entries(limits).map(([name, limit]) => `${name}=${limit}`),
+  limits: ({ limits, declaredLimits }) => Array.from(declaredLimits, (name) => `${name}=${limits[name as 'maxWork']}`),
   permissions: ({ permissions }) => permissions.keys(),
 };
 

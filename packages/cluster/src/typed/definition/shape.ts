@@ -209,7 +209,7 @@ export interface Context<S extends Shape> {
  * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may use
  * the memory for keys and answers, less half of what the other identities use.
  */
-export interface ServiceLimits {
+export interface ServiceLimits extends MemoryLimits {
   /**
    * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer 20.
    * Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
@@ -219,6 +219,19 @@ export interface ServiceLimits {
   readonly keyTtlMs: number;
   /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
   readonly keyMaxTtlMs: number;
+  /** Bytes of older events, which are kept on disk while a named consumer lacks them; default 1 GiB. */
+  readonly eventDiskLength: number;
+  /** Beyond that, either the oldest events are dropped, which is the default, or commands that emit are refused. */
+  readonly whenEventsFull: 'drop' | 'refuse';
+}
+
+/** The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. */
+export interface MemoryLimits {
+  /**
+   * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
+   * need more fail with LIMIT_REACHED.
+   */
+  readonly tableMemoryLength: number;
   /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
   readonly keyMemoryLength: number;
   /**
@@ -228,10 +241,6 @@ export interface ServiceLimits {
   readonly answerMemoryLength: number;
   /** Bytes of the newest events, which are kept in memory for any consumer; default 16 MiB. */
   readonly eventMemoryLength: number;
-  /** Bytes of older events, which are kept on disk while a named consumer lacks them; default 1 GiB. */
-  readonly eventDiskLength: number;
-  /** Beyond that, either the oldest events are dropped, which is the default, or commands that emit are refused. */
-  readonly whenEventsFull: 'drop' | 'refuse';
 }
 
 /** Schemas by name. */

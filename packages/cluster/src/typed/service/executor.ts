@@ -2,11 +2,12 @@
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
+import { withMemoryLimits } from '../definition/memory-limits.ts';
 import type { Handler, HandlerKind, Rules } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
 import type { StoredEvent } from '../state/event-log.ts';
-import type { ServiceState } from '../state/service-state.ts';
+import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
 import { messageOf } from '../wire/call-error.ts';
 import { checkpointText, endingWith, type Failure, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
@@ -23,13 +24,19 @@ const EVENT_HEADER_LENGTH = 36;
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
 const NO_ACTIONS: Effects['actions'] = [];
-const copier = new FrozenCopier();
+/** A timer that fails is lost, so timers may go beyond the limit by this factor. */
+const TIMER_ALLOWANCE = 1.25;
+const copier = new FrozenCopier(true);
+const inputCopier = new FrozenCopier();
 
 /** The effects that a handler has requested. */
 interface Effects {
   readonly actions: (() => void)[];
   hasEvents: boolean;
   timerCount: number;
+  /** What the new timers take in the heap, less what the cancelled ones do. */
+  timerLength: number;
+  cancelledIds?: Set<number>;
   hash: number;
 }
 
@@ -40,6 +47,7 @@ export interface ExecutorDependencies {
 }
 
 export class Executor {
+  /** With the limits that are in force. */
   readonly rules: Rules;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
@@ -55,7 +63,7 @@ export class Executor {
 
   /** @param tables those of the state, or the copy on which this version's migration runs. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
-    this.rules = rules;
+    this.rules = withMemoryLimits(rules, state.scalars);
     this.#cluster = cluster;
     this.#state = state;
     this.#replies = replies;
@@ -88,6 +96,7 @@ export class Executor {
     const tables = this.#tables;
     const isCommand = kind === 'commands';
     this.#effects = undefined;
+    const { heapLength } = tables;
     tables.begin();
     let execution: Execution;
     try {
@@ -95,6 +104,10 @@ export class Executor {
       execution = success(this.#run(caller, run));
       if (isCommand) {
         this.#requireRoomForEvents();
+      }
+      const growthLength = tables.heapLength - heapLength + ((this.#effects as Effects | undefined)?.timerLength ?? 0);
+      if (growthLength > 0) {
+        this.#requireRoomForRows(isCommand ? 1 : TIMER_ALLOWANCE);
       }
     } catch (thrown) {
       tables.rollBack();
@@ -199,7 +212,7 @@ export class Executor {
     let valid: unknown;
     try {
       // The copy also detaches bytes from the log.
-      valid = validate(schema, copier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
+      valid = validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
     } catch (error) {
       throw new Rejection(refusal('INVALID_INPUT', messageOf(error)));
     }
@@ -217,6 +230,9 @@ export class Executor {
     tables.hash = hash;
     const result = this.#run('', run);
     tables.commit();
+    if (tables.heapLength + (this.#effects?.timerLength ?? 0) > this.#state.tables.heapLength) {
+      this.#requireRoomForRows(1);
+    }
     return result;
   }
 
@@ -240,6 +256,17 @@ export class Executor {
     }
   }
 
+  #requireRoomForRows(allowance: number): void {
+    const limit = this.rules.limits.tableMemoryLength;
+    const needed = this.#tables.heapLength + this.#state.timers.heapLength + (this.#effects?.timerLength ?? 0);
+    if (needed > allowance * limit) {
+      const advice = 'Delete rows, or have an operator raise the limit with cluster-tool set-limit';
+      throw new Rejection(
+        refusal('LIMIT_REACHED', `the tables are full: neededLength=${needed} tableMemoryLength=${limit}. ${advice}`),
+      );
+    }
+  }
+
   #addToResultHash(resultHash: number): void {
     const { scalars } = this.#state;
     scalars.resultHash = mix(mix(mix(scalars.resultHash, resultHash), this.#tables.hash), this.#effects?.hash ?? 0);
@@ -254,7 +281,7 @@ export class Executor {
   #effectsOf(operation: string): Effects {
     this.#tables.requireOpen(operation);
     this.#state.work.spend(WRITE_WORK);
-    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, hash: 0 };
+    this.#effects ??= { actions: [], hasEvents: false, timerCount: 0, timerLength: 0, hash: 0 };
     return this.#effects;
   }
 
@@ -272,7 +299,10 @@ export class Executor {
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
     const outcome = { code, message: `the service refuses the call with ${code}`, data: frozen };
-    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
+    throw new Rejection(
+      { outcome, length: copier.length + 6 * code.length + 40, heapLength: copier.heapLength },
+      copier.hash,
+    );
   }
 
   #after(delayMs: number): object {
@@ -288,11 +318,13 @@ export class Executor {
       const timer = endingWith([name], copier.copy(input, `input of the timer ${name}`, MAX_VALUE_LENGTH));
       this.#state.work.spend(workOfBytes(copier.length));
       effects.hash = mix(mixText(effects.hash, `${name} ${delayMs}`), copier.hash);
+      const heapLength = TIMER_LENGTH + copier.heapLength;
+      effects.timerLength += heapLength;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
       const deadline = BigInt(this.nowMs + Math.ceil(delayMs)) * BigInt(UNITS_PER_MS[cluster.timeUnit ?? 'MILLIS']);
       effects.actions.push(() => {
         scalars.lastTimerId = timerId;
-        timers.set(timerId, timer);
+        timers.set(timerId, timer, heapLength);
         this.#replies.request(() => cluster.scheduleTimer(timerId, deadline));
       });
       return timerId;
@@ -306,6 +338,11 @@ export class Executor {
     const effects = this.#effectsOf('cancel');
     if (!Number.isSafeInteger(timerId)) {
       throw new AeronError('INVALID_ARGUMENT', `expected the id of a timer: timerId=${timerId}`);
+    }
+    effects.cancelledIds ??= new Set();
+    if (!effects.cancelledIds.has(timerId)) {
+      effects.cancelledIds.add(timerId);
+      effects.timerLength -= this.#state.timers.find(timerId)?.heapLength ?? 0;
     }
     const cancel = (): void => this.#cluster.cancelTimer(timerId);
     effects.actions.push(() => this.#state.timers.delete(timerId) && this.#replies.request(cancel));
@@ -345,7 +382,7 @@ function success(result: unknown): Execution {
     result.then(undefined, () => undefined); // copying it fails, and says why
   }
   const frozen = copier.copy(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: { code: null, result: frozen }, length: copier.length };
+  return { outcome: { code: null, result: frozen }, length: copier.length, heapLength: copier.heapLength };
 }
 
 function executionOf(thrown: unknown): Execution {

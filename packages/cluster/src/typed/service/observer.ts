@@ -3,6 +3,7 @@
 import type { Counter } from '@aeron/client';
 import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
+import { heapProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { Execution } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
@@ -19,8 +20,8 @@ export const SERVICE_METRICS = {
   call_seconds: ['histogram', 'The time that their handlers took.'],
   consumer_lag_events: ['gauge', 'Events that a named consumer lacks, for the 20 that are furthest behind.'],
   rows: ['gauge', 'Rows of a table.'],
-  used: ['gauge', 'How much of a limit is used by the caller that is nearest to it.'],
-  limit: ['gauge', 'How much that caller may use.'],
+  used: ['gauge', 'How much of a limit is used. Where each caller has a share, by the caller that is nearest to it.'],
+  limit: ['gauge', 'How much may be used.'],
   version: ['gauge', 'The version whose rules apply.'],
 } as const;
 
@@ -29,9 +30,11 @@ const SHOWN_CONSUMERS = 20;
 const INTERVAL_MS = 250;
 const SPAN = { server: 1, error: 2 } as const;
 /** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
-const WARNING_SHARE = 0.75;
+const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
 const CONSEQUENCES: Readonly<Record<Resource, string>> = {
+  tableMemoryLength:
+    'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool set-limit',
   keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
   answerMemoryLength: 'the longest silent clients are forgotten',
   eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
@@ -48,6 +51,8 @@ export class Observer {
   readonly #warned = new Set<string>();
   #counters = new Map<string, Promise<Counter | undefined>>();
   #timer: unknown;
+  /** The rules whose limits were last compared with this member's heap. */
+  #checkedRules: Rules | undefined;
 
   constructor(cluster: Cluster, state: ServiceState, rules: () => Rules) {
     this.#cluster = cluster;
@@ -117,6 +122,7 @@ export class Observer {
     };
     const earlier = this.#counters;
     this.#timer = undefined;
+    this.#checkHeap();
     this.#counters = new Map();
     for (const [label, value] of new Map(this.#samples())) {
       const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(onFailure);
@@ -125,6 +131,16 @@ export class Observer {
       void added.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
     }
     earlier.forEach((added) => void added.then((counter) => counter?.close()));
+  }
+
+  #checkHeap(): void {
+    const { aeron, context } = this.#cluster;
+    const rules = this.#rules();
+    const problem = rules === this.#checkedRules ? undefined : heapProblem(rules, aeron.platform.host.heapLength);
+    this.#checkedRules = rules;
+    if (problem !== undefined) {
+      context.onError(new AeronError('CLUSTER', problem, { category: 'WARN' }));
+    }
   }
 
   *#samples(): Generator<readonly [label: string, value: number]> {
@@ -156,7 +172,7 @@ export class Observer {
         this.#warned.delete(name);
       } else if (used >= WARNING_SHARE * limit && !this.#warned.has(name)) {
         const consumer = name === 'eventDiskLength' ? ` consumer=${consumers[0]?.name}` : '';
-        const facts = `name=${name} used=${used} limit=${limit} caller=${identity}${consumer}`;
+        const facts = `name=${name} used=${used} limit=${limit}${identity === undefined ? '' : ` caller=${identity}`}${consumer}`;
         const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[name as Resource]}`;
         this.#warned.add(name);
         this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));

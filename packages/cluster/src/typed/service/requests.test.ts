@@ -57,7 +57,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret']);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32]);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>

@@ -4,6 +4,7 @@
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
+import { limitProblem, memoryLimitsOf } from '../definition/memory-limits.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
 import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
@@ -38,7 +39,9 @@ import {
   QUERY,
   READ_EVENTS,
   type Request,
+  SET_LIMIT,
   type ServiceStatus,
+  type SetLimit,
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
@@ -196,6 +199,7 @@ export class Requests {
       const { version, outline, secret } = first;
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
       scalars.memberSecret = secret;
+      scalars.heapLength = first.heapLength;
       tables.declare(rules.tables);
       this.#begin(new Executor(this.#dependencies, rules), outline);
       this.#listener.onSwitch(false);
@@ -236,6 +240,9 @@ export class Requests {
         break;
       case ACTIVATE:
         this.#onActivate(session, request);
+        break;
+      case SET_LIMIT:
+        this.#replies.answer(session, request.id, this.#onSetLimit(session, request));
         break;
       default:
         this.#cluster.asQuery(() => this.onQuery(session, message));
@@ -362,13 +369,9 @@ export class Requests {
   }
 
   #onActivate(session: ClientSession, { id, version }: Activate): void {
-    const { executor } = this.#dependencies;
     const { scalars } = this.#state;
     const answer = (outcome: Outcome): void => this.#replies.answer(session, id, outcome);
-    const permission = executor.read(identityOf(session), () => {
-      executor.requirePermission('admin', undefined, isMember(session));
-      return { code: null, result: undefined };
-    });
+    const permission = this.#asAdmin(session);
     const ready = this.#announced().filter((each) => each.version === version);
     const agreed = ready.find((each) => isAgreed(each, ready));
     if (permission.code !== null || version === scalars.version) {
@@ -381,6 +384,32 @@ export class Requests {
       const facts = `version=${version} currentVersion=${scalars.version} readyMembers=${ready.map((each) => each.memberId)}`;
       answer(failure('NOT_READY', `not all members run this as their next version: ${facts}`));
     }
+  }
+
+  #onSetLimit(session: ClientSession, { name, length }: SetLimit): Outcome {
+    const { events, scalars } = this.#state;
+    const permission = this.#asAdmin(session);
+    const problem = limitProblem(name, length);
+    if (permission.code !== null || problem !== undefined) {
+      return permission.code === null ? failure('INVALID_INPUT', problem as string) : permission;
+    }
+    if (scalars.version === 0) {
+      return failure('NOT_READY', 'the first version of the service has not begun');
+    }
+    const others = Object.entries(scalars.operatorLimits).filter(([each]) => each !== name);
+    scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
+    const declared = requireRules(this.#newest, scalars.version, scalars.outline, this.#cluster.logPosition);
+    this.#dependencies.executor = new Executor(this.#dependencies, declared);
+    events.trim(this.rules.limits);
+    return { code: null, result: this.#status() };
+  }
+
+  #asAdmin(session: ClientSession): Outcome {
+    const { executor } = this.#dependencies;
+    return executor.read(identityOf(session), () => {
+      executor.requirePermission('admin', undefined, isMember(session));
+      return { code: null, result: undefined };
+    });
   }
 
   #announced(): Announcement[] {
@@ -433,6 +462,8 @@ export class Requests {
       firstEventPosition: events.firstPosition,
       nextEventPosition: events.nextPosition,
       checkpoint: checkpointOf(this.#state),
+      tableMemoryUsed: this.#state.tableMemoryUsed,
+      memoryLimits: memoryLimitsOf(this.rules),
     };
   }
 }

@@ -123,7 +123,12 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
 function offerFirstVersion(cluster: Cluster, rules: Rules): void {
   const { host } = cluster.aeron.platform;
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
-  const first = { version: rules.version, outline: outlineOf(rules), secret: secret.join('') };
+  const first = {
+    version: rules.version,
+    outline: outlineOf(rules),
+    secret: secret.join(''),
+    heapLength: host.heapLength,
+  };
   cluster.offerOwn(encode(firstVersionFields(first)));
 }
 

@@ -21,6 +21,13 @@ export interface StoredOutcome {
   readonly outcome: Outcome;
   /** Upper bound of the encoded length. */
   readonly length: number;
+  /** What the result takes in the heap. Without it, `length` covers that too. */
+  readonly heapLength?: number | undefined;
+}
+
+/** What an outcome costs while the state keeps it. */
+export function memoryOf({ length, heapLength = 0 }: StoredOutcome): number {
+  return Math.max(length, heapLength);
 }
 
 export interface Execution extends StoredOutcome {
@@ -35,10 +42,10 @@ export function refusal(code: CallErrorCode, message: string): StoredOutcome {
 }
 
 /** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
-export function storable({ outcome, length }: StoredOutcome): StoredOutcome {
+export function storable({ outcome, length, heapLength = 0 }: StoredOutcome): StoredOutcome {
   const { code } = outcome;
   const isRefusal = code !== null && Object.hasOwn(CALL_ERRORS, code);
-  return isRefusal ? { outcome: { code, message: '' }, length: 32 } : { outcome, length };
+  return isRefusal ? { outcome: { code, message: '' }, length: 32, heapLength: 0 } : { outcome, length, heapLength };
 }
 
 /** A record with an outcome as a snapshot has it: the outcome is an array, as in an answer. */
@@ -99,7 +106,8 @@ export class Work {
 
 /** How full something is for the identity that has least room. */
 export interface Usage {
-  readonly identity: string;
+  /** Undefined for a limit that all share. */
+  readonly identity: string | undefined;
   readonly used: number;
   readonly limit: number;
 }

@@ -30,6 +30,8 @@ export interface Entry<Key = TableKey, Value = unknown> {
   readonly value: Value;
   /** Rises with each new key. */
   readonly order: number;
+  /** What the entry takes in the heap, if its map counts that. */
+  readonly heapLength: number;
 }
 
 /** An entry, or a place between entries. Of a place, only the first `fieldCount` fields count. */
@@ -136,6 +138,8 @@ const BY_ORDER: IndexSpec = { fields: [], isUnique: false };
 export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<Key, Value>> {
   /** Whoever adds an index must fill it. */
   readonly indexes = new Map<string, Index>();
+  /** The sum for all entries. */
+  heapLength = 0;
   #byKey = new BTree<Key, Entry<Key, Value>>(undefined, compareValues, NODE_SIZE);
   #byOrder = new Index(BY_ORDER);
   #nextOrder = 0;
@@ -157,8 +161,8 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     return this.#byKey.get(treeKey(key))?.value;
   }
 
-  set(key: Key, value: Value): void {
-    this.replace(...this.changeOf(key, value));
+  set(key: Key, value: Value, heapLength = 0): void {
+    this.replace(...this.changeOf(key, value, heapLength));
   }
 
   /** @returns the value that was there. */
@@ -169,13 +173,18 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
   }
 
   /** What `set` would do. */
-  changeOf(key: Key, value: Value): [before: Entry<Key, Value> | undefined, after: Entry<Key, Value>] {
+  changeOf(
+    key: Key,
+    value: Value,
+    heapLength: number,
+  ): [before: Entry<Key, Value> | undefined, after: Entry<Key, Value>] {
     const before = this.find(key);
-    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++ }];
+    return [before, { key: before?.key ?? key, value, order: before?.order ?? this.#nextOrder++, heapLength }];
   }
 
   /** Both entries have the same key. The opposite call undoes it, even if it has changed only some of the trees. */
   replace(before: Entry<Key, Value> | undefined, after: Entry<Key, Value> | undefined): void {
+    this.heapLength += (after?.heapLength ?? 0) - (before?.heapLength ?? 0);
     if (after !== undefined) {
       this.#byKey.set(treeKey(after.key), after);
     } else if (before !== undefined) {
@@ -200,6 +209,7 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
     const copy = new OrderedMap<Key, Value>();
     copy.#byKey = this.#byKey.clone();
     copy.#byOrder = this.#byOrder.copy();
+    copy.heapLength = this.heapLength;
     copy.#nextOrder = this.#nextOrder;
     for (const [name, index] of this.indexes) {
       copy.indexes.set(name, index.copy());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
 import { AeronError } from '@aeron/core';
+import { type MemoryFacts, withMemoryLimits } from '../definition/memory-limits.ts';
 import { NO_RULES, type Rules } from '../definition/rules.ts';
 import type { ServiceLimits } from '../definition/shape.ts';
 import {
@@ -10,13 +11,17 @@ import {
   decodePlace,
   decodeRequest,
   type EventPlace,
+  endingWith,
   type Hello,
+  MAX_VALUE_LENGTH,
   placeFields,
   requestFields,
 } from '../wire/envelope.ts';
+import { FrozenCopier } from '../wire/frozen-copier.ts';
 import {
   decodeOutcomeRow,
   ENTRY_LENGTH,
+  memoryOf,
   type OutcomeRow,
   outcomeRows,
   Shares,
@@ -39,6 +44,10 @@ import { TableStore } from './tables.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
+/** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
+export const TIMER_LENGTH = 512;
+const copier = new FrozenCopier();
+
 /** A request for events that has reached their end. All members keep it, so all give the same answers. */
 export interface WaitingRead {
   readonly id: number;
@@ -50,7 +59,12 @@ export interface WaitingRead {
 }
 
 /** What can run out. */
-export type Resource = 'keyMemoryLength' | 'answerMemoryLength' | 'eventDiskLength' | 'consumerNames';
+export type Resource =
+  | 'tableMemoryLength'
+  | 'keyMemoryLength'
+  | 'answerMemoryLength'
+  | 'eventDiskLength'
+  | 'consumerNames';
 
 export class ServiceState {
   readonly scalars = {
@@ -64,6 +78,8 @@ export class ServiceState {
     memberSecret: '',
     /** The hash of the changes, results, events and timers of all handlers so far, and of the events that each read has got. */
     resultHash: 0,
+    heapLength: 0,
+    operatorLimits: {} as MemoryFacts['operatorLimits'],
     lastCallerId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
@@ -125,11 +141,16 @@ export class ServiceState {
     let rules: Rules | undefined;
     return readSections(pieces, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
-        rules = this.scalars.version === 0 ? NO_RULES : rulesOf(this.scalars);
+        rules = this.scalars.version === 0 ? NO_RULES : withMemoryLimits(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
       return this.#loaderOf(name, rules ?? NO_RULES);
     });
+  }
+
+  /** What rows and timers take in the heap. */
+  get tableMemoryUsed(): number {
+    return this.tables.heapLength + this.timers.heapLength;
   }
 
   usage(limits: ServiceLimits): Readonly<Record<Resource, Usage>> {
@@ -137,6 +158,7 @@ export class ServiceState {
     const { identity = '' } = events.slowest ?? {};
     const used = Math.max(0, events.length - limits.eventMemoryLength);
     return {
+      tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
       keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
       answerMemoryLength: callers.shares.usage(limits.answerMemoryLength),
       eventDiskLength: { identity, used, limit: limits.eventDiskLength },
@@ -159,7 +181,11 @@ export class ServiceState {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
       case 'timers':
-        return (timerId, timer) => this.timers.set(timerId, timer);
+        return (timerId, [name, given]: StoredTimer) => {
+          // The copy also detaches bytes from the piece of the snapshot.
+          const input = copier.copy(given, 'input of a timer', MAX_VALUE_LENGTH);
+          this.timers.set(timerId, endingWith([name], input), TIMER_LENGTH + copier.heapLength);
+        };
       case 'announcements':
         return (memberId, [sessionId, fields]: [number, unknown]) =>
           this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
@@ -277,7 +303,7 @@ class Callers {
 
   store({ identity, answers }: Caller, id: number, stored: StoredOutcome): void {
     answers.set(id, stored);
-    this.shares.add(identity, ENTRY_LENGTH + stored.length);
+    this.shares.add(identity, ENTRY_LENGTH + memoryOf(stored));
   }
 
   /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
@@ -321,7 +347,7 @@ class Callers {
     const stored = answers.get(id);
     if (stored !== undefined) {
       answers.delete(id);
-      this.shares.add(identity, -ENTRY_LENGTH - stored.length);
+      this.shares.add(identity, -ENTRY_LENGTH - memoryOf(stored));
     }
   }
 }
@@ -359,7 +385,8 @@ class IdempotencyKeys {
   add(identity: string, key: string, record: KeyRecord): void {
     const records = this.#byIdentity.get(identity) ?? new OrderedMap();
     this.#byIdentity.set(identity, records);
-    records.set(key, record);
+    const { outcome, length, heapLength, callHash, timeMs } = record;
+    records.set(key, { outcome, length, heapLength, callHash, timeMs }); // a literal takes a third of what a spread does
     this.shares.add(identity, lengthOf(key, record));
   }
 
@@ -404,6 +431,6 @@ class IdempotencyKeys {
   }
 }
 
-function lengthOf(key: string, { length }: KeyRecord): number {
-  return 2 * ENTRY_LENGTH + key.length + length;
+function lengthOf(key: string, record: KeyRecord): number {
+  return 2 * ENTRY_LENGTH + key.length + memoryOf(record);
 }

@@ -179,7 +179,7 @@ describe('a snapshot', () => {
     state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
     state.events.advance('shop', 'journal', 0);
     emit(state, 101);
-    state.timers.set(1, ['expire', 'id']);
+    state.timers.set(1, ['expire', 'id'], 538);
     return state;
   }
 
@@ -232,7 +232,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['1da312a76588637a', '1da312a76588637a']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['1e28d392128f0619', '1e28d392128f0619']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

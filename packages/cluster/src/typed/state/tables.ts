@@ -8,12 +8,14 @@ import { type Entry, Index, OrderedMap } from './ordered-map.ts';
 import type { RowLoader, Section } from './sections.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
+/** The entry, and its places in the trees, with two indexes. Members can differ in the indexes that refuse nothing. */
+const ROW_LENGTH = 144;
 const MAX_KEY_LENGTH = 64 * 1024;
 const ROWS_PER_INDEX_STEP = 2000;
 /** Arguments that fill 64 KiB of the stack. V8 needs 40 KiB to compile a function. */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
-const copier = new FrozenCopier();
+const copier = new FrozenCopier(true);
 /** The rows that must be copied when they are handed out. */
 const withBytes = new WeakSet<object>();
 
@@ -30,6 +32,8 @@ export class TableStore {
   readonly work: Work;
   /** The hash of all changes since `begin`. */
   hash = 0;
+  /** What all rows take in the heap. */
+  heapLength = 0;
   readonly #tables = new Map<string, ManagedTable>();
   /** The end of the undo log. */
   #lastChange: Change | undefined;
@@ -48,6 +52,7 @@ export class TableStore {
   /** Later changes of either store do not show in the other. */
   copy(): TableStore {
     const copy = new TableStore(this.work);
+    copy.heapLength = this.heapLength;
     for (const [name, { rows }] of this.#tables) {
       copy.#tables.set(name, new ManagedTable(copy, name, rows.copy()));
     }
@@ -109,6 +114,7 @@ export class TableStore {
     }
     this.#lastChange = { rows, before, after, previous: this.#lastChange };
     this.hash = mix(this.hash, hash);
+    this.heapLength += (after?.heapLength ?? 0) - (before?.heapLength ?? 0);
     rows.replace(before, after);
   }
 
@@ -119,6 +125,7 @@ export class TableStore {
 
   rollBack(): void {
     for (let change = this.#lastChange; change !== undefined; change = change.previous) {
+      this.heapLength += (change.before?.heapLength ?? 0) - (change.after?.heapLength ?? 0);
       change.rows.replace(change.after, change.before);
     }
     this.commit();
@@ -168,14 +175,15 @@ class ManagedTable {
       throw new AeronError('INVALID_ARGUMENT', `invalid ${this.#rowLabel}: it is undefined; use delete`);
     }
     const storedKey = this.#beginChange(key);
-    const keyHash = copier.hash;
+    const { hash: keyHash, heapLength: keyLength } = copier;
     const frozen = this.#frozenCopy(row);
     const hash = mix(mix(this.#nameHash, keyHash), copier.hash);
+    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
     this.#store.work.spend(workOfBytes(copier.length));
     for (const [name, index] of this.rows.indexes) {
       this.#requireUnique(name, index, storedKey, frozen);
     }
-    this.#store.change(this.rows, hash, ...this.rows.changeOf(storedKey, frozen));
+    this.#store.change(this.rows, hash, ...this.rows.changeOf(storedKey, frozen, heapLength));
   }
 
   delete(key: TableKey): boolean {
@@ -230,7 +238,12 @@ class ManagedTable {
 
   /** Adds a row of a snapshot. */
   load(key: TableKey, row: unknown): void {
-    this.rows.set(key, this.#frozenCopy(row));
+    const storedKey = copier.copy(key, 'key', MAX_KEY_LENGTH);
+    const keyLength = copier.heapLength;
+    const frozen = this.#frozenCopy(row);
+    const heapLength = ROW_LENGTH + keyLength + copier.heapLength;
+    this.rows.set(storedKey, frozen, heapLength);
+    this.#store.heapLength += heapLength;
   }
 
   /** Adds an index in steps, unless the table has it. The rows must not change meanwhile. */

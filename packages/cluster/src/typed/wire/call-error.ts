@@ -13,7 +13,8 @@ export const CALL_ERRORS = {
   HANDLER_FAILED: 'The handler has thrown something other than a declared error, or an operator has had it skipped.',
   NOT_UNIQUE: 'The command has set a row whose values another row has in a unique index.',
   KEY_REUSED: 'The idempotency key was used for another command or input.',
-  LIMIT_REACHED: 'The call does too much work, or there is no room for its idempotency key, its events or its name.',
+  LIMIT_REACHED:
+    'The call does too much work, or there is no room for its rows, its idempotency key, its events or its name.',
   NOT_READY: 'The version can not be activated, because not all members run it.',
   CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',
   EVENTS_GONE: 'The position is not among the retained events.',

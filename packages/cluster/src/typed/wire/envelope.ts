@@ -31,6 +31,7 @@ export const STATUS = 5;
 export const ANNOUNCE = 6;
 export const ACTIVATE = 7;
 export const DROP_CONSUMER = 8;
+export const SET_LIMIT = 9;
 
 export interface Hello {
   readonly type: typeof HELLO;
@@ -102,6 +103,14 @@ export interface DropConsumer {
   readonly identity: string | undefined;
 }
 
+export interface SetLimit {
+  readonly type: typeof SET_LIMIT;
+  readonly id: number;
+  readonly name: string;
+  /** Null takes back the operator's value. */
+  readonly length: number | null;
+}
+
 /** A member has the code of the version that follows `fromVersion`. */
 export interface Announcement {
   readonly memberId: number;
@@ -120,13 +129,25 @@ export interface Announce {
   readonly secret: string;
 }
 
-export type Request = Hello | Command | Query | ReadEvents | Cursor | Status | Announce | Activate | DropConsumer;
+export type Request =
+  | Hello
+  | Command
+  | Query
+  | ReadEvents
+  | Cursor
+  | Status
+  | Announce
+  | Activate
+  | DropConsumer
+  | SetLimit;
 
 /** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
 export interface FirstVersion {
   readonly version: number;
   readonly outline: string;
   readonly secret: string;
+  /** The heap of the leader. The default limits follow from it. */
+  readonly heapLength: number;
 }
 
 export interface Failure {
@@ -179,6 +200,10 @@ export interface ServiceStatus {
   readonly nextEventPosition: number;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
+  /** The bytes that rows and timers take of `tableMemoryLength`. */
+  readonly tableMemoryUsed: number;
+  /** The limits that are in force, in bytes. */
+  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer' | 'event'}MemoryLength`, number>>;
 }
 
 /** The text that applications store. */
@@ -221,6 +246,7 @@ const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isIds, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
   [isCount, isCount],
   [isCount, isName, (identity) => identity === undefined || typeof identity === 'string'],
+  [isCount, isName, isCountOrNull],
 ];
 
 function isRequest(message: unknown): message is RequestFields {
@@ -268,7 +294,8 @@ type RequestFields =
   | readonly [type: typeof STATUS, id: number]
   | readonly [...announcement: AnnouncementFields, secret: string]
   | readonly [type: typeof ACTIVATE, id: number, version: number]
-  | readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string];
+  | readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string]
+  | readonly [type: typeof SET_LIMIT, id: number, name: string, length: number | null];
 type PlaceFields = readonly [position: number, fingerprint?: number];
 type EventFields = readonly [position: number, fingerprint: number, name: string, timeMs: number, data?: unknown];
 type BatchFields = readonly [events: readonly EventFields[], start: PlaceFields, next: PlaceFields];
@@ -315,6 +342,10 @@ export function decodeRequest(message: unknown): Request | undefined {
       const [type, id, name, identity] = message;
       return { type, id, name, identity };
     }
+    case SET_LIMIT: {
+      const [type, id, name, length] = message;
+      return { type, id, name, length };
+    }
   }
 }
 
@@ -342,6 +373,8 @@ export function requestFields(request: Request): RequestFields {
       return [ACTIVATE, request.id, request.version];
     case DROP_CONSUMER:
       return endingWith([DROP_CONSUMER, request.id, request.name], request.identity);
+    case SET_LIMIT:
+      return [SET_LIMIT, request.id, request.name, request.length];
   }
 }
 
@@ -367,12 +400,14 @@ export function announcementFields(announcement: Announcement): AnnouncementFiel
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, outline, secret] = Array.isArray(message) ? message : [];
-  return isCount(version) && isName(outline) && isName(secret) ? { version, outline, secret } : undefined;
+  const [version, outline, secret, heapLength] = Array.isArray(message) ? message : [];
+  return isCount(version) && isName(outline) && isName(secret) && isCount(heapLength)
+    ? { version, outline, secret, heapLength }
+    : undefined;
 }
 
-export function firstVersionFields({ version, outline, secret }: FirstVersion): unknown[] {
-  return [version, outline, secret];
+export function firstVersionFields({ version, outline, secret, heapLength }: FirstVersion): unknown[] {
+  return [version, outline, secret, heapLength];
 }
 
 /** @returns undefined for any other message. */

@@ -20,6 +20,23 @@ const float = new DataView(new ArrayBuffer(8));
 const sharedTexts = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
 
+/** What V8 needs for a value besides its contents, in bytes. `heap.slow.test.ts` compares the sums with the real heap. */
+const HEAP = {
+  text: 24,
+  number: 16,
+  array: 48,
+  item: 8,
+  record: 56,
+  /** Between the slot of a name that other rows have too, and a hidden class of its own. */
+  property: 40,
+  bytes: 256,
+} as const;
+/** V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive. */
+const MIN_SLICE_LENGTH = 13;
+/** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
+const MAX_INDEX_GAP = 1024;
+const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
+
 /** One step of a 32-bit hash. It finds mistakes, not attacks. */
 export function mix(hash: number, word: number): number {
   const mixed = Math.imul(hash ^ word, 0x9e3779b1);
@@ -37,21 +54,34 @@ export function mixText(hash: number, text: string): number {
 function shared(text: string, hash: number): string {
   const slot = hash & (sharedTexts.length - 1);
   if (sharedTexts[slot] !== text) {
-    sharedTexts[slot] = text;
+    sharedTexts[slot] = text.length < MIN_SLICE_LENGTH ? text : detached(text);
   }
   return sharedTexts[slot] as string;
+}
+
+/** A string with the same characters that refers to no other. */
+function detached(text: string): string {
+  return [text.slice(0, 1), text.slice(1)].join('');
 }
 
 /** The public fields describe the value that was copied last. */
 export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
+  /** An estimate of what the copy takes in the heap. It is the same on all members. */
+  heapLength = 0;
   /** Does not depend on the order of properties. */
   hash = 0;
   /** Bytes can't be frozen, so whoever hands out such a value must copy it. */
   hasBytes = false;
   #maxLength = 0;
   #what = '';
+  readonly #isForKeeping: boolean;
+
+  /** @param isForKeeping whether the copies stay in the state. Then they must not keep longer strings alive. */
+  constructor(isForKeeping = false) {
+    this.#isForKeeping = isForKeeping;
+  }
 
   /**
    * Properties that are undefined are left out, and -0 becomes 0.
@@ -61,6 +91,7 @@ export class FrozenCopier {
    */
   copy<Value>(value: Value, what: string, maxLength: number): Value {
     this.length = 0;
+    this.heapLength = 0;
     this.hash = 0;
     this.hasBytes = false;
     this.#maxLength = maxLength;
@@ -72,7 +103,10 @@ export class FrozenCopier {
     this.#count(HEADER_LENGTH);
     switch (typeof value) {
       case 'string':
-        return this.#text(value).length > MAX_SHARED_LENGTH ? value : shared(value, this.hash);
+        if (this.#text(value).length <= MAX_SHARED_LENGTH) {
+          return shared(value, this.hash);
+        }
+        return this.#isForKeeping ? detached(value) : value;
       case 'number':
         return this.#number(value);
       case 'boolean':
@@ -101,6 +135,7 @@ export class FrozenCopier {
     }
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
+      this.heapLength += HEAP.array + HEAP.item * value.length;
       this.hash = mix(mix(this.hash, TAGS.array), value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
@@ -110,6 +145,7 @@ export class FrozenCopier {
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.hasBytes = true;
+      this.heapLength += HEAP.bytes + value.length;
       this.hash = mix(mix(mix(this.hash, TAGS.bytes), value.length), crc32(value));
       return new Uint8Array(value);
     }
@@ -125,6 +161,7 @@ export class FrozenCopier {
     const copy: Record<string, unknown> = {};
     const before = this.hash;
     let sum = 0;
+    let indexCapacity = 0;
     for (const key of Object.keys(value)) {
       const item = value[key];
       if (key === '__proto__') {
@@ -134,11 +171,18 @@ export class FrozenCopier {
         this.hash = 0;
         this.#count(HEADER_LENGTH);
         this.#text(key);
+        this.heapLength += HEAP.property - HEAP.text;
+        const first = key.charCodeAt(0);
+        const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(key) - indexCapacity : -1;
+        if (gap >= 0 && gap < MAX_INDEX_GAP) {
+          indexCapacity = Math.floor(1.5 * (indexCapacity + gap)) + 18;
+        }
         copy[key] = this.#value(item, depth);
         sum = (sum + this.hash) | 0;
       }
     }
     this.hash = mix(mix(before, TAGS.record), sum);
+    this.heapLength += HEAP.record + HEAP.item * indexCapacity;
     return Object.freeze(copy);
   }
 
@@ -147,6 +191,7 @@ export class FrozenCopier {
       this.hash = mix(mix(this.hash, TAGS.integer), value);
       return value | 0;
     }
+    this.heapLength += HEAP.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
     float.setFloat64(0, canonical);
     this.hash = mix(mix(mix(this.hash, TAGS.float), float.getInt32(0)), float.getInt32(4));
@@ -163,6 +208,7 @@ export class FrozenCopier {
       hash = mix(hash, code);
     }
     this.hash = hash;
+    this.heapLength += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;
     if (bits > 0x7f) {
       this.#count(2 * text.length);
     }

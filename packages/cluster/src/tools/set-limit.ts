@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key. */
+import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { ClusterClient } from '../client/cluster-client.ts';
+import { Calls } from '../typed/client/calls.ts';
+import { setLimit } from '../typed/client/service-client.ts';
+import { CallError } from '../typed/wire/call-error.ts';
+import { withNode } from './live-node.ts';
+import { queryMembers } from './members.ts';
+import { type ClusterToolCall, fail, fieldsText, SUCCESS } from './tool-call.ts';
+
+const SHORT_TERM = 'term-length=64k';
+
+export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: readonly string[]): Promise<number> {
+  const { platform, signal } = call;
+  return withNode(call, async (node) => {
+    const membership = await queryMembers(call, node);
+    const members = [...(membership?.activeMembers ?? []), ...(membership?.passiveMembers ?? [])];
+    const self = members.find(({ memberId }) => memberId === membership?.memberId);
+    if (self === undefined) {
+      return fail(call, 'timeout waiting for response from node');
+    }
+    let client: ClusterClient | undefined;
+    try {
+      client = await ClusterClient.connect({
+        aeron: node.aeron,
+        platform,
+        signal,
+        clientName: 'cluster-tool',
+        ingressChannel: `aeron:udp?${SHORT_TERM}`,
+        ingressStreamId: node.header.ingressStreamId,
+        ingressEndpoints: members.map(({ memberId, ingressEndpoint }) => `${memberId}=${ingressEndpoint}`).join(),
+        egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
+      });
+      const calls = new Calls(client, () => platform.clock.nanoTime() / NS_PER_MS);
+      const { memoryLimits, tableMemoryUsed } = await setLimit(calls, name, size === 'default' ? null : size, {
+        signal,
+      });
+      call.print(`the limits are now: ${fieldsText({ ...memoryLimits, tableMemoryUsed }, ' ')}`);
+      return SUCCESS;
+    } catch (error) {
+      if (error instanceof CallError) {
+        return fail(call, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);
+      }
+      if (isAeronError(error, 'AUTHENTICATION_REJECTED')) {
+        return fail(
+          call,
+          'the cluster has an authenticator, and the tool has no credentials. Call setLimit of a client',
+        );
+      }
+      throw error;
+    } finally {
+      await client?.close();
+    }
+  });
+}
