@@ -49,14 +49,20 @@ const TYPED_ROWS = [
     'The others end without events, and their clients ask again.',
   ],
   [
+    'bytes of rows and timers',
+    'a quarter of the heap (`tableMemoryLength`), for all together',
+    usage('tableMemoryLength'),
+    'Commands that would need more fail.',
+  ],
+  [
     'bytes of idempotency keys',
-    `${keyMemoryLength} (\`keyMemoryLength\`)`,
+    `${keyMemoryLength}, at most an eighth of the heap (\`keyMemoryLength\`)`,
     usage('keyMemoryLength'),
     'Calls with new keys fail.',
   ],
   [
     'bytes of stored answers',
-    `${answerMemoryLength} (\`answerMemoryLength\`)`,
+    `${answerMemoryLength}, at most 1/32 of the heap (\`answerMemoryLength\`)`,
     usage('answerMemoryLength'),
     "The caller's longest silent client is forgotten.",
   ],

@@ -141,7 +141,7 @@ export interface Files {
   onSyncEnd(listener: () => void): () => void;
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
-  /** Size of that file system in bytes, used or not. Infinity if it has no limit. */
+  /** Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a share of the cgroup's limit at most. */
   totalSpace(path: string): number;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
@@ -419,9 +419,7 @@ export interface Host {
   readonly pidNamespace: number;
   /** Changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
-  /** The bytes that this process may use, shared memory included: the limit of its cgroup, or else the machine's memory. */
-  readonly memoryLength: number;
-  /** The bytes of long-lived objects that the calling thread can hold. It is at most half of `memoryLength`. */
+  /** The bytes of long-lived objects that the calling thread can hold. It is at most half of the memory of its cgroup or machine. */
   readonly heapLength: number;
   /** Whether a process or thread with this id exists. */
   isProcessAlive(id: number): boolean;

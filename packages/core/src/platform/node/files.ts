@@ -5,10 +5,14 @@ import * as fs from 'node:fs';
 import * as path from 'node:path';
 import type { FileMode, FileSync, Files, OpenFile, PathKind } from '../ports.ts';
 import { BackgroundSyncs } from './background-syncs.ts';
+import { sharedMemoryAllowance, sharedMemoryUsed } from './cgroup.ts';
 import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
+
+/** The type of a file system that lies in memory, on Linux. */
+const TMPFS_TYPE = 0x01021994;
 
 const OPEN_FLAGS = {
   // Without O_NONBLOCK, a FIFO in the place of a file would block the thread for ever. Regular files ignore the flag.
@@ -145,12 +149,15 @@ export class NodeFiles implements Files {
 
   usableSpace(name: string): number {
     const stats = fs.statfsSync(nearestExisting(path.resolve(name)));
-    return stats.bavail * stats.bsize;
+    const allowance = stats.type === TMPFS_TYPE ? sharedMemoryAllowance() : Number.POSITIVE_INFINITY;
+    const allowed = Number.isFinite(allowance) ? Math.max(0, allowance - sharedMemoryUsed()) : allowance;
+    return Math.min(stats.bavail * stats.bsize, allowed);
   }
 
   totalSpace(name: string): number {
     const stats = fs.statfsSync(nearestExisting(path.resolve(name)));
-    return stats.blocks === 0 ? Number.POSITIVE_INFINITY : stats.blocks * stats.bsize;
+    const length = stats.blocks === 0 ? Number.POSITIVE_INFINITY : stats.blocks * stats.bsize;
+    return stats.type === TMPFS_TYPE ? Math.min(length, sharedMemoryAllowance()) : length;
   }
 
   canonical(name: string): string {

@@ -6,6 +6,7 @@ import * as os from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
 import type { Host } from '../ports.ts';
+import { cgroupMemoryLength } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';
 
@@ -36,16 +37,13 @@ export class NodeHost implements Host {
 
   readonly bootId = bootId();
 
-  get memoryLength(): number {
-    return Math.min(process.constrainedMemory?.() || Number.POSITIVE_INFINITY, os.totalmem());
-  }
-
   get heapLength(): number {
     // V8's figure includes the young generation, which matters when the heap is small.
     const options = `${process.env['NODE_OPTIONS']} ${process.execArgv.join(' ')}`;
     const givenMiB = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
     const oldLength = (givenMiB || resourceLimits?.maxOldGenerationSizeMb || Number.POSITIVE_INFINITY) * 1024 ** 2;
-    return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, this.memoryLength / 2));
+    const memoryLength = Math.min(cgroupMemoryLength(), os.totalmem());
+    return Math.floor(Math.min(oldLength, getHeapStatistics().heap_size_limit, memoryLength / 2));
   }
 
   isProcessAlive(id: number): boolean {

@@ -99,7 +99,6 @@ export class SimulatedPlatform implements Platform {
       pageSize: SIMULATED_PAGE_SIZE,
       threadId: owner.pid,
       pidNamespace: 0,
-      memoryLength: 16 * 1024 ** 3,
       heapLength: 4 * 1024 ** 3,
       bootId: `${owner.host.name}-boot-${owner.host.bootCount}`,
       isProcessAlive: (id) => owner.host.isProcessAlive(id),

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+import { existsSync } from 'node:fs';
+import { nodePlatform } from '../../internal.ts';
+
+const MIB = 1024 ** 2;
+const onLinux = process.platform === 'linux' && existsSync('/dev/shm') ? it : it.skip;
+
+afterEach(() => jest.restoreAllMocks());
+
+onLinux('heap and shared memory together fit the limit of a cgroup', () => {
+  const { files, host } = nodePlatform();
+  const unlimited = files.totalSpace('/proc');
+  jest.spyOn(process, 'constrainedMemory').mockReturnValue(100 * MIB);
+  expect([host.heapLength, files.totalSpace('/dev/shm/missing')]).toEqual([50 * MIB, 40 * MIB]);
+  expect(files.usableSpace('/dev/shm')).toBeLessThanOrEqual(40 * MIB);
+  expect(files.totalSpace('/proc')).toBe(unlimited);
+});

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The memory limit of a container. Files in `/dev/shm` count against it, however large that file system claims to be. */
+import * as fs from 'node:fs';
+import * as os from 'node:os';
+
+/** The heap may take half of the limit, of which the state of a service fills less than half. */
+const SHARED_MEMORY_SHARE = 2 / 5;
+const ROOT = '/sys/fs/cgroup';
+
+/** @returns Infinity if this process may use all memory of the machine. */
+export function cgroupMemoryLength(): number {
+  const limit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
+  return limit < os.totalmem() ? limit : Number.POSITIVE_INFINITY;
+}
+
+/** The bytes that the processes of this cgroup may keep in file systems that lie in memory. */
+export function sharedMemoryAllowance(): number {
+  return Math.floor(cgroupMemoryLength() * SHARED_MEMORY_SHARE);
+}
+
+/** The bytes that they keep there now. 0 if the kernel does not tell. */
+export function sharedMemoryUsed(): number {
+  const lines = textOf('/proc/self/cgroup');
+  // A container sees its own cgroup at the root. Version 1 has a folder for each controller.
+  const first = /^\d+:memory:(.*)$/m.exec(lines)?.[1];
+  const second = /^0::(.*)$/m.exec(lines)?.[1] ?? '';
+  const folders = first === undefined ? [ROOT + second, ROOT] : [`${ROOT}/memory${first}`, `${ROOT}/memory`];
+  const stat = folders.map((folder) => textOf(`${folder}/memory.stat`)).find((text) => text !== '');
+  return Number(/^shmem (\d+)$/m.exec(stat ?? '')?.[1] ?? 0);
+}
+
+function textOf(path: string): string {
+  try {
+    return fs.readFileSync(path, 'latin1');
+  } catch {
+    return ''; // there is no such cgroup, or this process may not see it
+  }
+}
