@@ -13,7 +13,7 @@ import { describeMachine } from './report/machine.ts';
 import { namedValue } from './workloads/workload.ts';
 
 const LOADS = [0.5, 0.75, 1, 1.5, 2, 5, 10];
-/** One member, so that the service has a core of its own. The port is below the range from which the system chooses. */
+/** One member is enough, because the service is what limits. The port is below the range from which the system chooses. */
 const PEER = 'localhost:19340';
 
 export interface OverloadPoint {

@@ -73,7 +73,7 @@ export async function writeSweepChart(root: string, axis: Axis, curves: readonly
 }
 
 const OVERLOAD_CHARTS = {
-  answeredPerSecond: { file: 'overload-answered.svg', label: 'answered calls of 5 ms, per second' },
+  answeredPerSecond: { file: 'overload-answered.svg', label: 'answered calls of 20 ms, per second' },
   lightP99Ms: { file: 'overload-light.svg', label: 'p99 of the light caller, ms' },
 } as const;
 
