@@ -138,6 +138,7 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    * - `admin` allows `activate`, and dropping the consumers of others. Without it, only members may, or anybody if
    *   the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
+   *   It never allows what would be forbidden without it.
    */
   allow<Name extends keyof Permitted<S> & string>(
     name: Name,

@@ -168,10 +168,10 @@ export class Executor {
     return isAllowed;
   }
 
-  /** @param fallback applies if no permission does. */
+  /** @param fallback applies if the name has no permission of its own. `*` can only narrow it. */
   #isAllowed(name: string, value: () => unknown, fallback = true): boolean {
     const { permissions } = this.rules;
-    const permission = permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+    const permission = permissions.get(name) ?? (name === 'admin' || !fallback ? undefined : permissions.get('*'));
     return permission === undefined ? fallback : permission(this.#callerContext as never, value() as never) === true;
   }
 

@@ -351,6 +351,8 @@ describe('events', () => {
     expect(codes(service)).toEqual(['FORBIDDEN', null, null]);
     expect([...start(service, [[4, 1, 'early', 0]]).state.events.consumers]).toEqual([]);
     expect(codes(service.allow('consumers', () => true))).toEqual([null, null, null]);
+    expect(codes(service.allow('*', () => true))).toEqual(['FORBIDDEN', null, null]);
+    expect(codes(service.allow('*', () => false))).toEqual(['FORBIDDEN', 'FORBIDDEN', 'FORBIDDEN']);
   });
 
   it('have fingerprints that a caller can not compute from a guess of a forbidden event', () => {
