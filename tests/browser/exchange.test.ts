@@ -52,8 +52,8 @@ it('has at most 20 lines that are neither rules, nor page, nor SQL', () => {
 it(
   'trades by price and time, obeys permissions, shows the book, and records the trades',
   async () => {
-    newKeys('node0.key');
-    newKeys('operator.key', 'recorder.key', 'ann.key', '--client');
+    newKeys('node0.key', '--role', 'member');
+    newKeys('operator.key', 'recorder.key', 'ann.key', '--role', 'client');
     const self = await freeAddress();
     const keys = [`--security-key-file=${file('node0.key')}`, `--security-peers-file=${file('peers.txt')}`];
     const member = start('member', '--directory', directory, '--self', self, '--http', '127.0.0.1:0', ...keys);

@@ -29,10 +29,10 @@ async function start(name: string | undefined) {
 
 beforeAll(async () => {
   const run = (...args: string[]) => execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: folder });
-  run('new', 'server.key', '--peers', 'server.txt');
+  run('new', 'server.key', '--role', 'member', '--peers', 'server.txt');
   // The stranger trusts the server, but is not in the server's file.
   copyFileSync(join(folder, 'server.txt'), join(folder, 'stranger.txt'));
-  run('new', 'stranger.key', '--peers', 'stranger.txt');
+  run('new', 'stranger.key', '--role', 'member', '--peers', 'stranger.txt');
   viewer = await Viewer.launch();
 });
 afterEach(async () => {

@@ -48,8 +48,12 @@ export class ExchangeWorkload implements Workload {
       const args = ['new', ...names.map((name) => `${name}.key`), '--peers', 'peers.txt', ...options];
       execFileSync(join(ROOT, 'node_modules', '.bin', 'aeron-key'), args, { cwd: directory });
     };
-    newKeys(machines.map(({ name }) => name));
-    newKeys(['operator', 'recorder', ...ACCOUNTS], '--client');
+    newKeys(
+      machines.map(({ name }) => name),
+      '--role',
+      'member',
+    );
+    newKeys(['operator', 'recorder', ...ACCOUNTS], '--role', 'client');
   }
 
   program(machine: Machine): string[] {

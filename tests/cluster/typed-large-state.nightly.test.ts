@@ -60,8 +60,8 @@ function peakMiB({ pid }: Child): number {
 (process.platform === 'linux' ? it : it.skip)('a million resting orders take at most 500 MiB', async () => {
   const newKey = (...args: string[]) =>
     execFileSync(join(ROOT, 'node_modules/.bin/aeron-key'), ['new', ...args, '--peers', 'peers.txt'], { cwd: folder });
-  newKey('node0.key');
-  newKey('operator.key', '--client');
+  newKey('node0.key', '--role', 'member');
+  newKey('operator.key', '--role', 'client');
   const [self, http] = [await freeAddress(), await freeAddress()];
   const [directory, securityPeersFile] = [join(folder, 'member'), join(folder, 'peers.txt')];
   const keys = [`--security-key-file=${folder}/node0.key`, `--security-peers-file=${securityPeersFile}`];

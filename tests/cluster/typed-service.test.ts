@@ -89,12 +89,16 @@ it('a single member that was killed ends its process rather than replay with a c
 
 it('a member with keys serves clients and backups with a trusted key, and no others', async () => {
   const securityPeersFile = join(folder, 'peers.txt');
-  const keysOf = (name: string, ...flags: string[]) => {
+  const keysOf = (name: string, role: string) => {
     const securityKeyFile = join(folder, `${name}.key`);
-    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, ...flags]);
+    execFileSync(process.execPath, [AERON_KEY, 'new', securityKeyFile, '--peers', securityPeersFile, '--role', role]);
     return { securityKeyFile, securityPeersFile };
   };
-  const [memberKeys, clientKeys, backupKeys] = [keysOf('member'), keysOf('shop', '--client'), keysOf('backup')];
+  const [memberKeys, clientKeys, backupKeys] = [
+    keysOf('member', 'member'),
+    keysOf('shop', 'client'),
+    keysOf('backup', 'replica'),
+  ];
   const peers = [await freeAddress()];
   const member = start(peers, 0, 1, memberKeys);
   await using client = await connect(counter, { peers, connectTimeoutMs: LIMIT_MS, ...clientKeys });

@@ -35,7 +35,9 @@ describe.each(REFERENCE_VERSIONS.slice(0, 1))('against io.aeron:aeron-all:%s', (
   }
 
   it('Java clients talk through two secured drivers, and to a Java driver with security=off', async () => {
-    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--peers', 'peers.txt'], { cwd: folder });
+    execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', 'b.key', '--role', 'member', '--peers', 'peers.txt'], {
+      cwd: folder,
+    });
     const [a, b] = await Promise.all([javaClientWithKey('a.key'), javaClientWithKey('b.key')]);
     // A driver without keys would refuse `members`.
     await exchange('there', a, b, 'members');

@@ -80,8 +80,8 @@ async function run(directory: string): Promise<void> {
       cwd: keys,
     });
   mkdirSync(keys);
-  newKeys('0.key', '1.key', '2.key', '3.key', '4.key');
-  newKeys('../client.key', '--client');
+  newKeys('0.key', '1.key', '2.key', '3.key', '4.key', '--role', 'member');
+  newKeys('../client.key', '--role', 'client');
   await plane.start();
   const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
   await plane.call('/api/v1/namespaces', 'POST', { metadata: { name: NAMESPACE, labels } });

@@ -45,7 +45,9 @@ const namesIn = (folder: string): string[] => readdirSync(folder, { recursive: t
     await onStage(async (stage) => {
       const [open, secret, probe] = [stage.newDirectory(), stage.newDirectory(), join(stage.folder, 'probe')];
       writeFileSync(probe, '');
-      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--peers', 'peers.txt'], { cwd: stage.folder });
+      execFileSync(process.execPath, [AERON_KEY, 'new', 'a.key', '--role', 'member', '--peers', 'peers.txt'], {
+        cwd: stage.folder,
+      });
       const keys = {
         'aeron.security.key.file': join(stage.folder, 'a.key'),
         'aeron.security.peers.file': join(stage.folder, 'peers.txt'),

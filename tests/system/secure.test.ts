@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { chmodSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SECURITY_COUNTER_TYPE_ID } from '@aeron/codecs/internal';
@@ -18,6 +18,7 @@ import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
 
+const MEMBER = ['--role', 'member'];
 const AERON_KEY = join(__dirname, '../../packages/driver/dist/bin/aeron-key.js');
 
 const onLinux = (datagramTransport: 'batch' | 'offload') => (process.platform === 'linux' ? { datagramTransport } : {});
@@ -72,7 +73,7 @@ async function stream(from: LoopbackNode, to: LoopbackNode) {
 
 beforeEach(async () => {
   loopback = new Loopback();
-  await aeronKey('new', 'a.key', 'b.key');
+  await aeronKey('new', 'a.key', 'b.key', ...MEMBER);
 });
 afterEach(() => loopback.close());
 
@@ -85,12 +86,12 @@ it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j',
   const [there, back] = [await stream(a, b), await stream(b, a)];
   await there('first messages');
   await back('first answers');
-  await aeronKey('new', 'next.key');
+  await aeronKey('new', 'next.key', ...MEMBER);
   await there('a third key', trust(3));
   const handshakeCount = securityCounter(b, 'Security: handshakes');
   renameSync(path('next.key'), path('a.key'));
   await there('new sessions', () => securityCounter(b, 'Security: handshakes') >= handshakeCount + 2);
-  await expect(aeronKey('new', 'next.key')).rejects.toThrow('another key has this name: name=next');
+  await expect(aeronKey('new', 'next.key', ...MEMBER)).rejects.toThrow('another key has this name: name=next');
   await aeronKey('revoke', 'a');
   await back('the revocation', trust(2));
   await there('last messages', () => notices.length >= 3);
@@ -104,10 +105,10 @@ it.each(PAIRS)('drivers deliver all messages while a key is rotated: %j and %j',
 
 it('a private key is safe from other users, from being overwritten, and from being printed', async () => {
   const secret = readFileSync(path('a.key'), 'utf8').trim().split(':')[1] as string;
-  const printed = [await aeronKey('list'), await aeronKey('show', 'a.key')];
+  const printed = [await aeronKey('list'), await aeronKey('show', 'a.key', ...MEMBER)];
   expect(printed[0]).toMatch(/^member [0-9a-f]{12} a\nmember [0-9a-f]{12} b\n$/);
   expect(readFileSync(path('peers.txt'), 'utf8')).toContain(printed[1]);
-  await expect(aeronKey('new', 'a.key')).rejects.toThrow(/never overwritten/);
+  await expect(aeronKey('new', 'a.key', ...MEMBER)).rejects.toThrow(/never overwritten/);
   expect(statSync(path('a.key')).mode & 0o777).toBe(0o600);
   const { driver } = await loopback.node({
     ...keysOf('a'),
@@ -127,13 +128,21 @@ it('a private key is safe from other users, from being overwritten, and from bei
   await expect(loopback.node(keysOf('a'))).rejects.toThrow(/other users have access to the private key/);
 });
 
+it('aeron-key makes no key without a role', async () => {
+  const before = readFileSync(path('peers.txt'), 'utf8');
+  await expect(aeronKey('new', 'stock.key')).rejects.toThrow('the option --role is missing');
+  await expect(aeronKey('show', 'a.key')).rejects.toThrow('the option --role is missing');
+  expect([existsSync(path('stock.key')), readFileSync(path('peers.txt'), 'utf8')]).toEqual([false, before]);
+  expect(await aeronKey('new', 'backup.key', '--role', 'replica')).toMatch(/^added replica \w+ backup/);
+});
+
 it('aeron-key gives two keys one name on request, and loses no change of concurrent calls', async () => {
   const list = async () =>
     (await aeronKey('list'))
       .trim()
       .split('\n')
       .map((line) => line.split(' '));
-  await Promise.all([aeronKey('new', 'next.key', '--name', 'a'), aeronKey('revoke', 'b')]);
+  await Promise.all([aeronKey('new', 'next.key', '--name', 'a', ...MEMBER), aeronKey('revoke', 'b')]);
   const [[, old = '', oldName] = [], [, next, nextName] = [], ...more] = await list();
   expect([oldName, nextName, more]).toEqual(['a', 'a', []]);
   await aeronKey('revoke', old);
@@ -163,7 +172,7 @@ itWithMounts('a revocation reaches a peers file that is mounted alone, or the dr
 (process.platform === 'linux' ? it : it.skip)(
   'keys work behind a port that is published on the loopback, as that of a container is',
   async () => {
-    await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1');
+    await aeronKey('new', 'inner.key', '--addresses', '127.0.0.1', ...MEMBER);
     const [outside, inside] = [await freePort(), await freePort()];
     const keys = { ...keysOf('inner'), notice: () => undefined };
     const { aeron } = await loopback.node({ ...keys, securityPublishedPorts: `${outside}:${inside}` });

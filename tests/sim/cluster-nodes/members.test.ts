@@ -279,7 +279,7 @@ it('with keys, only the key of a member adds members', () => {
     const [founder, added] = cluster.nodes as [Node, Node];
     await expect(client.removeMember(1)).rejects.toThrow('not authorised');
     await expectService(cluster, client);
-    expect([added.service.count, hasReported(founder, 'may join')]).toEqual([1, false]);
+    expect([added.service.count, hasReported(founder, "can't join")]).toEqual([1, false]);
   });
 });
 

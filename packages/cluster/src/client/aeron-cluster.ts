@@ -121,10 +121,16 @@ export class AeronCluster {
     this.#correlationId = session.correlationId;
     this.#listener = listener;
     this.#siblings = siblingsOf(aeron, config);
-    this.#egress = new EgressStream(session.subscription, clusterSessionId, listener, {
-      onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
-      onNewLeader: (leader, image) => this.onNewLeader(leader, image),
-    });
+    this.#egress = new EgressStream(
+      session.subscription,
+      clusterSessionId,
+      listener,
+      {
+        onSessionEvent: (event, image) => this.#onSessionEvent(event, image),
+        onNewLeader: (leader, image) => this.onNewLeader(leader, image),
+      },
+      config.settings.readsStandby,
+    );
     this.#newLeaderTimeoutNs =
       config.settings.newLeaderTimeoutNs ??
       2 * (leaderHeartbeatTimeoutNs > 0 ? leaderHeartbeatTimeoutNs : DEFAULT_LEADER_HEARTBEAT_TIMEOUT_NS);

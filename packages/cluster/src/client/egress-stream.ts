@@ -40,6 +40,9 @@ export class EgressStream {
   readonly subscription: Subscription;
   readonly #clusterSessionId: number;
   readonly #listener: EgressListener;
+  readonly #readsStandby: boolean;
+  /** The image of the last message that counted. */
+  #admitted: unknown;
   readonly #assembler: ControlledFragmentAssembler;
   readonly #message = new SessionMessageHeaderFlyweight();
   readonly #router: SbeRouter<typeof CLUSTER_SCHEMA.messages, Image>;
@@ -49,7 +52,9 @@ export class EgressStream {
     clusterSessionId: number,
     listener: EgressListener,
     observer: SessionObserver,
+    readsStandby = false,
   ) {
+    this.#readsStandby = readsStandby;
     this.subscription = subscription;
     this.#clusterSessionId = clusterSessionId;
     this.#listener = listener;
@@ -89,6 +94,13 @@ export class EgressStream {
   }
 
   #onMessage(buffer: AtomicBuffer, offset: number, length: number, header: Header): ControlledAction {
+    if (header.context !== this.#admitted) {
+      // A replica knows all sessions from the log, and must not answer in place of the leader.
+      if (!this.#readsStandby && (header.context as Image).identity.startsWith('replica:')) {
+        return ControlledAction.CONTINUE;
+      }
+      this.#admitted = header.context;
+    }
     const { header: sbe, id } = CLUSTER_SCHEMA;
     if (length >= sbe.length && sbe.schemaId(buffer, offset) !== id) {
       return this.#listener.onForeignMessage?.(buffer, offset, length, header) as ControlledAction;

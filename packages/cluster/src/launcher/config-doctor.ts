@@ -240,16 +240,19 @@ async function checkSecurity(
 }
 
 function checkKeys(
-  { fingerprint, role, memberCount, clientCount }: KeyInspection,
+  { fingerprint, role, memberCount, replicaCount, clientCount }: KeyInspection,
   config: ConsensusModuleConfig,
 ): Finding {
-  if (role !== 'member' && config.members.length > 1) {
+  if (role !== 'member' && !(role === 'replica' && config.isStandby) && config.members.length > 1) {
     const text = `the peers file does not list the key of this node (${fingerprint}) as a member. The files of the other members must.`;
     return found('warning', text);
   }
   return memberCount < config.members.length && config.members.length > 1
     ? found('warning', `the peers file has keys for ${memberCount} of ${config.members.length} members`)
-    : found('ok', `this node has the key ${fingerprint}. It trusts members=${memberCount} clients=${clientCount}`);
+    : found(
+        'ok',
+        `this node has the key ${fingerprint}. It trusts members=${memberCount} replicas=${replicaCount} clients=${clientCount}`,
+      );
 }
 
 function checkChannels(config: ConsensusModuleConfig): Finding[] {

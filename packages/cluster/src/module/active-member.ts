@@ -219,8 +219,9 @@ export class ActiveMember {
       digests: (message) => this.#divergence.onMessage(message),
       backups: (message, origin) => backups.onMessage(message, origin),
       configurations: (message, origin) => configurations.onMessage(message, origin),
-      changes: (message) => this.changes.onMessage(message),
+      changes: (message, origin) => this.changes.onMessage(message, origin),
     };
+    inbox.replicas.knownTermId = () => this.view.leadershipTermId;
     configurations.owner = {
       adopt: (configuration) => submit({ type: 'configurationHeard', configuration }),
       isCommitted: () => this.view.isConfigurationCommitted,

@@ -10,6 +10,7 @@ import {
   type Publication,
 } from '@aeron/client';
 import type { PendingResource } from '@aeron/client/internal';
+import { keyRoleOf } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, toError } from '@aeron/core/internal';
 import type { AnswerHold } from '../divergence/answer-hold.ts';
 import { withSecurity } from '../protocol/client-security.ts';
@@ -50,10 +51,10 @@ export class ClientSession {
     this.#egress = egress;
   }
 
-  /** Whether the client's driver has the key of a member or that of a client. Undefined in a cluster without keys. */
-  get keyRole(): 'member' | 'client' | undefined {
+  /** The role of the key of the client's driver. Undefined in a cluster without keys. */
+  get keyRole(): 'member' | 'replica' | 'client' | undefined {
     const owner = ownerOf(this.responseChannel);
-    return (['member', 'client'] as const).find((role) => owner?.startsWith(`${role}:`));
+    return owner && keyRoleOf(owner);
   }
 
   /**

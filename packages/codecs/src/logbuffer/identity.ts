@@ -6,17 +6,23 @@
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
 
+/** The roles of keys. A member may do everything. A replica may read what members have. A client may use what is opened to clients. */
+export const KEY_ROLES = ['member', 'replica', 'client'] as const;
+
+/** The role of a key in the peers file. */
+export type KeyRole = (typeof KEY_ROLES)[number];
+
 /**
  * Who publishes a stream. Equal texts mean the same party, so it can be the key of a map.
  *
- * - `member:node0`, `client:shop`: the role and the name of its key in the peers file.
+ * - `member:node0`, `replica:backup`, `client:shop`: the role and the name of its key in the peers file.
  * - `address:10.0.0.7`: its IP address, on a channel without keys. Others on the network can forge that.
  * - `local:17`: the id of a client of the same driver, for IPC and spies.
  */
-export type Identity = `${'member' | 'client' | 'address' | 'local'}:${string}`;
+export type Identity = `${KeyRole | 'address' | 'local'}:${string}`;
 
-const IDENTITY = /^(member|client|address|local):./;
-const KEY_IDENTITY = /^(?:member|client):(.+)$/;
+const IDENTITY = /^(member|replica|client|address|local):./;
+const KEY_IDENTITY = /^(?:member|replica|client):(.+)$/;
 const LENGTH_MAX = 96;
 
 export function parseIdentity(text: string | undefined): Identity | undefined {
@@ -26,6 +32,11 @@ export function parseIdentity(text: string | undefined): Identity | undefined {
 /** @returns undefined if the party has no key. */
 export function keyNameOf(identity: Identity): string | undefined {
   return KEY_IDENTITY.exec(identity)?.[1];
+}
+
+/** @returns undefined if the party has no key. */
+export function keyRoleOf(identity: Identity): KeyRole | undefined {
+  return KEY_ROLES.find((role) => identity.startsWith(`${role}:`));
 }
 
 export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {

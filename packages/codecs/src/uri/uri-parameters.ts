@@ -245,15 +245,15 @@ export const URI_PARAMETERS = {
   },
   security: {
     name: 'security',
-    kind: choice('members', 'clients', 'replies', 'off'),
+    kind: choice('members', 'replicas', 'clients', 'replies', 'off'),
     sides: 'PSD',
-    doc: 'Who may be at the other end, if the driver has keys. members (default): keys of members. clients: keys of clients, too. replies: members, also if they publish with clients. off: anybody, without encryption.',
+    doc: 'Who may be at the other end, if the driver has keys. members (default): keys of members; replicas may only receive. replicas: replicas may publish, too. clients: all keys. replies: members and replicas, also if they publish with clients. off: anybody, without encryption.',
   },
   owner: {
     name: 'owner',
     kind: text(),
-    sides: 'P',
-    doc: 'Identity of the peer that has asked for the publication, such as client:shop. The publication counts towards its limits, and with keys only that peer receives it. Archive and cluster set it.',
+    sides: 'PS',
+    doc: 'Identity of the peer that has asked for the channel, such as client:shop. A publication counts towards its limits, and with keys only that peer receives it. A UDP subscription gets only the streams of that peer. Archive and cluster set it.',
   },
   peerImages: {
     name: 'peer-images',

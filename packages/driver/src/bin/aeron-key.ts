@@ -3,9 +3,10 @@
 /** The program aeron-key: makes the keys of transport security, and edits the peers file. */
 import * as fs from 'node:fs';
 import { basename } from 'node:path';
+import { KEY_ROLES } from '@aeron/codecs/internal';
 import {
-  boolean,
   ConfigurationError,
+  choice,
   list,
   nodePlatform,
   type OpenFile,
@@ -31,9 +32,12 @@ import { KEY_LENGTH } from '../security/noise.ts';
 const LOCK_TIMEOUT_MS = 10_000;
 const LOCK_PAUSE_MS = 10;
 
+const ROLES_TEXT =
+  'A client may call services and use its own recordings. A replica, such as a backup or a standby, may also read all data. A member may do everything';
+
 const settings = settingsTable({
   peersFile: text({ property: 'aeron.security.peers.file', doc: 'The peers file to add to, list or remove from.' }),
-  isClient: boolean({ default: false, doc: 'The keys are those of clients, not of members.' }),
+  role: choice(KEY_ROLES, { doc: `What the keys may do. It has no default. ${ROLES_TEXT}.` }),
   keyName: text({ doc: 'The name of the key, also if another key has it. Default: that of its file.' }),
   addresses: list({ default: '', doc: 'IP addresses at which the key is valid. Default: all.' }),
 });
@@ -56,13 +60,14 @@ void runProgram({
   settings,
   options: {
     peersFile: '--peers <file>',
-    isClient: '--client',
+    role: '--role <role>',
     keyName: '--name <name>',
     addresses: '--addresses <list>',
   },
   examples: [
-    'aeron-key new node0.key node1.key node2.key --peers peers.txt',
-    'aeron-key new shop.key --client --peers peers.txt',
+    'aeron-key new node0.key node1.key node2.key --role member --peers peers.txt',
+    'aeron-key new shop.key --role client --peers peers.txt',
+    'aeron-key new backup.key --role replica --peers peers.txt',
     'aeron-key revoke shop --peers peers.txt',
   ],
   run: async ({ arguments: [command, ...names], resolve }) => {
@@ -154,10 +159,13 @@ function revokePeers(names: readonly string[], options: Options): string[] {
   return revoked.map((entry) => `revoked ${describe(entry)}`);
 }
 
-function entryOf(path: string, privateKey: Uint8Array, { isClient, keyName, addresses }: Options): PeerEntry {
+function entryOf(path: string, privateKey: Uint8Array, { role, keyName, addresses }: Options): PeerEntry {
+  if (role === undefined) {
+    throw new ConfigurationError(`the option --role is missing: add --role client, replica or member. ${ROLES_TEXT}`);
+  }
   const key = encodeKey(nodePlatform().cryptography.keyPair(privateKey).publicKey);
   const name = keyName ?? basename(path, '.key').replace(/[^\w.@-]/g, '_');
-  const entry: PeerEntry = { role: isClient ? 'client' : 'member', key, name, addresses };
+  const entry: PeerEntry = { role, key, name, addresses };
   const parsed = parsePeer(formatPeer(entry));
   if (typeof parsed === 'string' || parsed?.name !== name) {
     const problem = typeof parsed === 'string' ? parsed : 'a name is one word';

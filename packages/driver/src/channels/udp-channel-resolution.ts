@@ -287,7 +287,9 @@ function udpChannelParameters(text: string) {
 
 function ownerKeyName(uri: ChannelUri): { readonly ownerKeyName?: string | undefined } {
   const owner = parseIdentity(uriParameter(uri, 'owner'));
-  return owner?.startsWith('client:') ? { ownerKeyName: keyNameOf(owner) } : {};
+  // A response channel sends only to where a request came from. Replicas share its port with the members.
+  const isPinned = owner?.startsWith('client:') || (owner?.startsWith('replica:') && !uri.hasControlModeResponse);
+  return owner !== undefined && isPinned ? { ownerKeyName: keyNameOf(owner) } : {};
 }
 
 /** Refuses `ats`, as the C driver does. Ignoring it, as the Java driver does, would send plain text unnoticed. */

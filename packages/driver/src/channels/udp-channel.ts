@@ -9,7 +9,7 @@ export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 export type ControlMode = 'none' | 'manual' | 'dynamic' | 'response';
 
 /** The parameter `security`. */
-export type ChannelSecurity = 'members' | 'clients' | 'replies' | 'off';
+export type ChannelSecurity = 'members' | 'replicas' | 'clients' | 'replies' | 'off';
 
 /** The addresses and parameters of a UDP channel, after its names were resolved. @source aeron-driver/UdpChannel */
 export interface UdpChannel {

@@ -106,11 +106,11 @@ function* createIfWanted(
 
 function matchingSubscriptions(
   endpoint: ReceiveEndpointRecord,
-  { streamId, sessionId }: ImageSetup,
+  { streamId, sessionId, identity }: ImageSetup,
   { subscriptionLinks }: ConductorDependencies,
 ): readonly SubscriptionLink[] {
   return endpoint.status.state === 'ACTIVE'
-    ? subscriptionLinks.items.filter((link) => link.matchesImage(endpoint, streamId, sessionId))
+    ? subscriptionLinks.items.filter((link) => link.matchesImage(endpoint, streamId, sessionId, identity))
     : [];
 }
 
@@ -178,7 +178,7 @@ function newPublicationImage(spec: NewImageSpec, dependencies: ConductorDependen
       state,
       lossDetector,
     });
-    const fields = { ...spec, sourceIdentity, state, stateIndex, flow, counters, logMemory };
+    const fields = { ...spec, sourceIdentity, identity: setup.identity, state, stateIndex, flow, counters, logMemory };
     const image = new PublicationImage(fields, dependencies);
     endpoint.addImage();
     images.add(image);

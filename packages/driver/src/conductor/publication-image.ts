@@ -63,6 +63,7 @@ const SM_EOS_MULTIPLE = 5;
 export interface PublicationImageFields extends NewImageSpec {
   /** `host:port` of the sender. */
   readonly sourceIdentity: string;
+  readonly identity: string;
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
@@ -83,6 +84,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly isResponseRequested: boolean;
   readonly log: MappedLog;
   readonly stateIndex: number;
+  readonly #identity: string;
   readonly #dependencies: ImageDependencies;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
@@ -108,6 +110,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.streamId = fields.setup.streamId;
     this.sessionId = fields.setup.sessionId;
     this.sourceIdentity = fields.sourceIdentity;
+    this.#identity = fields.identity;
     this.isResponseRequested = (fields.setup.setupFlags & SETUP_SEND_RESPONSE_FLAG) !== 0;
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
@@ -165,7 +168,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
   }
 
   isWantedBy(link: SubscriptionLink): boolean {
-    return link.matchesImage(this.endpoint, this.streamId, this.sessionId);
+    return link.matchesImage(this.endpoint, this.streamId, this.sessionId, this.#identity);
   }
 
   addSubscriber(link: SubscriptionLink, position: AtomicCounter): void {

@@ -100,8 +100,11 @@ export class SubscriptionLink implements ManagedResource {
     return this.#sessionId === undefined ? !this.params.isResponse : this.#sessionId === sessionId;
   }
 
-  matchesImage(endpoint: ReceiveEndpointRecord, streamId: number, sessionId: number): boolean {
-    return this.endpoint === endpoint && this.streamId === streamId && this.wantsSession(sessionId);
+  matchesImage(endpoint: ReceiveEndpointRecord, streamId: number, sessionId: number, identity: string): boolean {
+    const { owner = identity } = this.params;
+    return (
+      this.endpoint === endpoint && this.streamId === streamId && owner === identity && this.wantsSession(sessionId)
+    );
   }
 
   /** For spies. */

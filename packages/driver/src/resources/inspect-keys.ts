@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Lets a tool look at the keys of a driver, and try them, without starting it. */
+import type { KeyRole } from '@aeron/codecs/internal';
 import type { Platform, SocketAddress } from '@aeron/core/internal';
 import { wildcardAddress } from '../channels/ip-addresses.ts';
 import type { DriverConfig } from '../config/driver-config.ts';
 import { type Keys, readKeys } from '../security/key-files.ts';
-import { decodeKey, encodeKey, fingerprintOf, type Role } from '../security/key-text.ts';
+import { decodeKey, encodeKey, fingerprintOf } from '../security/key-text.ts';
 import { TICK_MS } from '../security/limits.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
 import { SharedKeys } from '../security/shared-keys.ts';
@@ -18,8 +19,9 @@ const PROBE_MS = 2500;
 export interface KeyInspection {
   readonly fingerprint: string;
   /** Of the driver's own key in its peers file; undefined if it is not there. */
-  readonly role: Role | undefined;
+  readonly role: KeyRole | undefined;
   readonly memberCount: number;
+  readonly replicaCount: number;
   readonly clientCount: number;
   /** Makes a handshake and sends no data. @returns name and fingerprint of the member that answers; undefined if none does. */
   keyAt(address: SocketAddress): Promise<string | undefined>;
@@ -36,12 +38,13 @@ export function inspectKeys(config: DriverConfig, platform: Platform): KeyInspec
   }
   const keys = readKeys(platform.files, paths);
   const { publicKey } = platform.cryptography.keyPair(decodeKey(keys.privateKey));
-  const memberCount = keys.peers.filter(({ role }) => role === 'member').length;
+  const countOf = (wanted: KeyRole): number => keys.peers.filter(({ role }) => role === wanted).length;
   return {
     fingerprint: fingerprintOf(platform.cryptography, publicKey),
     role: keys.peers.find(({ key }) => key === encodeKey(publicKey))?.role,
-    memberCount,
-    clientCount: keys.peers.length - memberCount,
+    memberCount: countOf('member'),
+    replicaCount: countOf('replica'),
+    clientCount: countOf('client'),
     keyAt: (address) => keyAt(address, keys, platform),
   };
 }
@@ -59,7 +62,7 @@ async function keyAt(target: SocketAddress, keys: Keys, platform: Platform): Pro
     onError: () => undefined,
   });
   const bind = { family: target.family, address: wildcardAddress(target.family), port: 0 };
-  const socket = security.sockets('members', false).open({ bind }) as SecureSocket;
+  const socket = security.sockets('replicas', false).open({ bind }) as SecureSocket;
   const pause = () => new Promise<void>((resolve) => platform.scheduler.after(TICK_MS, resolve, true));
   try {
     while (security.socketDependencies.nowMs < PROBE_MS && socket.peerAt(target) === undefined) {

@@ -29,6 +29,8 @@ export interface SubscriptionParams {
   readonly receiverWindowLength: number;
   /** Undefined: a peer may have any number of images. */
   readonly peerImages: number | undefined;
+  /** Identity of the only publisher whose images it gets. Undefined: any. */
+  readonly owner: string | undefined;
   readonly untethered: UntetheredTimeouts;
   /** The part of `untethered` that the URI sets. */
   readonly ownUntethered: OwnUntetheredTimeouts;
@@ -70,6 +72,7 @@ export function subscriptionParams(
     group: group(uri, settings.receiverGroupConsideration),
     receiverWindowLength: receiverWindowLength(termLength, windowLength),
     peerImages: uriParameter(uri, 'peerImages'),
+    owner: uriParameter(uri, 'owner'),
     untethered: untetheredTimeouts(uri, settings),
     ownUntethered: ownUntetheredTimeouts(uri),
   };

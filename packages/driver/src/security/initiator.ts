@@ -120,7 +120,7 @@ export class Initiator {
     }
     const answer = decodeAnswer(response.payload);
     const hosts = [link.host, hostOf(address)];
-    const refusal = dependencies.keyring.refusal(peer, table.policy.audience, hosts, answer.sendsForClients);
+    const refusal = dependencies.keyring.refusal(peer, table.policy, hosts, answer.sendsForClients);
     if (refusal !== undefined) {
       dependencies.refuse('refused', `${refusal}: key=${peer} address=${address}`);
       return;
@@ -165,8 +165,7 @@ export class Initiator {
 
   #candidates({ host }: Link): Peer[] {
     const { dependencies, policy } = this.#table;
-    const all = dependencies.keyring.candidates(policy.audience, host);
-    return policy.keyName === undefined ? all : all.filter(({ name }) => name === policy.keyName);
+    return dependencies.keyring.candidates(policy, host);
   }
 
   /** Whether a client has named a host at which its key has not answered. That may be the host of somebody else. */

@@ -3,9 +3,9 @@
  * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private key.
  *
  *     key file      aeron-private-key:<base64>
- *     peers file    <member|client> <base64 of the public key> <name> [<address> …]      # comment
+ *     peers file    <member|replica|client> <base64 of the public key> <name> [<address> …]      # comment
  */
-import { parseIpAddress } from '@aeron/codecs/internal';
+import { KEY_ROLES, type KeyRole, parseIpAddress } from '@aeron/codecs/internal';
 import type { Cryptography } from '@aeron/core/internal';
 import { hexOf } from './wire.ts';
 
@@ -14,12 +14,9 @@ export const PRIVATE_KEY_PREFIX = 'aeron-private-key:';
 const KEY_TEXT = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const NAME = /^[\w.@-]{1,40}$/;
 
-/** A member may use all channels. A client may use only those with `security=clients`. */
-export type Role = 'member' | 'client';
-
 /** One line of the peers file. */
 export interface PeerEntry {
-  readonly role: Role;
+  readonly role: KeyRole;
   /** The public key in base64. */
   readonly key: string;
   readonly name: string;
@@ -79,12 +76,13 @@ export function parsePeers(text: string): { readonly peers: PeerEntry[]; readonl
 
 /** @returns the entry, or its problem, or undefined for an empty line. */
 export function parsePeer(line: string): PeerEntry | string | undefined {
-  const [role = '', key = '', name = '', ...addresses] = (line.split('#')[0] ?? '').trim().split(/\s+/);
-  if (role === '') {
+  const [word = '', key = '', name = '', ...addresses] = (line.split('#')[0] ?? '').trim().split(/\s+/);
+  if (word === '') {
     return undefined;
   }
-  if (role !== 'member' && role !== 'client') {
-    return 'the first word must be member or client';
+  const role = KEY_ROLES.find((each) => each === word);
+  if (role === undefined) {
+    return 'the first word must be member, replica or client';
   }
   if (!KEY_TEXT.test(key)) {
     return 'the second word must be a public key, as `aeron-key show` prints it';

@@ -1,14 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The keys that one agent works with, and the rules for who may use a channel. */
-import type { Identity } from '@aeron/codecs/internal';
+import type { Identity, KeyRole } from '@aeron/codecs/internal';
 import type { Cryptography, KeyPair } from '@aeron/core/internal';
 import type { Keys } from './key-files.ts';
-import { decodeKey, encodeKey, fingerprintOf, type PeerEntry, type Role } from './key-text.ts';
+import { decodeKey, encodeKey, fingerprintOf, type PeerEntry } from './key-text.ts';
 import { OLD_TIMESTAMP_INTERVAL_MS } from './limits.ts';
 import { bytesOf, getInt32, hostOf, joined } from './wire.ts';
 
 /** Who may be at the other end of a socket: the parameter `security` of its channel. */
-export type Audience = 'members' | 'clients' | 'replies';
+export type Audience = 'members' | 'replicas' | 'clients' | 'replies';
+
+export interface SocketPolicy {
+  readonly audience: Audience;
+  /** Whether it is the socket of publications. */
+  readonly isPublisher: boolean;
+  /** Name of the key of the peer that has chosen the address. No other key may use the socket. */
+  readonly keyName?: string | undefined;
+}
+
+/** Why a role may not be at the other end of a socket. A replica may receive all that members may, but publish only where it is invited. */
+function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
+  if (role === 'client' && audience !== 'clients') {
+    return 'it is a client, and the channel is for members. A channel for clients has security=clients';
+  }
+  return role === 'replica' && audience === 'members' && !isPublisher
+    ? 'it is a replica, and may only receive from members. A subscription for replicas has security=replicas'
+    : undefined;
+}
 
 /** So many revoked keys are remembered, to refuse them by name. */
 const REVOKED_MAX = 1024;
@@ -20,7 +38,7 @@ export class Peer {
   readonly id: number;
   readonly timestamps = new TimestampWindow();
   name = '';
-  role: Role = 'client';
+  role: KeyRole = 'client';
   identity: Identity = 'client:';
   /** Empty if the key is valid at all hosts. */
   hosts: readonly string[] = [];
@@ -67,7 +85,8 @@ export class Keyring {
   #peers = new Map<string, Peer>();
   /** The own key, if the peers file does not have it. */
   #unlisted: Peer | undefined;
-  #members: readonly Peer[] = [];
+  /** Members and replicas. There are few of them, but there can be thousands of clients. */
+  #servers: readonly Peer[] = [];
   #listedHosts = new Set<string>();
 
   constructor(crypto: Cryptography, isLocalHost: (host: string) => boolean) {
@@ -106,7 +125,7 @@ export class Keyring {
       this.#revoked.delete(key);
     }
     const all = [...this.#peers.values()];
-    this.#members = all.filter(({ role }) => role === 'member');
+    this.#servers = all.filter(({ role }) => role !== 'client');
     this.#listedHosts = new Set(all.flatMap(({ hosts }) => hosts));
     const peer = this.#peers.get(ownKey) as Peer;
     this.#unlisted = peers.some(({ key }) => key === ownKey) ? undefined : peer;
@@ -120,23 +139,25 @@ export class Keyring {
   }
 
   /** The keys that may answer at a host. */
-  candidates(audience: Audience, host: string): Peer[] {
-    const peers = audience === 'clients' ? [...this.#peers.values()] : this.#members;
-    return peers.filter((peer) => this.#isValidAt(peer, host));
+  candidates(policy: SocketPolicy, host: string): Peer[] {
+    const peers = policy.audience === 'clients' ? [...this.#peers.values()] : this.#servers;
+    return peers.filter((peer) => this.refusal(peer, policy, [host], false) === undefined);
   }
 
   /**
    * @param hosts by which the driver knows the peer, and from which its handshake has come.
    * @returns why the peer may not use a socket; undefined if it may.
    */
-  refusal(peer: Peer, audience: Audience, hosts: readonly string[], sendsForClients: boolean): string | undefined {
+  refusal(peer: Peer, policy: SocketPolicy, hosts: readonly string[], sendsForClients: boolean): string | undefined {
     if (peer.isRevoked) {
       return 'its key is revoked';
     }
-    if (peer.role === 'client' && audience !== 'clients') {
-      return 'it is a client, and the channel is for members. A channel for clients has security=clients';
+    const { audience, keyName = peer.name } = policy;
+    const refusal = keyName === peer.name ? roleRefusal(peer.role, policy) : 'the channel was opened for another key';
+    if (refusal !== undefined) {
+      return refusal;
     }
-    if (sendsForClients && audience === 'members') {
+    if (sendsForClients && (audience === 'members' || audience === 'replicas')) {
       // Otherwise a client could name a channel of the members for its replies, and have a member write there.
       return 'it publishes with security=clients. A member receives that with security=replies';
     }

@@ -1,20 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The links and sessions of one socket: how they begin, and when they end. */
 import { type DatagramSocket, type SocketAddress, toError } from '@aeron/core/internal';
-import type { Audience } from './keyring.ts';
+import type { SocketPolicy } from './keyring.ts';
 import { HANDSHAKE_TIMEOUT_MS, KEEPALIVE_MS, REJECT_AFTER_MS, SESSIONS_PER_LINK, SILENCE_MS } from './limits.ts';
 import { Link, linkName, NEVER, Session, type SessionFacts } from './link.ts';
 import type { TransportKeys } from './noise.ts';
 import type { SecureSocketDependencies } from './secure-socket-dependencies.ts';
 import { getInt32, hostOf, SECURITY_OVERHEAD } from './wire.ts';
-
-export interface SocketPolicy {
-  readonly audience: Audience;
-  /** Whether it is the socket of publications. */
-  readonly isPublisher: boolean;
-  /** Name of the key of the client that has chosen the address. Handshakes begin only with that key. */
-  readonly keyName?: string | undefined;
-}
 
 export class LinkTable {
   readonly dependencies: SecureSocketDependencies;
@@ -42,7 +34,7 @@ export class LinkTable {
 
   /** Whether a handshake with this peer must warn it: see `Keyring.refusal`. */
   sendsForClients({ role }: SessionFacts['peer']): boolean {
-    return this.policy.isPublisher && this.policy.audience === 'clients' && role === 'member';
+    return this.policy.isPublisher && this.policy.audience === 'clients' && role !== 'client';
   }
 
   linkTo(address: SocketAddress, isOutbound: boolean): Link {
@@ -119,7 +111,7 @@ export class LinkTable {
     for (const session of this.sessions.values()) {
       const { peer, address, renews, peerSendsForClients } = session.facts;
       const host = (session.link ?? renews)?.host ?? hostOf(address.address);
-      if (this.dependencies.keyring.refusal(peer, this.policy.audience, [host], peerSendsForClients) !== undefined) {
+      if (this.dependencies.keyring.refusal(peer, this.policy, [host], peerSendsForClients) !== undefined) {
         this.endSession(session);
       }
     }

@@ -162,7 +162,7 @@ export class Responder {
     const refusal =
       peer.sessionCount >= SESSIONS_PER_KEY
         ? `its key has ${SESSIONS_PER_KEY} sessions`
-        : dependencies.keyring.refusal(peer, policy.audience, [renews?.host ?? source, source], offer.sendsForClients);
+        : dependencies.keyring.refusal(peer, policy, [renews?.host ?? source, source], offer.sendsForClients);
     if (refusal !== undefined) {
       dependencies.refuse('refused', `${refusal}: ${who} localPort=${this.#table.socket.localAddress?.port}`);
       return false;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Keys and secure sockets for tests. */
+import type { KeyRole } from '@aeron/codecs/internal';
 import { type Cryptography, NS_PER_MS, type Platform, type SocketAddress } from '@aeron/core/internal';
 import { type SeededRandom, SimulatedWorld } from '@aeron/core/testing';
 import { eachCounter } from '../resources/driver-security.ts';
 import { putMac } from '../security/handshake-macs.ts';
-import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry, type Role } from '../security/key-text.ts';
+import { encodeKey, formatPeer, formatPrivateKey, type PeerEntry } from '../security/key-text.ts';
 import type { Audience, OwnKey } from '../security/keyring.ts';
 import { initiate } from '../security/noise.ts';
 import type { SecureSocket } from '../security/secure-socket.ts';
@@ -27,7 +28,12 @@ export interface TestKey extends PeerEntry {
 }
 
 /** The same name gives the same key. */
-export function testKey(crypto: Cryptography, name: string, role: Role = 'member', addresses: string[] = []): TestKey {
+export function testKey(
+  crypto: Cryptography,
+  name: string,
+  role: KeyRole = 'member',
+  addresses: string[] = [],
+): TestKey {
   const privateKey = crypto.sha256(bytesOf(name));
   return { privateKey, key: encodeKey(crypto.keyPair(privateKey).publicKey), name, role, addresses };
 }
@@ -97,7 +103,9 @@ export class SecureEnd {
   /** Number of sessions with all peers, also those that are not confirmed. */
   get sessionCount(): number {
     const { keyring } = this.security.socketDependencies;
-    return keyring.candidates('clients', '').reduce((sum, { sessionCount }) => sum + sessionCount, 0);
+    return keyring
+      .candidates({ audience: 'clients', isPublisher: true }, '')
+      .reduce((sum, { sessionCount }) => sum + sessionCount, 0);
   }
 
   setKeys(own: TestKey, ...peers: readonly PeerEntry[]): void {
@@ -193,7 +201,7 @@ export class SecureScene {
     this.#crypto = this.world.platform('a').cryptography;
   }
 
-  key(name: string, role?: Role, addresses?: string[]): TestKey {
+  key(name: string, role?: KeyRole, addresses?: string[]): TestKey {
     return testKey(this.#crypto, name, role, addresses);
   }
 

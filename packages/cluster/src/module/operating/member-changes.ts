@@ -25,7 +25,7 @@ import {
   requestOf,
 } from '../../protocol/member-request.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
-import type { ChangeMessage } from '../peers/member-inbox.ts';
+import type { ChangeMessage, Origin } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
 import type { Peers } from '../recovery/install-snapshot.ts';
 import type { Maintenance } from './maintenance.ts';
@@ -132,7 +132,7 @@ export class MemberChanges {
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE' };
     }
-    const obstacle = this.#obstacle();
+    const obstacle = this.#obstacle() ?? this.#keyObstacle(request);
     if (obstacle !== undefined || plan.type === 'invalid') {
       return { code: 'REFUSED', text: obstacle ?? plan.text };
     }
@@ -147,12 +147,16 @@ export class MemberChanges {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ChangeMessage): void {
+  onMessage(message: ChangeMessage, { identity }: Origin): void {
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
       this.#onAnswer(Number(correlationId), { code: ANSWER_CODES[message.code] ?? 'REFUSED', text: message.text });
     } else {
-      this.#peers.links.send(memberId, this.#response(correlationId, this.decide(requestOf(message))));
+      const request = requestOf(message);
+      const text = `the key of a replica can't change the members: sender=${identity}. Run the command on a voter`;
+      const isRefused = identity.startsWith('replica:') && request.action !== 'list';
+      const answer: MemberAnswer = isRefused ? { code: 'REFUSED', text } : this.decide(request);
+      this.#peers.links.send(memberId, this.#response(correlationId, answer));
     }
   }
 
@@ -161,14 +165,14 @@ export class MemberChanges {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
     if (identity.startsWith('client:')) {
-      throw new AeronError('SECURITY', `only the key of a member may join the cluster: sender=${identity}`);
+      throw new AeronError('SECURITY', `the key of a client can't join the cluster: sender=${identity}`);
     }
     checkLength(endpoints);
     const joining = memberWith({ id: 0, endpoints });
     const known = memberLike(this.#dependencies.roster.configuration.members, joining);
     const onEnd = (answer: MemberAnswer): void => {
       if (answer.code === 'REFUSED') {
-        links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer));
+        links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer), identity);
       }
     };
     const text =
@@ -263,6 +267,13 @@ export class MemberChanges {
     return config.appointedLeaderId === NULL_VALUE
       ? undefined
       : "a cluster with an appointed leader can't change its members: unset aeron.cluster.appointed.leader.id";
+  }
+
+  #keyObstacle({ action, target }: MemberRequest): string | undefined {
+    const member = action === 'promote' ? findMember(this.#dependencies.roster.configuration, target) : undefined;
+    return member !== undefined && this.#peers.inbox.replicas.has(member.id)
+      ? `the standby has the key of a replica, which can't vote: memberId=${member.id}. Make that key a member in the peers files, and restart the standby`
+      : undefined;
   }
 
   #difference(message: MemberJoinRequestFields): string | undefined {

@@ -101,11 +101,18 @@ export class ConfigurationExchange {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ConfigurationMessage, { hasHistory }: Origin): void {
+  onMessage(message: ConfigurationMessage, { hasHistory, identity }: Origin): void {
     const { config, memberFiles, platform, roster } = this.#dependencies;
     const heard = configurationOf(message);
     // A restored member begins a cluster of its own.
     if (memberFiles.record.isRestored === true || this.ending !== undefined) {
+      return;
+    }
+    // A replica is told the members, and tells nothing. It may name any address, so an unknown one gets the answer only with its key.
+    if (identity.startsWith('replica:')) {
+      if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
+        this.#answer(senderOf(message), identity);
+      }
       return;
     }
     // Without a history id, only the address of the sender tells its own cluster from another one that lists this member.
@@ -157,13 +164,13 @@ export class ConfigurationExchange {
   }
 
   /** The answer goes to the address that the sender names, because a removed or moved member must get it too. */
-  #answer(sender: ClusterMember): void {
+  #answer(sender: ClusterMember, owner?: Origin['identity']): void {
     const { configuration } = this.#dependencies.roster;
     const senderId = sender.id;
     if (memberLike(configuration.members, sender)?.id === senderId) {
       this.#links.send(senderId, this.#message(true));
     } else if (this.owner.isCommitted() || configuration.members.some(({ id }) => id === senderId)) {
-      this.#links.sendToStranger(sender.consensusEndpoint, this.#message(true));
+      this.#links.sendToStranger(sender.consensusEndpoint, this.#message(true), owner);
     }
   }
 

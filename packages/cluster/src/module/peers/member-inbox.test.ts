@@ -49,7 +49,7 @@ function encode<Name extends ClusterMessageName>(
 
 /** Receives the messages of one peer. */
 function receive(...received: AtomicBuffer[]): { errors: string[]; types: string[] } {
-  const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1' } };
+  const header = { flags: UNFRAGMENTED, context: { sourceIdentity: 'b:1', identity: 'address:b' } };
   const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
     for (const buffer of received) {
       onFragment(buffer, 0, buffer.capacity, header);

@@ -29,9 +29,11 @@ import type {
 } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import type { DigestMessage } from '../../divergence/digest-exchange.ts';
+import { withSecurity } from '../../protocol/client-security.ts';
 import type { ClusterMessageFields } from '../../protocol/message-writer.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { type GateDependencies, hasTrailer, historyIdOfTrailer, PeerGate, wallMsOfTrailer } from './peer-gate.ts';
+import { ReplicaGate } from './replica-gate.ts';
 
 const FRAGMENT_LIMIT = 10;
 
@@ -117,6 +119,7 @@ export class MemberInbox {
   owners: Owners = {};
   /** Called in place of the owner if the sender has another configuration. */
   onOtherConfiguration: ((memberId: number) => void) | undefined;
+  readonly replicas: ReplicaGate;
   readonly #subscription: Subscription;
   readonly #reader: PeerReader;
   readonly #gate: PeerGate;
@@ -133,6 +136,7 @@ export class MemberInbox {
     const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, Header>(CLUSTER_SCHEMA, Object.fromEntries(handlers));
     this.#subscription = subscription;
     this.#gate = new PeerGate(dependencies);
+    this.replicas = new ReplicaGate(dependencies);
     const onMessage: ControlledFragmentHandler = (buffer, offset, length, header) => {
       if (!this.#gate.admitsSender(buffer, offset, length, header)) {
         return ControlledAction.CONTINUE;
@@ -160,7 +164,7 @@ export class MemberInbox {
     if (!uri.containsKey('endpoint')) {
       uri.put('endpoint', member.consensusEndpoint);
     }
-    return aeron.addSubscription(uri.toString(), consensusStreamId);
+    return aeron.addSubscription(withSecurity(aeron, uri.toString(), 'replicas'), consensusStreamId);
   }
 
   /** See `PeerGate.stranger`. */
@@ -181,11 +185,14 @@ export class MemberInbox {
   #deliver(message: Message, { owner, sender }: Route, header: Header): void {
     const memberId = sender === undefined ? undefined : (message as unknown as Record<string, number>)[sender];
     const wallMs = this.#wallMs;
+    if (this.#gate.hasOtherConfiguration && owner !== 'configurations' && owner !== 'backups') {
+      this.onOtherConfiguration?.(memberId ?? -1);
+      return;
+    }
+    if (!this.replicas.admits(message, memberId, wallMs !== undefined, header.context as Image)) {
+      return;
+    }
     if (owner !== 'backups') {
-      if (this.#gate.hasOtherConfiguration && owner !== 'configurations') {
-        this.onOtherConfiguration?.(memberId ?? -1);
-        return;
-      }
       if (!this.#gate.admitsMessage(message as PeerMessage, memberId, wallMs !== undefined, header)) {
         return;
       }

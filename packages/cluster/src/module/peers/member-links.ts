@@ -6,7 +6,7 @@
 
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
-import { ChannelUri } from '@aeron/codecs/internal';
+import { ChannelUri, type Identity } from '@aeron/codecs/internal';
 import { type Clock, toError } from '@aeron/core/internal';
 import type { CommitPosition } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
@@ -30,7 +30,7 @@ export class MemberLinks {
   dueNs = Number.POSITIVE_INFINITY;
   readonly #links = new Map<number, MemberLink>();
   readonly #strangers = new Map<string, { readonly link: MemberLink; readonly endNs: number }>();
-  readonly #open: (endpoint: string) => MemberLink;
+  readonly #open: (endpoint: string, owner?: Identity) => MemberLink;
   readonly #clock: Clock;
   readonly #trailer: ClusterTrailer;
   readonly #memberFiles: ModuleDependencies['memberFiles'];
@@ -41,7 +41,7 @@ export class MemberLinks {
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#trailer.buffer);
     const { roster } = dependencies;
-    this.#open = (endpoint) => new MemberLink(dependencies, endpoint, writer);
+    this.#open = (endpoint, owner) => new MemberLink(dependencies, endpoint, writer, owner);
     const update = (): void => {
       this.#trailer.setConfiguration(roster.configuration);
       for (const [memberId, link] of this.#links) {
@@ -65,20 +65,26 @@ export class MemberLinks {
     for (const link of this.#links.values()) {
       link.poll(nowNs);
     }
-    for (const { endNs, link } of this.#strangers.values()) {
+    for (const [key, { endNs, link }] of this.#strangers) {
       link.poll(nowNs);
       if (nowNs >= endNs) {
         link.close();
-        this.#strangers.delete(link.endpoint);
+        this.#strangers.delete(key);
       }
     }
   }
 
-  /** Like `send`, to a consensus endpoint. The first message only opens the link, so the other side must ask again. */
-  sendToStranger(endpoint: string, message: PeerMessage): void {
-    if (this.#strangers.has(endpoint) || this.#strangers.size < MAX_STRANGER_COUNT) {
-      const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
-      this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+  /**
+   * Like `send`, to a consensus endpoint. The first message only opens the link, so the other side must ask again.
+   *
+   * @param asker has named the endpoint. If it is a replica, only its key receives the message.
+   */
+  sendToStranger(endpoint: string, message: PeerMessage, asker?: Identity): void {
+    const owner = asker?.startsWith('replica:') ? asker : undefined;
+    const key = `${endpoint} ${owner}`;
+    if (this.#strangers.has(key) || this.#strangers.size < MAX_STRANGER_COUNT) {
+      const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
+      this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
       link.send(message);
@@ -182,8 +188,8 @@ class MemberLink extends RetriedPublication {
   readonly commits: CommitPacer;
   readonly #writer: MessageWriter;
 
-  constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter) {
-    super(dependencies, channelTo(dependencies, endpoint), dependencies.config.consensusStreamId);
+  constructor(dependencies: ModuleDependencies, endpoint: string, writer: MessageWriter, owner: Identity | undefined) {
+    super(dependencies, channelTo(dependencies, endpoint, owner), dependencies.config.consensusStreamId);
     this.endpoint = endpoint;
     this.#writer = writer;
     const holdNs = Math.min(HOLD_NS, HOLD_SHARE * dependencies.config.leaderHeartbeatIntervalNs);
@@ -195,8 +201,11 @@ class MemberLink extends RetriedPublication {
   }
 }
 
-function channelTo({ config }: ModuleDependencies, consensusEndpoint: string): string {
+function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, owner: Identity | undefined): string {
   const uri = ChannelUri.parse(config.consensusChannel);
+  if (owner !== undefined) {
+    uri.put('owner', owner);
+  }
   uri.put('endpoint', consensusEndpoint);
   const control = ChannelUri.replacePortWithWildcard(config.member.consensusEndpoint);
   if (config.enableControlOnConsensusChannel && control !== undefined) {

@@ -111,10 +111,12 @@ export class BackupRequests {
     }
     const { config } = this.#dependencies;
     const { version = CLUSTER_PROTOCOL_VERSION, encodedCredentials } = fields;
+    // A replica must not have this member write to the channels of others.
+    const requester = identity.startsWith('replica:') ? { identity, isBackup: true } : 'member';
     const client = new ConnectingClient(
       this.#dependencies,
       { ...fields, clusterSessionId: this.#nextSessionId--, imageId, identity, clientInfo: name },
-      new ResponseStream(this.#dependencies, fields.responseChannel, fields.responseStreamId, 'member'),
+      new ResponseStream(this.#dependencies, fields.responseChannel, fields.responseStreamId, requester),
       this.#nowMs + config.sessionTimeoutNs / NS_PER_MS,
     );
     this.#pending.push({ name, client, serve });

@@ -22,7 +22,7 @@ import {
   type MemberRequestFields,
   SessionMessageHeaderFlyweight,
 } from '@aeron/codecs/cluster';
-import { ChannelUri, Ledger } from '@aeron/codecs/internal';
+import { ChannelUri, keyRoleOf, Ledger } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
@@ -380,8 +380,7 @@ export class ClientRequests {
       return;
     }
     const request = requestOf(message);
-    const isTrusted = request.action === 'list' || (header.context as Image).identity.startsWith('member:');
-    const denial = isTrusted ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', client.principal, header);
+    const denial = request.action === 'list' ? undefined : this.#changeDenial(client.principal, header);
     const answer = denial === undefined ? changes.decide(request) : undefined;
     const report: MemberReport | undefined =
       answer?.code === 'DONE' ? { members: changes.members, memberId: answer.memberId } : undefined;
@@ -394,6 +393,16 @@ export class ClientRequests {
       message: answer?.text ?? denial ?? '',
       payload: Buffer.from(report === undefined ? '' : JSON.stringify(report)),
     });
+  }
+
+  /** ALLOW_ALL names nobody, so it does not give every key the right of a member. */
+  #changeDenial(principal: Uint8Array | undefined, header: Header): string | undefined {
+    const { identity } = header.context as Image;
+    const role = keyRoleOf(identity);
+    if (role === 'replica' || (role === 'client' && this.#dependencies.authorisationService === ALLOW_ALL)) {
+      return `Execution of the CHANGE_MEMBERS request was not authorised for this key: sender=${identity}`;
+    }
+    return role === 'member' ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', principal, header);
   }
 
   /** @param known the principal of the session, if this leader has it. @returns why the request is not authorised. */

@@ -26,9 +26,10 @@ const JOIN_DELAY_NS = 250_000_000;
 
 /**
  * The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus channel.
+ * A backup with the key of a replica is restricted like a client.
  * The stream to a client that is `inherited` from an earlier leader is added only at its first poll.
  */
-type Requester = 'client' | 'inherited' | { readonly identity: Identity } | 'member';
+type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonly isBackup?: boolean } | 'member';
 
 /**
  * The parameters that a client may choose on a driver with keys. With `control`, `interface` or `tags` it could take a
@@ -72,7 +73,9 @@ export class ResponseStream {
       const hasSession = requester === 'client' || requester === 'inherited';
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
-      const secured = requester === 'member' ? this.channel : withSecurity(aeron, this.channel, 'clients');
+      // The channel of a backup is for members, and its key may receive from them.
+      const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
+      const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');
       const add = () => addConcurrentPublication(aeron, secured, streamId);
       if (requester === 'inherited') {
         this.#add = add;

@@ -343,6 +343,9 @@ export class Requests {
   #onAnnounce(session: ClientSession, { announcement, secret }: Announce): void {
     const { memberId, fromVersion, version, needsActivation } = announcement;
     const { announcements, scalars } = this.#state;
+    if (session.keyRole === 'replica') {
+      return; // a standby announces too, but an upgrade does not wait for it
+    }
     // A forged version would stop all members, again at each replay.
     if (secret !== scalars.memberSecret || !isMember(session)) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides which messages on the consensus channel count if they come with the key of a replica. Such a key may make a backup, and
+ * follow the log as a standby. It can't vote, lead, speak for a voter or change the members. See ADR 223.
+ */
+import type { Image } from '@aeron/client';
+import { AeronError } from '@aeron/core';
+import type { GateDependencies } from './peer-gate.ts';
+
+/** The fields that the gate reads. */
+interface Message {
+  readonly type: string;
+  readonly logLeadershipTermId?: number;
+  readonly leadershipTermId?: number;
+}
+
+/** These name no member. Their owners change nothing for a replica, and answer only its key. */
+const OPEN_MESSAGES: ReadonlySet<string> = new Set([
+  'BackupQuery',
+  'HeartbeatRequest',
+  'ChallengeResponse',
+  'MemberConfiguration',
+]);
+
+/** What a standby sends in its own name. */
+const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
+  'CanvassPosition',
+  'AppendPosition',
+  'CatchupPosition',
+  'TerminationAck',
+  'ReadHeartbeatAck',
+  'ReadPositionRequest',
+  'DiskQuery',
+  'DiskReport',
+  'ServiceDigest',
+  'NoServiceDigest',
+  'MemberRequest',
+]);
+
+export class ReplicaGate {
+  /** The latest term that this member knows. A standby learns its terms from the voters, so it can't tell them of a later one. */
+  knownTermId: () => number = () => Number.POSITIVE_INFINITY;
+  readonly #dependencies: Pick<GateDependencies, 'roster' | 'onError'>;
+  /** The standbys whose last message came with the key of a replica. */
+  readonly #replicaIds = new Set<number>();
+  readonly #reported = new WeakSet<Image>();
+
+  constructor(dependencies: Pick<GateDependencies, 'roster' | 'onError'>) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Whether this standby runs with the key of a replica. Its votes would not count. */
+  has(memberId: number): boolean {
+    return this.#replicaIds.has(memberId);
+  }
+
+  /** @param senderId undefined if the message does not name its sender. */
+  admits(message: Message, senderId: number | undefined, hasTrailer: boolean, image: Image): boolean {
+    if (!image.identity.startsWith('replica:')) {
+      if (senderId !== undefined) {
+        this.#replicaIds.delete(senderId);
+      }
+      return true;
+    }
+    const { type, logLeadershipTermId = -1, leadershipTermId = -1 } = message;
+    if (OPEN_MESSAGES.has(type)) {
+      // Without a trailer, it would count as a member of the reference, beside which the members can't change.
+      return hasTrailer || type !== 'MemberConfiguration';
+    }
+    const sender = this.#dependencies.roster.configuration.members.find(({ id }) => id === senderId);
+    if (sender?.role !== 'standby' || !hasTrailer || !STANDBY_MESSAGES.has(type)) {
+      this.#report(type, senderId, image);
+      return false;
+    }
+    this.#replicaIds.add(sender.id);
+    return Math.max(logLeadershipTermId, leadershipTermId) <= this.knownTermId();
+  }
+
+  #report(type: string, senderId: number | undefined, image: Image): void {
+    if (!this.#reported.has(image)) {
+      this.#reported.add(image);
+      const facts = `sender=${image.identity} message=${type} memberId=${senderId ?? 'none'}`;
+      const text = `the peer at ${image.sourceIdentity} is ignored: the key of a replica serves only a backup or a standby: ${facts}`;
+      this.#dependencies.onError(new AeronError('CLUSTER_PEER_REFUSED', text));
+    }
+  }
+}

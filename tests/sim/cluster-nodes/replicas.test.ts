@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The key of a replica serves a standby or a backup, and nothing more. See ADR 223. */
+import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
+import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { count, hasReported, createCounter as service } from './counter-service.ts';
+
+type Cluster = SimulatedCluster<ReturnType<typeof service>>;
+type Node = Cluster['nodes'][number];
+
+const properties = { ...KEY_PROPERTIES, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' };
+const OPTIONS = { service, properties, seed: Number(process.env['SEED'] ?? 1), stepMs: 8, log: () => undefined };
+
+function giveKeys({ world }: SimulatedCluster, replicas: readonly string[]): void {
+  const { cryptography } = world.platform('clients');
+  const roleOf = (name: string) => (replicas.includes(name) ? 'replica' : name === 'clients' ? 'client' : 'member');
+  const keys = ['node0', 'node1', 'node2', 'node3', 'clients'].map((name) => testKey(cryptography, name, roleOf(name)));
+  for (const key of keys) {
+    writeKeys(world, key.name, key, keys);
+  }
+}
+
+async function tool(cluster: Cluster, { host }: SimulatedNode, ...[command = '', ...args]: string[]): Promise<string> {
+  const lines: string[] = [];
+  const options = { platform: cluster.world.platform(host.name), print: (line: string) => lines.push(line) };
+  return `${await new ClusterTool('/data/cluster', options).run(command, ...args)} ${lines.join('\n')}`;
+}
+
+async function expectFollows(cluster: Cluster, client: ClusterClient, node: Node): Promise<void> {
+  const expected = await count(client);
+  await cluster.until(() => node.isReady && node.service.count === expected);
+}
+
+it('a standby with the key of a replica follows, but neither adds itself, changes the members nor gets a vote', () =>
+  simulate(
+    { ...OPTIONS, allowsNodeFailures: true, prepare: (cluster) => giveKeys(cluster, ['node3']) },
+    async (cluster) => {
+      const client = await cluster.connect();
+      await count(client);
+      await cluster.snapshot();
+      const standby = cluster.addNode({ standby: true });
+      standby.start();
+      await cluster.until(() => !standby.isRunning);
+      expect(standby.failure?.message).toContain('not authorised to add itself');
+      // ALLOW_ALL does not give the key of a client the right of a member.
+      await expect(client.addMember(standby.address, { standby: true })).rejects.toThrow('not authorised');
+
+      const voter = await cluster.awaitLeader();
+      expect(await tool(cluster, voter, 'add-member', standby.address, 'standby')).toMatch(/^0 /);
+      standby.start();
+      await expectFollows(cluster, client, standby);
+      expect(await tool(cluster, standby, 'members')).toMatch(/^0 /);
+      expect(await tool(cluster, standby, 'remove-member', '1')).toContain(
+        "the key of a replica can't change the members",
+      );
+      expect(await tool(cluster, voter, 'promote-member', '3')).toContain("the key of a replica, which can't vote");
+
+      (await cluster.awaitLeader()).kill();
+      await expectFollows(cluster, client, standby);
+      standby.kill();
+      standby.wipeDisk();
+      await cluster.recover();
+      await expectFollows(cluster, client, standby);
+      expect(cluster.nodes.filter((node) => hasReported(node, 'replica'))).toEqual([]);
+
+      giveKeys(cluster, []);
+      standby.kill();
+      await cluster.recover();
+      await expectFollows(cluster, client, standby);
+      expect(await tool(cluster, voter, 'promote-member', '3')).toMatch(/^0 .*3 is a voter/);
+    },
+  ));
+
+it('a voter whose key becomes that of a replica counts for no quorum, and cannot lead', () =>
+  simulate({ ...OPTIONS, prepare: (cluster) => giveKeys(cluster, []) }, async (cluster) => {
+    const demoted = await cluster.awaitLeader();
+    const [first, second] = cluster.nodes.filter((node) => node !== demoted) as [Node, Node];
+    giveKeys(cluster, [demoted.host.name]);
+    await cluster.until(() => [first, second].some(({ role }) => role === 'LEADER'));
+    demoted.kill();
+    demoted.start();
+    await cluster.until(() => hasReported(first, 'the key of a replica serves only a backup or a standby'));
+    second.kill();
+    await cluster.until(() => cluster.leader === undefined);
+    await cluster.throughout(5000, () => expect(cluster.leader).toBeUndefined());
+    giveKeys(cluster, []);
+    demoted.kill();
+    await cluster.recover();
+  }));
