@@ -120,6 +120,7 @@ export {
   ALLOW_ALL,
   type AuthorisationRule,
   type AuthorisationService,
+  type AuthorisationSubject,
   DENY_ALL,
   SimpleAuthorisationService,
 } from './servers/authorisation-service.ts';

@@ -4,6 +4,7 @@
  *
  * @source aeron-archive/Archive.Context
  */
+
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
   type Files,
@@ -16,6 +17,7 @@ import {
   type SettingsSources,
 } from '@aeron/core/internal';
 import { controlSettings } from './control-settings.ts';
+import { grantsProblem } from './grants.ts';
 import { IDLE_STRATEGY_RULES } from './idle-strategies.ts';
 import { directorySettings, recordingSettings, retentionSettings } from './recording-settings.ts';
 import { threadSettings } from './thread-settings.ts';
@@ -62,6 +64,7 @@ const ARCHIVE_RULES: readonly SettingsRule<Settings>[] = [
   ['local control channel', (c) => mediaProblem(c.localControlChannel, 'ipc')],
   ['recording events channel', recordingEventsProblem],
   ['catalog sync level', catalogSyncProblem],
+  ['aeron.archive.grants', (c) => grantsProblem(c.grants)],
   ['retention streams', retentionStreamsProblem],
   ...IDLE_STRATEGY_RULES,
 ];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Settings rows: how clients reach the archive, and how it answers them. */
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
-import { boolean, duration, integer, settingsTable, size, text } from '@aeron/core/internal';
+import { boolean, duration, integer, list, settingsTable, size, text } from '@aeron/core/internal';
 
 /** Applies the bounds of a channel parameter. */
 const asParameter =
@@ -106,7 +106,14 @@ export const controlSettings = settingsTable(
       default: 'ALLOW_ALL',
       doc:
         'Who decides what clients may do: ALLOW_ALL, DENY_ALL, or a module (package, URL or path) whose export ' +
-        '`createAuthorisationService` returns an AuthorisationService.',
+        '`createAuthorisationService` returns an AuthorisationService. With keys, it can only narrow the rights of a key.',
+    }),
+    grants: list({
+      property: 'aeron.archive.grants',
+      default: '',
+      doc:
+        'Rights of client keys to the recordings of others, if the driver has keys. Each is KEY:read:SCOPE or KEY:change:SCOPE, ' +
+        'where SCOPE is stream=ID, owner=KEY or all. The KEY (keyless) means all clients without a key.',
     }),
   },
   'Control sessions',

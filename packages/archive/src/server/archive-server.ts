@@ -7,7 +7,14 @@
  */
 import { Aeron, type Subscription } from '@aeron/client';
 import { failClosed, peerWarner } from '@aeron/client/internal';
-import { archiveEvents, ChannelUri, findEvents, Ledger, ServedDirectory } from '@aeron/codecs/internal';
+import {
+  archiveEvents,
+  ChannelUri,
+  findEvents,
+  hasTransportSecurity,
+  Ledger,
+  ServedDirectory,
+} from '@aeron/codecs/internal';
 import type { ErrorHandler } from '@aeron/core';
 import {
   AgentOutbox,
@@ -250,6 +257,9 @@ function addControlSubscriptions(aeron: Aeron, config: ArchiveConfig): Promise<r
   if (config.controlChannelEnabled) {
     const uri = ChannelUri.parse(config.controlChannel);
     uri.put('sparse', String(config.controlTermBufferSparse));
+    if (hasTransportSecurity(aeron.countersReader) && !uri.containsKey('security')) {
+      uri.put('security', 'replicas'); // backups and standbys copy recordings
+    }
     subscriptions.push(aeron.addSubscription(uri.toString(), config.controlStreamId));
   }
   return Promise.all(subscriptions);

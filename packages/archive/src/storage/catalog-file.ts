@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The file of a catalog, with a copy of its content in memory. A change applies to both or to neither. */
+
 import { CatalogHeaderFlyweight } from '@aeron/codecs/archive';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import {
@@ -21,6 +22,7 @@ import {
   MAX_RECORDING_ID,
 } from './catalog-layout.ts';
 import type { RecordingDescriptor } from './recording-descriptor.ts';
+import { ownerOf } from './recording-owner.ts';
 
 /** The location, the initial length and the sync level of the catalog. */
 export type CatalogConfig = Pick<ArchiveConfig, 'archiveDirectoryName' | 'catalogCapacity' | 'catalogFileSyncLevel'>;
@@ -318,9 +320,12 @@ export interface CatalogFilter {
   readonly sessionId?: number;
   /** A part of the original channel. */
   readonly channelFragment?: string;
+  /** Selects by stream and owner, without reading the entry. */
+  readonly isVisible?: (recording: { readonly streamId: number; readonly owner: string | undefined }) => boolean;
 }
 
-type Row = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
+type Indexed = Pick<RecordingDescriptor, 'recordingId' | 'streamId' | 'sessionId' | 'originalChannel'>;
+type Row = Indexed & { readonly owner: string | undefined };
 
 /** All its lists are sorted by recording id. */
 export class CatalogIndex {
@@ -336,8 +341,9 @@ export class CatalogIndex {
   }
 
   /** The recording must not be in the index. */
-  add({ recordingId, streamId, sessionId, originalChannel }: Row): void {
-    const row = { recordingId, streamId, sessionId, originalChannel };
+  add(recording: Indexed & Pick<RecordingDescriptor, 'sourceIdentity'>): void {
+    const { recordingId, streamId, sessionId, originalChannel } = recording;
+    const row = { recordingId, streamId, sessionId, originalChannel, owner: ownerOf(recording) };
     const ofStream = this.#rowsOf(streamId);
     this.#byStream.set(streamId, ofStream);
     for (const rows of [this.#all, ofStream]) {
@@ -382,10 +388,13 @@ export class CatalogIndex {
 
 function matches(
   row: Row,
-  { fromRecordingId = 0, sessionId = row.sessionId, channelFragment = '' }: CatalogFilter,
+  { fromRecordingId = 0, sessionId = row.sessionId, channelFragment = '', isVisible }: CatalogFilter,
 ): boolean {
   return (
-    row.recordingId >= fromRecordingId && row.sessionId === sessionId && row.originalChannel.includes(channelFragment)
+    row.recordingId >= fromRecordingId &&
+    row.sessionId === sessionId &&
+    row.originalChannel.includes(channelFragment) &&
+    isVisible?.(row) !== false
   );
 }
 

@@ -4,6 +4,16 @@ import { type Identity, keyNameOf } from '@aeron/codecs/internal';
 import { AeronError, type ErrorHandler, isApproved, toError } from '@aeron/core/internal';
 import type { Authenticator, SessionProxy } from './authenticator.ts';
 
+/** What a request to an archive is about. A field is undefined if the request does not name it. */
+export interface AuthorisationSubject {
+  /** The stream of the recording, or else the one that the request names. */
+  readonly streamId?: number | undefined;
+  /** The channel that the request names: what to record, where to replay, or the archive to replicate from. */
+  readonly channel?: string | undefined;
+  /** The recording, with the channel that it was made from, and the name of the client key that has made it. */
+  readonly recording?: { readonly recordingId: number; readonly channel: string; readonly owner: string | undefined };
+}
+
 /** Decides which requests a client may make. @source aeron-client/AuthorisationService */
 export interface AuthorisationService {
   /**
@@ -13,8 +23,15 @@ export interface AuthorisationService {
    * @param actionId SBE template id of the request.
    * @param type a parameter of the request that narrows the question; undefined for most requests.
    * @param encodedPrincipal who asks, as the authenticator said.
+   * @param subject only an archive gives it. It asks once for each recording that the request would read or change.
    */
-  isAuthorised(protocolId: number, actionId: number, type: unknown, encodedPrincipal: Uint8Array): boolean;
+  isAuthorised(
+    protocolId: number,
+    actionId: number,
+    type: unknown,
+    encodedPrincipal: Uint8Array,
+    subject?: AuthorisationSubject,
+  ): boolean;
 }
 
 /** Everybody may do everything. */
@@ -63,11 +80,17 @@ export class SimpleAuthorisationService implements AuthorisationService {
     this.#otherwise = otherwise;
   }
 
-  isAuthorised(protocolId: number, actionId: number, type: unknown, encodedPrincipal: Uint8Array): boolean {
+  isAuthorised(
+    protocolId: number,
+    actionId: number,
+    type: unknown,
+    encodedPrincipal: Uint8Array,
+    subject?: AuthorisationSubject,
+  ): boolean {
     return (
       this.#decide(encodedPrincipal, protocolId, actionId, type) ??
       this.#decide(undefined, protocolId, actionId, type) ??
-      this.#otherwise.isAuthorised(protocolId, actionId, type, encodedPrincipal)
+      this.#otherwise.isAuthorised(protocolId, actionId, type, encodedPrincipal, subject)
     );
   }
 

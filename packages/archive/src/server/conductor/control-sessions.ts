@@ -5,7 +5,7 @@
  *
  * @source aeron-archive/ControlSessionAdapter
  */
-import { ControlledAction, type Image, type Subscription } from '@aeron/client';
+import { ALLOW_ALL, ControlledAction, type Image, type Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
 import {
   ARCHIVE_SCHEMA,
@@ -14,7 +14,7 @@ import {
   type CloseSessionRequestFlyweight,
   type ConnectRequestFlyweight,
 } from '@aeron/codecs/archive';
-import { type archiveEvents, ChannelUri, Ledger, uriParameter } from '@aeron/codecs/internal';
+import { type archiveEvents, ChannelUri, hasTransportSecurity, Ledger, uriParameter } from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { type Job, toError } from '@aeron/core/internal';
@@ -26,7 +26,9 @@ import { ControlRequest } from '../control/control-request.ts';
 import { ControlSession } from '../control/control-session.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
-import { ANSWERED_LATER, REQUESTS } from './request-table.ts';
+import { Rights } from '../rules/rights.ts';
+import { checkRights, type NamingFields, NEEDS, RETENTION_ACTIONS, subjectsOf } from './request-rights.ts';
+import { ANSWERED_LATER, REQUESTS, type RequestName } from './request-table.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 type Messages = (typeof ARCHIVE_SCHEMA)['messages'];
@@ -40,16 +42,13 @@ const MAX_SESSIONS_PER_IMAGE = 10;
 /** So many sessions beyond a limit may exist to tell their clients about it. */
 const REFUSED_SESSIONS_MAX = 16;
 
-const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest, ...MESSAGES } = ARCHIVE_SCHEMA.messages;
+const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**
  * A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop
  * a cluster.
  */
 const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
-  [
-    RetentionRequest.templateId,
-    [RetentionRequest.templateId, PurgeRecordingRequest.templateId, PurgeSegmentsRequest.templateId],
-  ],
+  [MESSAGES.RetentionRequest.templateId, RETENTION_ACTIONS],
   [MESSAGES.ProtectRecordingsRequest.templateId, []],
   [MESSAGES.DurablePositionRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
   [MESSAGES.AwaitDurableRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
@@ -68,17 +67,16 @@ const STOP_REQUESTS: ReadonlySet<number> = new Set(
 );
 
 /** Fields that requests have in common. */
-interface SessionMessage extends SbeFlyweight {
+interface SessionMessage extends SbeFlyweight, NamingFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
   /** Only replay requests have this field. */
-  readonly recordingId?: number | bigint;
-  readonly replayChannel?: string;
   readonly replayToken?: bigint;
 }
 
 export class ControlSessions {
   readonly #archive: ServerOperations;
+  readonly #hasKeys: boolean;
   readonly #sessions = new Map<number, ControlSession>();
   readonly #lastEnded = new WeakMap<Image, ControlSession>();
   #announcedSpace: StorageSpace | undefined;
@@ -92,6 +90,7 @@ export class ControlSessions {
   /** @param subscriptions that clients send their requests to. */
   constructor(archive: ServerOperations, subscriptions: readonly Subscription[]) {
     this.#archive = archive;
+    this.#hasKeys = hasTransportSecurity(archive.dependencies.aeron.countersReader);
     this.#router = new SbeRouter(ARCHIVE_SCHEMA, this.#handlers());
     const { config, counters, onError } = archive.dependencies;
     const bounds = { each: config.peerMaxSessions, all: config.allPeersMaxSessions };
@@ -150,9 +149,8 @@ export class ControlSessions {
 
   #handlers(): SbeHandlers<Messages, Image, ControlledAction> {
     const requests = Object.entries(REQUESTS).map(([name, handle]) => {
-      const { templateId } = ARCHIVE_SCHEMA.messages[name as keyof Messages];
       const serve = (message: SessionMessage, image: Image): ControlledAction =>
-        this.#serve(message, image, templateId, handle as RequestHandler);
+        this.#serve(message, image, name as RequestName, handle as RequestHandler);
       return [name, serve];
     });
     return {
@@ -173,7 +171,8 @@ export class ControlSessions {
     }
   }
 
-  #serve(message: SessionMessage, image: Image, templateId: number, handle: RequestHandler): ControlledAction {
+  #serve(message: SessionMessage, image: Image, name: RequestName, handle: RequestHandler): ControlledAction {
+    const { templateId } = ARCHIVE_SCHEMA.messages[name];
     const token = tokenOf(message);
     const session =
       token === undefined
@@ -189,10 +188,9 @@ export class ControlSessions {
     }
     const request = new ControlRequest(session, message.correlationId, image);
     try {
-      for (const actionId of REQUIRED_ACTIONS.get(templateId) ?? [templateId]) {
-        this.#authorise(session, actionId);
-      }
+      this.#authorise(session, message, templateId);
       session.activate();
+      checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
       const result = handle(message, this.#archive, request);
       if (result !== ANSWERED_LATER) {
         request.ok((result as number | bigint | undefined) ?? NO_RESULT);
@@ -201,6 +199,10 @@ export class ControlSessions {
       request.fail(error);
       if (!(error instanceof ArchiveError) || error.cause !== undefined) {
         this.#archive.dependencies.warn(image.identity, () => toError(error)); // a failure, and not a refusal by a rule
+      } else if (error.errorCode === 'UNAUTHORISED_ACTION') {
+        const facts = `action=${templateId} controlSessionId=${session.sessionId}: ${error.message}`;
+        const warning = () => new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' });
+        this.#archive.dependencies.warn(image.identity, warning);
       }
     }
     return ControlledAction.CONTINUE;
@@ -226,13 +228,16 @@ export class ControlSessions {
     this.#sessionOf(message, image, templateId)?.responses.error(correlationId, error);
   }
 
-  #authorise({ encodedPrincipal, sessionId, facts: { image } }: ControlSession, templateId: number): void {
-    const { authorisationService, warn } = this.#archive.dependencies;
-    if (!authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, templateId, undefined, encodedPrincipal)) {
-      const error = new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
-      const facts = `action=${templateId} controlSessionId=${sessionId}`;
-      warn(image.identity, () => new AeronError('ARCHIVE', `unauthorised archive ${facts}`, { category: 'WARN' }));
-      throw error;
+  #authorise(session: ControlSession, message: SessionMessage, templateId: number): void {
+    const { authorisationService, catalog } = this.#archive.dependencies;
+    if (authorisationService === ALLOW_ALL) {
+      return;
+    }
+    const subjects = subjectsOf(message, catalog);
+    for (const actionId of REQUIRED_ACTIONS.get(templateId) ?? [templateId]) {
+      if (!subjects.every((subject) => session.isAuthorised(actionId, subject))) {
+        throw new ArchiveError('UNAUTHORISED_ACTION', 'unauthorised action');
+      }
     }
   }
 
@@ -253,6 +258,7 @@ export class ControlSessions {
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
     const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
+    const rights = new Rights(identity, this.#hasKeys, dependencies.config.grants);
     const controlSessionId = dependencies.nextSessionId();
     const session = new ControlSession(
       dependencies,
@@ -260,7 +266,8 @@ export class ControlSessions {
         controlSessionId,
         correlationId,
         image,
-        responseChannel: this.#responseChannel(message.responseChannel, image),
+        rights,
+        responseChannel: this.#responseChannel(message.responseChannel, image, rights),
         responseStreamId,
         clientInfo,
         problem: versionProblem(version) ?? refusal,
@@ -278,10 +285,11 @@ export class ControlSessions {
     return ControlledAction.CONTINUE;
   }
 
-  /** @throws AeronError INVALID_URI. */
-  #responseChannel(channel: string, image: Image): string {
+  /** @throws AeronError INVALID_URI. @throws ArchiveError UNAUTHORISED_ACTION. */
+  #responseChannel(channel: string, image: Image, rights: Rights): string {
     const { controlTermBufferLength, controlTermBufferSparse, controlMtuLength } = this.#archive.dependencies.config;
     const uri = ChannelUri.parse(channel);
+    rights.confine(uri);
     const { owner, sparse = controlTermBufferSparse } = requesterParameters(uri, image.identity);
     return strippedChannel(uri, {
       owner,

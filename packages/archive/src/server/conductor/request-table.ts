@@ -49,7 +49,10 @@ type RequestTable = {
     | RequestHandler<SbeMessageOf<Messages, Name>, void>;
 };
 
-export const REQUESTS: RequestTable = {
+export type RequestName = keyof typeof REQUESTS;
+
+/** request-rights.ts says what each row needs. */
+export const REQUESTS = {
   KeepAliveRequest: answeredLater(() => undefined),
   ArchiveIdRequest: (_message, { dependencies }) => dependencies.archiveId,
 
@@ -70,10 +73,10 @@ export const REQUESTS: RequestTable = {
     }),
   ),
   StopRecordingRequest: answeredLater(({ channel, streamId }, { recordings }, request) =>
-    request.okWhen(recordings.stopChannel(channel, streamId)),
+    request.okWhen(recordings.stopChannel(request, channel, streamId)),
   ),
   StopRecordingSubscriptionRequest: answeredLater(({ subscriptionId }, { recordings }, request) =>
-    request.okWhen(recordings.stopSubscription(subscriptionId)),
+    request.okWhen(recordings.stopSubscription(request, subscriptionId)),
   ),
   StopRecordingByIdentityRequest: answeredLater(({ recordingId }, { recordings }, request) => {
     const id = possibleId(recordingId);
@@ -88,10 +91,10 @@ export const REQUESTS: RequestTable = {
     replays.start(request, { ...requestedReplay(message, request), limitCounterId: message.limitCounterId }),
   ),
   StopReplayRequest: answeredLater(({ replaySessionIdExact }, { replays }, request) =>
-    request.okWhen(replays.stop(replaySessionIdExact)),
+    request.okWhen(replays.stop(request, replaySessionIdExact)),
   ),
   StopAllReplaysRequest: answeredLater(({ recordingId }, { replays }, request) =>
-    request.okWhen(replays.stopAll(recordingId)),
+    request.okWhen(replays.stopAll(request, recordingId)),
   ),
   ReplayTokenRequest: ({ recordingId }, { replayTokens }, { session }) => replayTokens.issue(session, recordingId),
 
@@ -171,7 +174,7 @@ export const REQUESTS: RequestTable = {
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
     return positionAtTime(dependencies.store, recording, endPosition, timestamp);
   },
-};
+} satisfies RequestTable;
 
 function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof ANSWERED_LATER> {
   return (message, archive, request) => {
@@ -236,13 +239,14 @@ function tagsOf({ channelTagId, subscriptionTagId }: TaggedReplicateRequestFlywe
 function findLastMatching(
   message: FindLastMatchingRecordingRequestFlyweight,
   { dependencies }: ServerOperations,
+  { rights }: ControlRequest,
 ): number {
   const { minRecordingId, sessionId, streamId, channel } = message;
   if (minRecordingId < 0) {
     throw new ArchiveError('UNKNOWN_RECORDING', `minRecordingId=${minRecordingId} < 0`);
   }
   const filter = { fromRecordingId: Number(minRecordingId), sessionId, streamId, channelFragment: channel };
-  return dependencies.catalog.findLast(filter)?.recordingId ?? NO_RECORDING_ID;
+  return dependencies.catalog.findLast({ ...filter, isVisible: rights.mayRead })?.recordingId ?? NO_RECORDING_ID;
 }
 
 function updateChannel(

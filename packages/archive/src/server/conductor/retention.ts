@@ -9,6 +9,7 @@ import { NULL_VALUE } from '@aeron/client';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../../config/archive-config.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import {
   planRetention,
   type RetainedRecording,
@@ -19,6 +20,8 @@ import {
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { DeletionClient } from '../recording/deletions.ts';
+import { ownedOf, subjectOf } from '../rules/rights.ts';
+import { RETENTION_ACTIONS } from './request-rights.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const result = new RetentionResultFlyweight();
@@ -30,6 +33,8 @@ interface RetentionRules extends RetentionLimits {
   /** Undefined: all streams. */
   readonly streamIds: readonly number[] | undefined;
   readonly isDryRun: boolean;
+  /** Left out: all recordings. The others do not count towards the limits either. */
+  readonly mayDelete?: (recording: RecordingDescriptor) => boolean;
 }
 
 interface RetentionOutcome extends RetentionCut {
@@ -47,7 +52,9 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   // Segments and descriptors are read in the same step. Otherwise a recording could grow in between, and its new
   // segments would be deleted with the old ones.
   const segments = segmentTimes.list();
-  const descriptors = [...catalog.matching()].filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false);
+  const descriptors = [...catalog.matching()]
+    .filter(({ streamId }) => rules.streamIds?.includes(streamId) !== false)
+    .filter((recording) => rules.mayDelete?.(recording) !== false);
   const recordings = new Map<number, RetainedRecording>();
   for (const descriptor of descriptors) {
     const { recordingId, startPosition } = descriptor;
@@ -173,7 +180,17 @@ export function startRetention(
   request.session.checkNotListing();
   const [maxAgeMs, maxBytes, maxCount] = limits;
   const streamIds = message.applyStreamId ? [message.streamId] : undefined;
-  const pass = retentionPass(archive, { maxAgeMs, maxBytes, maxCount, streamIds, isDryRun: message.isDryRun });
+  const mayDelete = (recording: RecordingDescriptor): boolean =>
+    request.rights.mayChange(ownedOf(recording)) &&
+    RETENTION_ACTIONS.every((actionId) => request.session.isAuthorised(actionId, subjectOf(recording)));
+  const pass = retentionPass(archive, {
+    maxAgeMs,
+    maxBytes,
+    maxCount,
+    streamIds,
+    isDryRun: message.isDryRun,
+    mayDelete,
+  });
   archive.dependencies.sessions.add(new RequestedRetention(request, pass));
 }
 

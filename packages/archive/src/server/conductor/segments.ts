@@ -67,7 +67,9 @@ export class Segments {
       throw new ArchiveError('GENERIC', `${position} position not aligned to a data header`);
     }
     const stopped = replays.of(recordingId);
-    replays.stopAll(recordingId);
+    for (const replay of stopped) {
+      replay.stop('stop all replays');
+    }
     return deletions.start(request, {
       recordingId,
       isAtEnd: true,

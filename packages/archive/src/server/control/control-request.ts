@@ -3,6 +3,7 @@
 
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
+import type { Rights } from '../rules/rights.ts';
 import type { RecordingSignalFacts } from './control-responses.ts';
 import type { Completion, ControlSession } from './control-session.ts';
 
@@ -22,6 +23,10 @@ export class ControlRequest {
   /** Whose limits the request counts towards. */
   get identity(): Identity {
     return this.session.facts.image.identity;
+  }
+
+  get rights(): Rights {
+    return this.session.facts.rights;
   }
 
   get isAnswered(): boolean {

@@ -15,6 +15,7 @@
  * @source aeron-archive/ControlSession
  */
 import {
+  type AuthorisationSubject,
   type Counter,
   type ExclusivePublication,
   type Image,
@@ -22,11 +23,13 @@ import {
   setCounterReferenceId,
 } from '@aeron/client';
 import { Authentication, addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { AeronError, assert, type Clock, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import { controlSessionCounter } from '../../common/archive-counters.ts';
 import { ARCHIVE_ERROR_CODES, ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
+import type { Rights } from '../rules/rights.ts';
 import { ControlResponses } from './control-responses.ts';
 
 type State = 'INIT' | 'CONNECTING' | 'CONNECTED' | 'CHALLENGED' | 'AUTHENTICATED' | 'ACTIVE' | 'REJECTED' | 'DONE';
@@ -123,6 +126,12 @@ export class ControlSession implements Session, SessionProxy {
   /** Whether the client may send requests. */
   get isAccepted(): boolean {
     return this.#state.current === 'AUTHENTICATED' || this.#state.current === 'ACTIVE';
+  }
+
+  /** Asks the authorisation service. */
+  isAuthorised(actionId: number, subject: AuthorisationSubject): boolean {
+    const { authorisationService } = this.#dependencies;
+    return authorisationService.isAuthorised(ARCHIVE_SCHEMA.id, actionId, undefined, this.encodedPrincipal, subject);
   }
 
   /** @throws ArchiveError ACTIVE_LISTING. */
@@ -322,6 +331,7 @@ export interface ControlSessionFacts {
   readonly correlationId: number | bigint;
   /** The image on which the client's requests arrive. */
   readonly image: Image;
+  readonly rights: Rights;
   readonly responseChannel: string;
   readonly responseStreamId: number;
   readonly clientInfo: string;

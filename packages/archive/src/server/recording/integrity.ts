@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Verifies recordings, notes their damage, and tells clients about it. Only a client removes damage. */
+
 import { RecordingDamageFlyweight } from '@aeron/codecs/archive';
 import { FRAME_ALIGNMENT } from '@aeron/codecs/internal';
 import { AtomicBuffer, toError } from '@aeron/core/internal';
@@ -12,6 +13,7 @@ import { READ_ATTEMPTS, termStartOf, type VerifiedRange, verifyFrames } from '..
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
+import { ownedOf } from '../rules/rights.ts';
 import type { Recordings } from './recordings.ts';
 
 /** Bytes that one request verifies. That takes a few milliseconds. */
@@ -40,6 +42,7 @@ export class Integrity {
         const recording = damage && catalog.find(descriptor.recordingId);
         return damage === undefined || recording === undefined ? [] : [{ recording, damage }];
       })
+      .filter(({ recording }) => request.rights.mayRead(ownedOf(recording)))
       .sort((a, b) => b.recording.recordingId - a.recording.recordingId);
     for (const { recording, damage } of damaged.slice(0, Math.max(maxCount, 0))) {
       this.#send(request, recording, damage);

@@ -7,6 +7,7 @@ import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts'
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import { ownedOf } from '../rules/rights.ts';
 import type { RecordingSubscription } from './recording-subscription.ts';
 import type { Recordings } from './recordings.ts';
 
@@ -38,13 +39,14 @@ export class Listings {
   listRecordings(request: ControlRequest, fromId: number | bigint, count: number, filter: CatalogFilter = {}): void {
     const { catalog, sessions } = this.#dependencies;
     const fromRecordingId = Number(fromId);
-    const recordings = catalog.matching({ ...filter, fromRecordingId });
+    const isVisible = request.rights.mayRead;
+    const recordings = catalog.matching({ ...filter, fromRecordingId, isVisible });
     const nextItem = (): EncodeItem | undefined => {
       const { value: recording } = recordings.next();
       return recording ? recordingItem(request, recording) : undefined;
     };
     const onEnd = (): void => {
-      const last = catalog.findLast({ fromRecordingId });
+      const last = catalog.findLast({ fromRecordingId, isVisible });
       request.session.responses.recordingUnknown(
         request.correlationId,
         last === undefined ? fromId : last.recordingId + 1,
@@ -58,7 +60,7 @@ export class Listings {
     const { catalog, sessions } = this.#dependencies;
     const nextItem = (): EncodeItem | undefined => {
       const recording = catalog.find(Number(recordingId));
-      return recording && recordingItem(request, recording);
+      return recording && request.rights.mayRead(ownedOf(recording)) ? recordingItem(request, recording) : undefined;
     };
     const onEnd = (): void => request.session.responses.recordingUnknown(request.correlationId, recordingId);
     request.session.checkNotListing();
@@ -83,11 +85,12 @@ export class Listings {
   ): void {
     const onEnd = (): void => request.session.responses.subscriptionUnknown(request.correlationId);
     request.session.checkNotListing();
-    if (pseudoIndex < 0 || pseudoIndex >= this.#recordings.subscriptions.length || count <= 0) {
+    const visible = this.#recordings.subscriptions.filter(({ facts }) => request.rights.mayRead(facts));
+    if (pseudoIndex < 0 || pseudoIndex >= visible.length || count <= 0) {
       onEnd();
       return;
     }
-    const wanted = this.#recordings.subscriptions
+    const wanted = visible
       .slice(pseudoIndex)
       .filter(({ facts }) => streamId === undefined || facts.streamId === streamId)
       .filter(({ facts }) => facts.channel.includes(channelFragment));

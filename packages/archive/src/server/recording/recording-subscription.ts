@@ -6,6 +6,7 @@ import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION, NULL_TIMESTAMP, type RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { withOwner } from '../../storage/recording-owner.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -22,6 +23,8 @@ export interface RecordingSubscriptionFacts {
   readonly strippedChannel: string;
   /** The channel as the client gave it. */
   readonly originalChannel: string;
+  /** The key that its new recordings belong to: see `Rights.name`. */
+  readonly owner: string | undefined;
   /** Whether the first recording that stops ends the subscription. */
   readonly isAutoStop: boolean;
   /** Recording that the image continues; undefined to begin a new one with each image. */
@@ -200,7 +203,7 @@ export class RecordingSubscription implements Session {
       streamId,
       strippedChannel,
       originalChannel,
-      sourceIdentity,
+      sourceIdentity: withOwner(sourceIdentity, this.facts.owner),
     });
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active recordings, and the subscriptions that they come from. Starts, extends and stops them for clients. */
 
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { ChannelUri, type Identity, Ledger, shareOf } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
@@ -84,15 +85,24 @@ export class Recordings {
     }
     this.#checkSpace();
     const uri = ChannelUri.parse(channel);
+    const { rights, identity } = request;
+    const owner = rights.name;
+    rights.confine(uri);
+    if (isLocal && !rights.isUnlimited) {
+      rights.refuse(`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`);
+    }
     const key = requested.key ?? recordingKey(streamId, uri);
-    if (this.subscriptions.some((subscription) => subscription.facts.key === key)) {
+    // Each key records only its own publications, so none can take a channel away from another.
+    if (this.subscriptions.some(({ facts }) => facts.key === key && facts.owner === owner)) {
       throw new ArchiveError('ACTIVE_SUBSCRIPTION', `recording exists for streamId=${streamId} channel=${channel}`);
     }
     const stripped = strippedChannel(uri);
     checkDescribable(stripped, channel);
+    const subscribed = rights.isUnlimited ? stripped : strippedChannel(uri, { owner: identity });
     const facts = {
       key,
-      channel: isLocal && uri.isUdp ? `aeron-spy:${stripped}` : stripped,
+      owner,
+      channel: isLocal && uri.isUdp ? `aeron-spy:${stripped}` : subscribed,
       streamId,
       strippedChannel: stripped,
       originalChannel: channel,
@@ -109,9 +119,10 @@ export class Recordings {
   }
 
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
-  stopChannel(channel: string, streamId: number): Completion {
+  stopChannel(request: ControlRequest, channel: string, streamId: number): Completion {
     const key = recordingKey(streamId, ChannelUri.parse(channel));
-    const subscription = this.subscriptions.find(({ facts }) => facts.key === key);
+    const matching = this.subscriptions.filter(({ facts }) => facts.key === key && request.rights.mayChange(facts));
+    const subscription = matching.find(({ facts }) => facts.owner === request.rights.name) ?? matching[0];
     if (subscription === undefined) {
       throw new ArchiveError('UNKNOWN_SUBSCRIPTION', `no recording found for streamId=${streamId} channel=${channel}`);
     }
@@ -120,9 +131,9 @@ export class Recordings {
   }
 
   /** @throws ArchiveError UNKNOWN_SUBSCRIPTION. */
-  stopSubscription(subscriptionId: number | bigint): Completion {
+  stopSubscription(request: ControlRequest, subscriptionId: number | bigint): Completion {
     const subscription = this.subscriptions.find(({ registrationId }) => registrationId === subscriptionId);
-    if (subscription === undefined) {
+    if (subscription === undefined || !mayStop(request, subscription)) {
       throw new ArchiveError(
         'UNKNOWN_SUBSCRIPTION',
         `no recording subscription found for subscriptionId=${subscriptionId}`,
@@ -254,4 +265,13 @@ export class Recordings {
 
 function hasRecording(recordings: ReadonlySet<ActiveRecording>, recordingId: number): boolean {
   return [...recordings].some((recording) => recording.recordingId === recordingId);
+}
+
+/** The request names only an id, so the authorisation service has not seen stream and channel yet. */
+function mayStop({ rights, session }: ControlRequest, { facts }: RecordingSubscription): boolean {
+  const { templateId } = ARCHIVE_SCHEMA.messages.StopRecordingSubscriptionRequest;
+  return (
+    rights.mayChange(facts) &&
+    session.isAuthorised(templateId, { streamId: facts.streamId, channel: facts.originalChannel })
+  );
 }

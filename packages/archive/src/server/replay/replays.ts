@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The active replays. Starts and stops them for clients. */
 
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import {
   ChannelUri,
   computeTermIdFromPosition,
@@ -24,6 +25,7 @@ import type { Recordings } from '../recording/recordings.ts';
 import { requesterParameters, strippedChannel } from '../rules/channels.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 import { replayRange } from '../rules/replay-range.ts';
+import { ownedOf, subjectOf } from '../rules/rights.ts';
 import { ActiveReplay, type ActiveReplayFacts } from './active-replay.ts';
 
 /** A part of a recording that a client wants. */
@@ -94,7 +96,7 @@ export class Replays {
       replayId: this.#nextReplayId++,
       recording,
       range,
-      ...this.#channelOf(requested, recording, range.replayPosition, request.identity),
+      ...this.#channelOf(requested, recording, range.replayPosition, request),
       streamId: requested.streamId,
       fileIoMaxLength: this.#fileIoMaxLength(requested.fileIoMaxLength),
       isRecordingStarting: () => {
@@ -109,16 +111,20 @@ export class Replays {
     this.#dependencies.sessions.add(session);
   }
 
-  /** No-op for a replay that has ended. */
-  stop(replaySessionId: bigint): Completion {
+  /** No-op for a replay that has ended. @throws ArchiveError UNAUTHORISED_ACTION. */
+  stop(request: ControlRequest, replaySessionId: bigint): Completion {
     const session = this.#find(replaySessionId);
+    if (session !== undefined && !this.#mayStop(request, 'StopReplayRequest', session)) {
+      request.rights.refuse(`it may not stop this replay: replaySessionId=${replaySessionId}`);
+    }
     session?.stop('stop replay');
     return () => session?.isDone !== false;
   }
 
   /** @param recordingId -1: the replays of all recordings. */
-  stopAll(recordingId: number): Completion {
-    const sessions = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
+  stopAll(request: ControlRequest, recordingId: number): Completion {
+    const named = recordingId === ALL_RECORDINGS ? [...this.#sessions] : this.of(recordingId);
+    const sessions = named.filter((session) => this.#mayStop(request, 'StopAllReplaysRequest', session));
     for (const session of sessions) {
       session.stop('stop all replays');
     }
@@ -131,6 +137,19 @@ export class Replays {
     if (replay !== undefined && reply.type === 'replayEnded' && reply.error !== undefined) {
       this.#integrity.onReplayFailed(replay.facts.recording.recordingId, reply.position);
     }
+  }
+
+  /** Whoever may purge a recording must be able to end its replays first. */
+  #mayStop(
+    { rights, session }: ControlRequest,
+    name: 'StopReplayRequest' | 'StopAllReplaysRequest',
+    replay: ActiveReplay,
+  ): boolean {
+    const { recording, channel } = replay.facts;
+    return (
+      (rights.mayStopFor(this.#owners.get(replay)) || rights.mayChange(ownedOf(recording))) &&
+      session.isAuthorised(ARCHIVE_SCHEMA.messages[name].templateId, subjectOf(recording, channel))
+    );
   }
 
   #checkLimit(identity: Identity): void {
@@ -184,16 +203,17 @@ export class Replays {
     return wanted > 0 ? Math.min(wanted, fileIoMaxLength) : fileIoMaxLength;
   }
 
-  /** @throws ArchiveError GENERIC for a channel that can't be read. */
+  /** @throws ArchiveError GENERIC for a channel that can't be read, UNAUTHORISED_ACTION. */
   #channelOf(
     requested: RequestedReplay,
     recording: RecordingDescriptor,
     position: number,
-    identity: Identity,
+    { identity, rights }: ControlRequest,
   ): Pick<ActiveReplayFacts, 'channel' | 'signalsEndOfStream'> {
     const { initialTermId, termBufferLength, mtuLength } = recording;
     try {
       const uri = ChannelUri.parse(requested.channel);
+      rights.confine(uri);
       const eos = uriParameter(uri, 'eos');
       const { owner, sparse } = requesterParameters(uri, identity);
       const channel = strippedChannel(uri, {
@@ -211,6 +231,9 @@ export class Replays {
       });
       return { channel, signalsEndOfStream: eos ?? true };
     } catch (cause) {
+      if (cause instanceof ArchiveError) {
+        throw cause;
+      }
       throw new ArchiveError('GENERIC', `failed to process replayChannel - ${toError(cause).message}`, { cause });
     }
   }

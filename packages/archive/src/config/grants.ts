@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The text of the setting `aeron.archive.grants`. Pure. */
+
+/** Stands for all clients without a key. No key can have this name. */
+export const KEYLESS = '(keyless)';
+
+/** A right of one key to recordings that it has not made. */
+export interface Grant {
+  readonly keyName: string;
+  /** Whether the key may also stop, extend, truncate and purge them. */
+  readonly mayChange: boolean;
+  /** Undefined: those of all owners, and those without one. */
+  readonly owner: string | undefined;
+  /** Undefined: those of all streams. */
+  readonly streamId: number | undefined;
+}
+
+const NAME = String.raw`[\w.@-]{1,40}|\(keyless\)`;
+const GRANT = new RegExp(String.raw`^(${NAME}):(read|change):(?:all|owner=(${NAME})|stream=(-?\d{1,10}))$`);
+
+/** @returns undefined if the text is no grant. */
+export function parseGrant(text: string): Grant | undefined {
+  const [, keyName, right, owner, stream] = GRANT.exec(text) ?? [];
+  const streamId = stream === undefined ? undefined : Number(stream);
+  const isValid = keyName !== undefined && (streamId === undefined || streamId === (streamId | 0));
+  return isValid ? { keyName, mayChange: right === 'change', owner, streamId } : undefined;
+}
+
+export function grantsProblem(texts: readonly string[]): string | undefined {
+  const invalid = texts.find((text) => parseGrant(text) === undefined);
+  const form = 'KEY:read:SCOPE or KEY:change:SCOPE, where SCOPE is stream=ID, owner=KEY or all';
+  return invalid === undefined ? undefined : `a grant must be ${form}: grant=${invalid}`;
+}

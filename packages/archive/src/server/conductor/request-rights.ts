@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What each request of the table needs, and what the authorisation service is told about it. The types refuse a request without a row.
+ * See ADR 224.
+ */
+import type { AuthorisationSubject } from '@aeron/client';
+import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import type { Catalog } from '../../storage/catalog.ts';
+import { knownRecording } from '../rules/recording-rules.ts';
+import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';
+
+/**
+ * - `session`: it concerns only the session of the client.
+ * - `selects`: its operation leaves out what the client may not read, change or stop.
+ * - `read`, `change`: that right to each recording that it names.
+ * - `record`: the client may own recordings.
+ * - `readsAll`, `unlimited`: see `Rights`.
+ */
+type Need = 'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'unlimited';
+
+const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
+/** Retention deletes, so a policy that forbids purging forbids it too. */
+export const RETENTION_ACTIONS: readonly number[] = [RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest].map(
+  ({ templateId }) => templateId,
+);
+
+export const NEEDS = {
+  KeepAliveRequest: 'session',
+  ArchiveIdRequest: 'session',
+  ProtectRecordingsRequest: 'session',
+
+  StartRecordingRequest: 'record',
+  StartRecordingRequest2: 'record',
+  ExtendRecordingRequest: 'change',
+  ExtendRecordingRequest2: 'change',
+  StopRecordingRequest: 'selects',
+  StopRecordingSubscriptionRequest: 'selects',
+  StopRecordingByIdentityRequest: 'change',
+
+  ReplayRequest: 'read',
+  BoundedReplayRequest: 'readsAll',
+  StopReplayRequest: 'selects',
+  StopAllReplaysRequest: 'selects',
+  ReplayTokenRequest: 'read',
+
+  // The archive would show its own key to the other archive.
+  ReplicateRequest: 'unlimited',
+  TaggedReplicateRequest: 'unlimited',
+  ReplicateRequest2: 'unlimited',
+  StopReplicationRequest: 'unlimited',
+
+  ListRecordingsRequest: 'selects',
+  ListRecordingsForUriRequest: 'selects',
+  ListRecordingRequest: 'selects',
+  ListRecordingSubscriptionsRequest: 'selects',
+  FindLastMatchingRecordingRequest: 'selects',
+  ListDamageRequest: 'selects',
+
+  RetentionRequest: 'selects',
+  TruncateRecordingRequest: 'change',
+  PurgeRecordingRequest: 'change',
+  DetachSegmentsRequest: 'change',
+  DeleteDetachedSegmentsRequest: 'change',
+  PurgeSegmentsRequest: 'change',
+  AttachSegmentsRequest: 'change',
+  MigrateSegmentsRequest: 'change',
+  UpdateChannelRequest: 'change',
+
+  StartPositionRequest: 'read',
+  StopPositionRequest: 'read',
+  RecordingPositionRequest: 'read',
+  MaxRecordedPositionRequest: 'read',
+  DurablePositionRequest: 'read',
+  AwaitDurableRequest: 'read',
+  CutCountRequest: 'read',
+  VerifyRecordingRequest: 'read',
+  PositionAtTimeRequest: 'read',
+} as const satisfies Record<string, Need>;
+
+/** The fields by which requests name recordings, streams and channels. */
+export interface NamingFields {
+  readonly recordingId?: number | bigint;
+  readonly srcRecordingId?: number | bigint;
+  readonly dstRecordingId?: number | bigint;
+  readonly streamId?: number;
+  readonly applyStreamId?: boolean;
+  readonly channel?: string;
+  readonly replayChannel?: string;
+  readonly srcControlChannel?: string;
+}
+
+/** The source of a replication is a recording of another archive. */
+function namedIds({
+  recordingId,
+  srcRecordingId,
+  dstRecordingId,
+  srcControlChannel,
+}: NamingFields): (number | bigint)[] {
+  return [recordingId, srcControlChannel === undefined ? srcRecordingId : undefined, dstRecordingId].filter(
+    (id) => id !== undefined,
+  );
+}
+
+/** @throws ArchiveError UNAUTHORISED_ACTION, UNKNOWN_RECORDING. */
+export function checkRights(need: Need, message: NamingFields, rights: Rights, catalog: Catalog): void {
+  if (rights.isUnlimited) {
+    return;
+  }
+  if (need === 'unlimited') {
+    rights.refuse("only a member or a client on the archive's machine may replicate");
+  } else if (need === 'readsAll' && !rights.readsAll) {
+    rights.refuse("it can't bound a replay by a counter of the archive's machine");
+  } else if (need === 'record' && !rights.mayRecord) {
+    rights.refuse('the key of a replica may only read');
+  } else if (need === 'read' || need === 'change') {
+    for (const recordingId of namedIds(message)) {
+      const owned = ownedOf(knownRecording(catalog, recordingId));
+      if (!(need === 'read' ? rights.mayRead(owned) : rights.mayChange(owned))) {
+        const advice = `It needs a grant in aeron.archive.grants, such as ${rights.name}:${need}:stream=ID`;
+        rights.refuse(`it may not ${need} a recording that it has not made: recordingId=${recordingId}. ${advice}`);
+      }
+    }
+  }
+}
+
+/** One subject for each recording that the request names, and at least one. */
+export function subjectsOf(message: NamingFields, catalog: Catalog): AuthorisationSubject[] {
+  const channel = message.channel ?? message.replayChannel ?? message.srcControlChannel;
+  const streamId = message.applyStreamId === false ? undefined : message.streamId;
+  const recordings = namedIds(message).flatMap((id) => catalog.find(Number(id)) ?? []);
+  return recordings.length === 0 ? [{ streamId, channel }] : recordings.map((each) => subjectOf(each, channel));
+}

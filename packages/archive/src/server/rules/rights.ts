@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What a client of an archive may do, by its key. An authorisation service can narrow this, and only a grant widens it. Pure.
+ * See ADR 224.
+ */
+import type { AuthorisationSubject } from '@aeron/client';
+import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { type Grant, KEYLESS, parseGrant } from '../../config/grants.ts';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
+import { ownerOf } from '../../storage/recording-owner.ts';
+
+/** A recording, or a subscription that makes recordings. */
+export interface Owned {
+  readonly streamId: number;
+  readonly owner: string | undefined;
+}
+
+export function ownedOf(recording: RecordingDescriptor): Owned {
+  return { streamId: recording.streamId, owner: ownerOf(recording) };
+}
+
+export function subjectOf(recording: RecordingDescriptor, channel?: string): AuthorisationSubject {
+  const { recordingId, streamId, originalChannel } = recording;
+  return { streamId, channel, recording: { recordingId, channel: originalChannel, owner: ownerOf(recording) } };
+}
+
+/** With these, a channel would use a socket or a stream that somebody else has opened. */
+const BORROWING_PARAMETERS = ['tags', 'response-correlation-id'];
+
+export class Rights {
+  /** The name under which the client owns recordings. Undefined if it may do everything: a member, a local client, or anybody without keys. */
+  readonly name: string | undefined;
+  readonly #identity: Identity;
+  readonly #isReplica: boolean;
+  readonly #grants: readonly Grant[];
+
+  /** @param hasKeys whether the driver of the archive has keys. */
+  constructor(identity: Identity, hasKeys: boolean, grants: readonly string[]) {
+    const role = keyRoleOf(identity);
+    const isUnlimited = !hasKeys || role === 'member' || identity.startsWith('local:');
+    this.name = isUnlimited ? undefined : (keyNameOf(identity) ?? KEYLESS);
+    this.#identity = identity;
+    this.#isReplica = role === 'replica';
+    this.#grants = grants.flatMap((text) => parseGrant(text) ?? []).filter(({ keyName }) => keyName === this.name);
+  }
+
+  get isUnlimited(): boolean {
+    return this.name === undefined;
+  }
+
+  /** Whether the client may read every recording, and so bound a replay by a counter of the archive's machine. */
+  get readsAll(): boolean {
+    return this.isUnlimited || this.#isReplica;
+  }
+
+  get mayRecord(): boolean {
+    return !this.#isReplica;
+  }
+
+  readonly mayRead = (owned: Owned): boolean =>
+    this.readsAll || owned.owner === this.name || this.#grants.some((grant) => covers(grant, owned));
+
+  readonly mayChange = (owned: Owned): boolean =>
+    this.isUnlimited ||
+    (this.mayRecord && owned.owner === this.name) ||
+    this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
+
+  /** Whether the client may end a replay that this party has started. Clients without keys differ by their addresses. */
+  mayStopFor(starter: Identity | undefined): boolean {
+    return this.isUnlimited || starter === this.#identity;
+  }
+
+  /**
+   * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the parameter
+   * `owner`, with which the driver sends only to the key of the client, and receives only from it.
+   *
+   * @throws ArchiveError UNAUTHORISED_ACTION.
+   */
+  confine(uri: ChannelUri): void {
+    if (this.isUnlimited) {
+      return;
+    }
+    const refuse = (problem: string): never => this.refuse(`${problem}: channel=${uri}`);
+    if (!uri.isUdp || uri.prefix) {
+      refuse("it can't use the shared memory of the archive's machine. Name a UDP channel");
+    }
+    const borrowing = BORROWING_PARAMETERS.find((name) => uri.containsKey(name));
+    if (borrowing !== undefined || typeof uriParameter(uri, 'sessionId') === 'string') {
+      refuse(`it can't refer to other channels of the archive's driver by ${borrowing ?? 'the tag of a session'}`);
+    }
+    const isKeyless = this.name === KEYLESS;
+    const security = uriParameter(uri, 'security');
+    if (security !== undefined && (security === 'off') !== isKeyless) {
+      refuse(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
+    }
+    // A replica receives like a member, so its subscriptions refuse a publication for clients.
+    uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
+  }
+
+  /** @throws ArchiveError UNAUTHORISED_ACTION, always. */
+  refuse(problem: string): never {
+    throw new ArchiveError('UNAUTHORISED_ACTION', `unauthorised action of ${this.#identity}: ${problem}`);
+  }
+}
+
+function covers({ owner, streamId }: Grant, owned: Owned): boolean {
+  return (owner === undefined || owner === owned.owner) && (streamId === undefined || streamId === owned.streamId);
+}
