@@ -8,8 +8,9 @@ export default defineConfig(
     'low-level': 'src/low-level.ts',
     typed: 'src/typed.ts',
     testing: 'src/testing.ts',
-    // Not in bin/, because `threadModule` looks for this script beside the code that starts the thread.
+    // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'node-thread': 'src/bin/node-thread.ts',
+    'health-thread': 'src/bin/health-thread.ts',
     'bin/service-thread': 'src/bin/service-thread.ts',
     'bin/aeron-cluster': 'src/bin/aeron-cluster.ts',
     'bin/cluster-tool': 'src/bin/cluster-tool.ts',

@@ -8,6 +8,7 @@ export default defineConfig(
     internal: 'src/internal.ts',
     archive: 'src/archive.ts',
     cluster: 'src/cluster.ts',
+    metrics: 'src/metrics.ts',
     sbe: 'src/sbe.ts',
   }),
 );

@@ -7,10 +7,12 @@ export default defineConfig(
     index: 'src/index.ts',
     internal: 'src/internal.ts',
     findings: 'src/findings.ts',
+    health: 'src/health.ts',
     observe: 'src/observe.ts',
     // Not in bin/, because `threadModule` looks for these scripts beside the code that starts the threads.
     'driver-thread': 'src/bin/driver-thread.ts',
     'agent-thread': 'src/bin/agent-thread.ts',
+    'health-thread': 'src/bin/health-thread.ts',
     'bin/aeronmd': 'src/bin/aeronmd.ts',
     'bin/aeron-key': 'src/bin/aeron-key.ts',
     'bin/aeron-stat': 'src/bin/aeron-stat.ts',

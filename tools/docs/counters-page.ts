@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
-import { type CounterFamily, findFamily } from '../../packages/client/src/metrics/counter-families.ts';
-import { prometheusName } from '../../packages/client/src/metrics/prometheus.ts';
+
 import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/typed/service/observer.ts';
+import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
+import { prometheusName } from '../../packages/codecs/src/metrics/prometheus.ts';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterKeyKind,

@@ -31,7 +31,8 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/[a-z]+\/src\/(bin|launcher)\//,
   /^packages\/client\/src\/api\/node-streams\.ts$/,
   /^packages\/core\/src\/(program|testing)\//,
-  // Speaks HTTP, and validates what arrives by it.
+  // Speak HTTP, and validate what arrives by it.
+  /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
   /^packages\/cluster\/src\/typed\/(wire\/(encoding|frozen-copier)|state\/ordered-map|state\/event-(blocks|log))\.ts$/,

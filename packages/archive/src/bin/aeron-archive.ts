@@ -8,12 +8,13 @@
  */
 import { ConfigurationError, joinSettings, resolveSettings } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
+import { answerDriverProbes, HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
 import { driverSettings } from '@aeron/driver/internal';
 import { archiveSettings } from '../config/archive-config.ts';
 import { ArchivingMediaDriver, launcherSettings } from '../launcher/archiving-media-driver.ts';
 import { Archive } from '../server/archive.ts';
 
-const settings = joinSettings(launcherSettings, archiveSettings);
+const settings = joinSettings(launcherSettings, healthSettings, archiveSettings);
 
 /** The running archive, with or without a media driver. */
 interface Launched {
@@ -28,7 +29,7 @@ void runProgram({
     'Aeron archive: records streams to disk and replays them. It runs a media driver in the same process, unless it is told to use ' +
     'one that is running.',
   settings,
-  options: { existingDriver: '-e, --existing-driver' },
+  options: { existingDriver: '-e, --existing-driver', ...HEALTH_OPTION },
   otherSettings: driverSettings,
   listsProperties: true,
   presets: new URL('../../presets/', import.meta.url),
@@ -46,10 +47,18 @@ void runProgram({
       return undefined;
     }
     const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = launched.archive.config;
+    const { archiveId } = launched.archive;
+    const health = await answerDriverProbes(call.resolve().health, aeronDirectoryName, archiveId).catch(
+      async (error) => {
+        await launched.close();
+        throw error;
+      },
+    );
     const channel = controlChannelEnabled ? ` controlChannel=${controlChannel}` : '';
     console.log(`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`);
     await Promise.race([launched.closed, aborted(call.signal)]);
     console.log('Shutting down archive...');
+    await health?.close();
     await launched.close();
     return undefined;
   },

@@ -7,6 +7,7 @@ import {
   SystemCounterId,
   streamCounter,
 } from '@aeron/codecs/internal';
+import { COUNTER_FAMILIES, prometheusName, registerPrometheusMetrics } from '@aeron/codecs/metrics';
 import { AtomicCounter } from '@aeron/core/internal';
 import {
   AggregationTemporality,
@@ -18,9 +19,7 @@ import { Registry } from 'prom-client';
 import { DriverDirectory } from '../api/driver-directory.ts';
 import { ClientHarness } from '../testing/client-harness.ts';
 import { FAKE_DIRECTORY, FakeDriver } from '../testing/fake-driver.ts';
-import { COUNTER_FAMILIES } from './counter-families.ts';
 import { observeOpenTelemetryMetrics } from './open-telemetry.ts';
-import { prometheusName, registerPrometheusMetrics } from './prometheus.ts';
 
 const STREAM = { registrationId: 7, sessionId: -42, streamId: 1001, channel: 'aeron:udp?endpoint=a"b:1' };
 

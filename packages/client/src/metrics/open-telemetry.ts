@@ -3,9 +3,16 @@
  * Exports counters as observable instruments of an OpenTelemetry meter. The SDK calls one callback for all of them, so the counters are
  * read once per collection.
  */
-import { COUNTER_FAMILIES, type CounterFamily, ownFamilies } from './counter-families.ts';
-import { type CounterLabels, type CountersSource, readSamples } from './counter-samples.ts';
-import type { MetricsOptions } from './prometheus.ts';
+
+import type { MetricsOptions } from '@aeron/codecs/metrics';
+import {
+  COUNTER_FAMILIES,
+  type CounterFamily,
+  type CounterLabels,
+  type CountersSource,
+  ownFamilies,
+  readSamples,
+} from '@aeron/codecs/metrics';
 
 interface InstrumentOptions {
   readonly description: string;

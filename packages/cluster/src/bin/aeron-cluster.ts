@@ -10,12 +10,13 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/core/internal';
 import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
+import { HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
 import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
-import { answerProbes } from '../launcher/health-server.ts';
 import { limitHeapGrowth } from '../launcher/heap-growth.ts';
+import { answerNodeProbes } from '../launcher/node-health.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 import { consoleText } from '../protocol/console-text.ts';
 
@@ -24,7 +25,7 @@ const settings = settingsTable({
     default: NODE_PARTS.join(),
     doc: 'Parts of the node that this process runs. The others run in other processes.',
   }),
-  health: text({ doc: 'Where a node answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.' }),
+  ...healthSettings.rows,
   nodes: integer({ default: 3, min: 1, max: 9, doc: 'Number of nodes of a development cluster.' }),
   basePort: integer({
     default: DEFAULT_BASE_PORT,
@@ -58,7 +59,7 @@ void runProgram({
   settings,
   options: {
     parts: '--parts <names>',
-    health: '--health <host:port>',
+    ...HEALTH_OPTION,
     nodes: '-n, --nodes <count>',
     basePort: '-p, --base-port <port>',
     directory: '-d, --directory <path>',
@@ -76,7 +77,7 @@ void runProgram({
       case 'config':
         return runDoctor(call);
       default:
-        await answerProbes(call.resolve().health, call.sources);
+        await answerNodeProbes(call.resolve().health, call.sources);
         return runNode(call);
     }
   },

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { AddressInfo } from 'node:net';
 import { Aeron } from '@aeron/client';
+import { HealthReader } from '@aeron/driver/health';
 import { serviceCounter } from '../status/cluster-counter-details.ts';
 import { Readiness } from '../status/readiness.ts';
 import { simulate } from '../testing/kit/simulate.ts';
-import { serveHealth } from './health-server.ts';
-import { NodeHealthReader } from './node-health.ts';
+import { memberSubject } from './node-health.ts';
 
 it('a member is ready only with a quorum, and healthy as long as it runs', () =>
   simulate({ service: () => ({ onSessionMessage: () => undefined }), nodes: 2 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
-    const target = { aeronDirectoryName: leader.properties['aeron.dir'] ?? '', clusterId: 0 };
+    const aeronDirectoryName = leader.properties['aeron.dir'] ?? '';
+    const target = [aeronDirectoryName, memberSubject(0)] as const;
     const platform = cluster.world.platform(leader.host.name);
-    const aeron = await Aeron.connect({ platform, aeronDirectoryName: target.aeronDirectoryName });
+    const aeron = await Aeron.connect({ platform, aeronDirectoryName });
     const details = serviceCounter('PROBLEMS', 0, 1);
     const lines: string[] = [];
     const readiness = new Readiness(await aeron.addCounter(details.typeId, details), (line) => lines.push(line));
     let mapperUses = 0;
-    const reader = new NodeHealthReader(
+    const reader = new HealthReader(
       {
         ...platform,
         get mapper() {
@@ -25,7 +25,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
           return platform.mapper;
         },
       },
-      target,
+      ...target,
     );
     const read = () => reader.read();
     readiness.report('disk', 'the disk is full');
@@ -45,25 +45,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
     await cluster.recover();
     expect(read()).toMatchObject({ isHealthy: true, isReady: true });
     leader.losePower();
-    expect(new NodeHealthReader(cluster.world.platform(leader.host.name), target).read().problem).toContain(
+    expect(new HealthReader(cluster.world.platform(leader.host.name), ...target).read().problem).toContain(
       'no CnC file',
     );
   }));
-
-it('answers each probe with its status, and refuses a bad endpoint', async () => {
-  const read = () => ({ isHealthy: true, isReady: false });
-  const source = { read, metrics: async () => '' };
-  const server = await serveHealth('127.0.0.1:0', source);
-  try {
-    const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const answers = await Promise.all(
-      ['health?a=1', 'ready', 'other'].map((path) => fetch(`http://${endpoint}/${path}`)),
-    );
-    expect(answers.map(({ status }) => status)).toEqual([200, 503, 404]);
-    expect(await answers[1]?.json()).toEqual(read());
-    await expect(serveHealth(endpoint, source)).rejects.toThrow('EADDRINUSE');
-    await expect(serveHealth('8080', source)).rejects.toThrow('expected host:port');
-  } finally {
-    server.close().closeAllConnections();
-  }
-});

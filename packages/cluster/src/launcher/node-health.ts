@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the liveness, the readiness and the metrics of a node from the counters of its media driver. */
 
-import { type CounterLabels, registerPrometheusMetrics } from '@aeron/client/metrics';
+import { defaultAeronDirectory } from '@aeron/codecs/internal';
+import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
+import { nodePlatform, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
-  type CncFile,
-  cncFilePath,
-  DRIVER_TIMEOUT_MS,
-  isDriverRunning,
-  LIMIT_COUNTER_TYPE_ID,
-  mapCncFile,
-} from '@aeron/codecs/internal';
-import { CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
+  answerProbes,
+  familyLines,
+  gaugeLines,
+  type Health,
+  type HealthSubject,
+  unhealthy,
+} from '@aeron/driver/health';
+import { directorySettings } from '../config/directory-settings.ts';
 import { ELECTION_STATES, MODULE_STATES, type ModuleState, ROLES } from '../consensus/states.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
@@ -19,16 +20,17 @@ import { findClusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../typed/service/observer.ts';
+import type { NodeSources } from './node-defaults.ts';
+import type { Part } from './start-parts.ts';
 
 /** A suspended member still counts for the quorum, so a rolling restart may go on. */
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 
-export interface NodeHealth {
-  /** True also without a quorum: a restart would not bring the other members back. */
-  readonly isHealthy: boolean;
-  /** The member leads, or has caught up with a leader, and reports no problem. */
-  readonly isReady: boolean;
-  readonly problem?: string;
+/**
+ * A member is healthy also without a quorum: a restart would not bring the other members back. It is ready if it leads, or has caught up
+ * with a leader, and reports no problem.
+ */
+export interface NodeHealth extends Health {
   readonly role?: string | undefined;
   readonly moduleState?: string | undefined;
   readonly electionState?: string | undefined;
@@ -36,62 +38,25 @@ export interface NodeHealth {
   readonly commitPosition?: number;
 }
 
-export interface HealthTarget {
-  readonly aeronDirectoryName: string;
-  readonly clusterId: number;
+/** Does nothing without an endpoint. @returns a part that never ends by itself. @throws as `answerProbes`. */
+export async function answerNodeProbes(endpoint: string | undefined, sources: NodeSources): Promise<Part> {
+  const closed = new Promise<void>(() => undefined);
+  if (endpoint === undefined) {
+    return { closed, close: async () => undefined };
+  }
+  const { aeronDirectoryName = defaultAeronDirectory(nodePlatform().host), clusterId } = resolveSettings(
+    directorySettings,
+    sources,
+  );
+  const module = threadModule('health-thread', '../bin', import.meta.url);
+  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, facts: clusterId }, module, memberSubject)) };
 }
 
-/** Keeps the driver's file mapped, because each new mapping of that size causes a full garbage collection. */
-export class NodeHealthReader {
-  readonly #platform: Platform;
-  readonly #target: HealthTarget;
-  /** Detects that a new driver has deleted the mapped file. */
-  #file: OpenFile | undefined;
-  #cnc: CncFile | undefined;
-
-  constructor(platform: Platform, target: HealthTarget) {
-    this.#platform = platform;
-    this.#target = target;
-  }
-
-  read(): NodeHealth {
-    try {
-      const cnc = this.#currentCnc();
-      return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
-        ? healthOf(new CountersReader(cnc.countersMetadata, cnc.countersValues), this.#target.clusterId)
-        : unhealthy('the media driver does not run');
-    } catch (error) {
-      this.close();
-      return unhealthy(toError(error).message);
-    }
-  }
-
-  /** In the text format of Prometheus. */
-  metrics(): Promise<string> {
-    const health = this.read();
-    const cnc = health.isHealthy ? this.#cnc : undefined;
-    return metricsText(health, cnc && new CountersReader(cnc.countersMetadata, cnc.countersValues));
-  }
-
-  #currentCnc(): CncFile {
-    if (this.#cnc === undefined || (this.#file?.linkCount() ?? 0) === 0) {
-      this.close();
-      const { files } = this.#platform;
-      const path = cncFilePath(this.#target.aeronDirectoryName);
-      // Opened first: if the file is replaced in between, the next request notices that.
-      this.#file = files.kind(path) === 'file' ? files.open(path, 'read') : undefined;
-      this.#cnc = mapCncFile(this.#platform, path);
-    }
-    return this.#cnc;
-  }
-
-  /** The next `read` maps the file again. */
-  close(): void {
-    this.#cnc?.close();
-    this.#file?.close();
-    this.#cnc = undefined;
-    this.#file = undefined;
-  }
+export function memberSubject(clusterId: number): HealthSubject<NodeHealth> {
+  return {
+    healthOf: (counters) => healthOf(counters, clusterId),
+    metricLines: (health, counters) => [...memberLines(health), ...(counters ? serviceLines(counters) : [])],
+  };
 }
 
 export function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
@@ -117,65 +82,21 @@ export function healthOf(counters: CountersReader, clusterId: number): NodeHealt
   };
 }
 
-function unhealthy(problem: string): NodeHealth {
-  return { isHealthy: false, isReady: false, problem };
-}
-
-// The metrics of a node in the text format of Prometheus: those of the member, its typed service and its driver.
+// The metrics of a node in the text format of Prometheus: those of the member and of its typed service.
 
 const MEMBER_PREFIX = 'aeron_cluster_';
 export const SERVICE_PREFIX = 'aeron_service_';
 
-interface MemberFacts {
-  readonly isHealthy: boolean;
-  readonly isReady: boolean;
-  readonly role?: string | undefined;
-  readonly leadershipTermId?: number;
-  readonly commitPosition?: number;
-}
-
-/** What a registry gets from each metric of the driver. */
-interface Collected {
-  readonly name: string;
-  readonly help: string;
-  readonly type: string;
-  readonly values: readonly { readonly value: number; readonly labels: CounterLabels }[];
-}
-
-/** @param counters undefined if the node does not run. */
-async function metricsText(member: MemberFacts, counters: CountersReader | undefined): Promise<string> {
-  const collected = [...memberMetrics(member), ...(await Promise.all(counters ? driverMetrics(counters) : []))];
-  const lines = collected.flatMap(({ name, type, help, values }) => {
-    const samples = values.map(({ labels, value }) => `${name}${labelsText(labels)} ${value}`);
-    return familyLines(name, type, help, samples);
-  });
-  return `${[...lines, ...(counters ? serviceLines(counters) : [])].join('\n')}\n`;
-}
-
-function memberMetrics({ isHealthy, isReady, role, leadershipTermId, commitPosition }: MemberFacts): Collected[] {
-  const gauge = (name: string, help: string, values: Collected['values']): Collected => {
-    return { name: MEMBER_PREFIX + name, help, type: 'gauge', values };
-  };
-  const one = (value: number | boolean | undefined) => (value === undefined ? [] : [{ value: +value, labels: {} }]);
+function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPosition }: NodeHealth): string[] {
+  const gauge: typeof gaugeLines = (name, help, values) => gaugeLines(MEMBER_PREFIX + name, help, values);
   const roles = CLUSTER_ROLES.map((each) => ({ value: +(each === role), labels: { role: each } }));
   return [
-    gauge('up', '1 if the member runs.', one(isHealthy)),
-    gauge('ready', '1 if the member leads, or has caught up with a leader.', one(isReady)),
+    gauge('up', '1 if the member runs.', isHealthy),
+    gauge('ready', '1 if the member leads, or has caught up with a leader.', isReady),
     gauge('role', '1 for the role of the member.', roles),
-    gauge('leadership_term_id', 'The current leadership term.', one(leadershipTermId)),
-    gauge('commit_position_bytes', 'The log position that a majority has confirmed.', one(commitPosition)),
-  ];
-}
-
-/** Those of single streams are left out: they are many, and would show the addresses of clients. */
-function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
-  const metrics: { get(): Promise<Collected> }[] = [];
-  registerPrometheusMetrics(
-    { registerMetric: (metric) => metrics.push(metric), removeSingleMetric: () => undefined },
-    { countersReader },
-    { filter: ({ labels, typeId }) => typeId === LIMIT_COUNTER_TYPE_ID || Object.keys(labels).length === 0 },
-  );
-  return metrics.map((metric) => metric.get());
+    gauge('leadership_term_id', 'The current leadership term.', leadershipTermId),
+    gauge('commit_position_bytes', 'The log position that a majority has confirmed.', commitPosition),
+  ].flat();
 }
 
 function serviceLines(counters: CountersReader): string[] {
@@ -205,13 +126,4 @@ function serviceLines(counters: CountersReader): string[] {
       lines.filter((line) => pattern.test(line)),
     );
   });
-}
-
-function familyLines(name: string, type: string, help: string, samples: readonly string[]): string[] {
-  return samples.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...samples];
-}
-
-function labelsText(labels: CounterLabels): string {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value.replace(/["\\\n]/g, '_')}"`);
-  return pairs.length === 0 ? '' : `{${pairs.join()}}`;
 }

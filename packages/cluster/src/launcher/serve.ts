@@ -20,10 +20,10 @@ import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
-import { answerProbes } from './health-server.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { SNAPSHOT_DEFAULTS } from './node-defaults.ts';
+import { answerNodeProbes } from './node-health.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
@@ -116,7 +116,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
       },
     });
   const member = await startRestartable(() => [
-    () => answerProbes(options.health, sources),
+    () => answerNodeProbes(options.health, sources),
     () => startMember(sources, errorHandler, launch),
   ]);
   const clients = new Set<ServiceClient<S>>();

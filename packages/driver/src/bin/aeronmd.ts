@@ -6,9 +6,11 @@
  *
  * @source aeron-driver/aeronmd
  */
-import { COMMIT, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
+import { COMMIT, joinSettings, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
 import { EXIT_FAILURE, runProgram } from '@aeron/core/program';
 import { driverSettings } from '../config/driver-config.ts';
+import { answerDriverProbes } from '../health/driver-health.ts';
+import { HEALTH_OPTION, healthSettings } from '../health/health-endpoint.ts';
 import { MediaDriver } from '../launch/media-driver.ts';
 
 const [major, minor, patch] = VERSION_PARTS;
@@ -16,7 +18,8 @@ const [major, minor, patch] = VERSION_PARTS;
 void runProgram({
   name: 'aeronmd',
   description: 'Aeron media driver',
-  settings: driverSettings,
+  settings: joinSettings(driverSettings, healthSettings),
+  options: HEALTH_OPTION,
   listsProperties: true,
   presets: new URL('../../presets/', import.meta.url),
   versionText: `aeronmd <${VERSION}> major ${major} minor ${minor} patch ${patch} git ${COMMIT}`,
@@ -40,8 +43,13 @@ void runProgram({
     process.on('uncaughtException', (thrown: unknown) => {
       driver.fail(toError(thrown)).catch(() => undefined); // `closed` rejects, too
     });
+    const health = await answerDriverProbes(resolve().health, driver.aeronDirectoryName).catch(async (error) => {
+      await driver.close();
+      throw error;
+    });
     const status = await Promise.race([ending, driver.closed.then(() => EXIT_FAILURE)]);
     console.log('Shutting down driver...');
+    await health?.close();
     await driver.close();
     return status;
   },

@@ -3,16 +3,16 @@
  * Reads all counters of a driver as samples with labels. The counters are written by other processes: a sample gets fewer labels if its
  * key is invalid, but never causes an error.
  */
+
+import { CounterState, type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
+import { readArchiveId, readRecordingCounterKey } from '../status/archive-counters.ts';
 import {
-  DRIVER_TIMEOUT_MS,
-  readArchiveId,
   readChannelCounterKey,
   readHeartbeatKey,
   readLocalSocketAddressKey,
-  readRecordingCounterKey,
   readStreamCounterKey,
-} from '@aeron/codecs/internal';
-import { CounterState, type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
+} from '../status/counter-keys.ts';
 import {
   type CounterFamily,
   type CounterRow,

@@ -3,16 +3,10 @@
  * Assigns counters to metrics. There is one metric (family) for each system counter, one for each type of counter of streams, channels,
  * clients and archives, one for each type that the application names, and one for all other counters.
  */
-import {
-  ARCHIVE_COUNTERS,
-  type ArchiveCounterRow,
-  type CounterKind,
-  type CounterUnit,
-  DRIVER_COUNTERS,
-  type DriverCounterRow,
-  SYSTEM_COUNTER_TYPE_ID,
-  SYSTEM_COUNTERS,
-} from '@aeron/codecs/internal';
+import { ARCHIVE_COUNTERS, type ArchiveCounterRow } from '../status/archive-counters.ts';
+import type { CounterKind, CounterUnit } from '../status/counter-kinds.ts';
+import { DRIVER_COUNTERS, type DriverCounterRow, SYSTEM_COUNTER_TYPE_ID } from '../status/driver-counters.ts';
+import { SYSTEM_COUNTERS } from '../status/system-counters.ts';
 
 /** Unit of a metric after conversion. */
 export type MetricUnit = 'bytes' | 'seconds';

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The health endpoint, which driver, archive and cluster share. Not for applications. */
+export { answerDriverProbes } from './health/driver-health.ts';
+export {
+  answerProbes,
+  HEALTH_OPTION,
+  type HealthEndpoint,
+  healthSettings,
+  runHealthThread,
+} from './health/health-endpoint.ts';
+export {
+  familyLines,
+  gaugeLines,
+  type Health,
+  HealthReader,
+  type HealthSubject,
+  unhealthy,
+} from './health/health-reader.ts';

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The health of `aeronmd`, and of `aeron-archive`, whose counters lie in the same file. */
+import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
+import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
+import { threadModule } from '@aeron/core/internal';
+import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
+import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
+
+const HEALTHY = { isHealthy: true, isReady: true } as const;
+
+/** Does nothing without an endpoint. @param archiveId left out for a driver alone. @throws as `answerProbes`. */
+export async function answerDriverProbes(
+  endpoint: string | undefined,
+  aeronDirectoryName: string,
+  archiveId?: bigint,
+): Promise<HealthEndpoint | undefined> {
+  const module = threadModule('health-thread', '../bin', import.meta.url);
+  return endpoint === undefined
+    ? undefined
+    : answerProbes({ endpoint, aeronDirectoryName, facts: archiveId }, module, driverSubject);
+}
+
+export function driverSubject(archiveId: bigint | undefined): HealthSubject {
+  if (archiveId === undefined) {
+    return {
+      healthOf: () => HEALTHY,
+      // The metrics of a running driver have this one.
+      metricLines: ({ isHealthy }) =>
+        isHealthy ? [] : gaugeLines('aeron_up', '1 if the driver is running, 0 if not.', 0),
+    };
+  }
+  return {
+    healthOf: (counters) => (hasArchive(counters, archiveId) ? HEALTHY : unhealthy('the archive does not run')),
+    metricLines: ({ isHealthy }) => gaugeLines('aeron_archive_up', '1 if the archive runs.', isHealthy),
+  };
+}
+
+/** The driver frees the counters of an archive that has ended, or whose conductor has been stuck for the timeout of clients. */
+function hasArchive(counters: CountersReader, archiveId: bigint): boolean {
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+    const isOfArchive = counters.getCounterTypeId(id) === ARCHIVE_COUNTERS.CONTROL_SESSIONS.typeId;
+    if (isOfArchive && readArchiveId(counters.getCounterKey(id)) === archiveId) {
+      return true;
+    }
+  }
+  return false;
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread that has started it
+ * shows by a heartbeat that it is not stuck. See ADR 225.
+ */
+import { setPriority } from 'node:os';
+import {
+  ConfigurationError,
+  isModulePresent,
+  nodePlatform,
+  nodeThreadContext,
+  settingsTable,
+  text,
+  toError,
+} from '@aeron/core/internal';
+import { HealthReader, type HealthSubject, unhealthy } from './health-reader.ts';
+import { type HealthServer, serveHealth } from './health-server.ts';
+
+const HEARTBEAT_INTERVAL_MS = 500;
+const STUCK_MS = 5000;
+/** Beside a busy thread, the server then gets about a tenth of a core. */
+const NICENESS = 10;
+
+export const healthSettings = settingsTable({
+  health: text({ doc: 'Where the process answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.' }),
+});
+
+export const HEALTH_OPTION = { health: '--health <host:port>' } as const;
+
+export interface HealthEndpoint {
+  close(): Promise<void>;
+}
+
+/** Plain data. `Facts` tell the thread what it watches. */
+interface HealthPlan<Facts> {
+  readonly endpoint: string;
+  readonly aeronDirectoryName: string;
+  readonly facts: Facts;
+}
+
+interface ThreadData<Facts> extends HealthPlan<Facts> {
+  /** The time of the last heartbeat, by `process.hrtime`, which all threads share. */
+  readonly heartbeatNs: BigInt64Array;
+}
+
+/**
+ * Listens until it is closed, and never keeps the process alive.
+ *
+ * @param module of the thread. It calls `runHealthThread` with the same `subjectOf`.
+ * @throws ConfigurationError if the endpoint is invalid or can't be bound.
+ */
+export async function answerProbes<Facts>(
+  plan: HealthPlan<Facts>,
+  module: string,
+  subjectOf: (facts: Facts) => HealthSubject,
+): Promise<HealthEndpoint> {
+  if (!isModulePresent(module)) {
+    console.error(
+      `WARNING: the health endpoint runs in this event loop, because a bundle lacks the module of its thread: module=${module}`,
+    );
+    const server = await serveSubject(plan, subjectOf(plan.facts));
+    return { close: async () => server.close() };
+  }
+  const heartbeatNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
+  const beat = (): void => void Atomics.store(heartbeatNs, 0, process.hrtime.bigint());
+  beat();
+  const timer = setInterval(beat, HEARTBEAT_INTERVAL_MS).unref();
+  const thread = nodePlatform().threads.spawn('aeron-health', module, {
+    ...plan,
+    heartbeatNs,
+  } satisfies ThreadData<Facts>);
+  const close = async (): Promise<void> => {
+    clearInterval(timer);
+    thread.holdProcess(true);
+    thread.post('close');
+    await thread.exited;
+  };
+  const problem = await new Promise<unknown>((resolve) => {
+    thread.onMessage(resolve);
+    thread.onError((error) => {
+      console.error(`the health endpoint has failed: ${error.message}`);
+      resolve(error.message);
+    });
+  });
+  if (problem !== null) {
+    await close();
+    throw new ConfigurationError(String(problem));
+  }
+  thread.holdProcess(false);
+  return { close };
+}
+
+/** The whole program of the thread. Its only message is the reason why it can't listen, or null. */
+export async function runHealthThread<Facts>(subjectOf: (facts: Facts) => HealthSubject): Promise<void> {
+  const context = nodeThreadContext();
+  const data = context.data as ThreadData<Facts>;
+  let server: HealthServer | undefined;
+  context.onMessage(() => {
+    server?.close();
+    context.close();
+  });
+  try {
+    server = await serveSubject(data, watched(subjectOf(data.facts), data.heartbeatNs));
+    lowerPriority();
+    context.post(null);
+  } catch (error) {
+    context.post(toError(error).message);
+  }
+}
+
+async function serveSubject(plan: HealthPlan<unknown>, subject: HealthSubject): Promise<HealthServer> {
+  const reader = new HealthReader(nodePlatform(), plan.aeronDirectoryName, subject);
+  const server = await serveHealth(plan.endpoint, reader);
+  return {
+    port: server.port,
+    close() {
+      server.close();
+      reader.close();
+    },
+  };
+}
+
+function watched(subject: HealthSubject, heartbeatNs: BigInt64Array): HealthSubject {
+  return {
+    ...subject,
+    healthOf(counters) {
+      const ageMs = Math.round(Number(process.hrtime.bigint() - Atomics.load(heartbeatNs, 0)) / 1e6);
+      return ageMs > STUCK_MS ? unhealthy(`the main thread is stuck: silentMs=${ageMs}`) : subject.healthOf(counters);
+    },
+  };
+}
+
+/** Only on Linux does a priority belong to the calling thread. Elsewhere it would slow down the whole process. */
+function lowerPriority(): void {
+  try {
+    if (process.platform === 'linux') {
+      setPriority(NICENESS);
+    }
+  } catch {
+    // The process has a lower priority already, or a sandbox forbids the call. The endpoint works all the same.
+  }
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the liveness, the readiness and the metrics of a process from the counters of its media driver. */
+import {
+  type CncFile,
+  cncFilePath,
+  DRIVER_TIMEOUT_MS,
+  isDriverRunning,
+  LIMIT_COUNTER_TYPE_ID,
+  mapCncFile,
+} from '@aeron/codecs/internal';
+import { type CounterLabels, type CounterSample, registerPrometheusMetrics } from '@aeron/codecs/metrics';
+import { CountersReader } from '@aeron/core';
+import { type OpenFile, type Platform, toError } from '@aeron/core/internal';
+
+export interface Health {
+  /** False if a restart may help. */
+  readonly isHealthy: boolean;
+  readonly isReady: boolean;
+  readonly problem?: string;
+}
+
+export function unhealthy(problem: string): Health {
+  return { isHealthy: false, isReady: false, problem };
+}
+
+/** What runs on the driver: an archive, a member of a cluster, or nothing. */
+export interface HealthSubject<State extends Health = Health> {
+  /** Called only while the driver runs. */
+  healthOf(counters: CountersReader): State | Health;
+  /** Its own lines of the metrics. @param counters undefined if it is not healthy. */
+  metricLines(health: State | Health, counters: CountersReader | undefined): string[];
+}
+
+/** Keeps the driver's file mapped, because each new mapping of that size causes a full garbage collection. */
+export class HealthReader<State extends Health = Health> {
+  readonly #platform: Platform;
+  readonly #aeronDirectoryName: string;
+  readonly #subject: HealthSubject<State>;
+  /** Detects that a new driver has deleted the mapped file. */
+  #file: OpenFile | undefined;
+  #cnc: CncFile | undefined;
+
+  constructor(platform: Platform, aeronDirectoryName: string, subject: HealthSubject<State>) {
+    this.#platform = platform;
+    this.#aeronDirectoryName = aeronDirectoryName;
+    this.#subject = subject;
+  }
+
+  read(): State | Health {
+    try {
+      const cnc = this.#currentCnc();
+      return isDriverRunning(this.#platform, cnc, DRIVER_TIMEOUT_MS)
+        ? this.#subject.healthOf(countersOf(cnc))
+        : unhealthy('the media driver does not run');
+    } catch (error) {
+      this.close();
+      return unhealthy(toError(error).message);
+    }
+  }
+
+  /** In the text format of Prometheus. */
+  async metrics(): Promise<string> {
+    const health = this.read();
+    const counters = health.isHealthy && this.#cnc !== undefined ? countersOf(this.#cnc) : undefined;
+    const own = this.#subject.metricLines(health, counters);
+    const collected = await Promise.all(counters === undefined ? [] : driverMetrics(counters));
+    const lines = collected.flatMap(({ name, type, help, values }) =>
+      familyLines(name, type, help, samples(name, values)),
+    );
+    return `${[...own, ...lines].join('\n')}\n`;
+  }
+
+  /** The next `read` maps the file again. */
+  close(): void {
+    this.#cnc?.close();
+    this.#file?.close();
+    this.#cnc = undefined;
+    this.#file = undefined;
+  }
+
+  #currentCnc(): CncFile {
+    if (this.#cnc === undefined || (this.#file?.linkCount() ?? 0) === 0) {
+      this.close();
+      const { files } = this.#platform;
+      const path = cncFilePath(this.#aeronDirectoryName);
+      // Opened first: if the file is replaced in between, the next request notices that.
+      this.#file = files.kind(path) === 'file' ? files.open(path, 'read') : undefined;
+      this.#cnc = mapCncFile(this.#platform, path);
+    }
+    return this.#cnc;
+  }
+}
+
+function countersOf(cnc: CncFile): CountersReader {
+  return new CountersReader(cnc.countersMetadata, cnc.countersValues);
+}
+
+interface Value {
+  readonly value: number;
+  readonly labels: CounterLabels;
+}
+
+/** What a registry gets from each metric of the driver. */
+interface Collected {
+  readonly name: string;
+  readonly help: string;
+  readonly type: string;
+  readonly values: readonly Value[];
+}
+
+/** These labels name a part of the process, and no stream or client. */
+const PUBLIC_LABELS = ['archive_id', 'agent'];
+
+/** Those of single streams are left out: they are many, and would show the addresses of clients. */
+function driverMetrics(countersReader: CountersReader): Promise<Collected>[] {
+  const metrics: { get(): Promise<Collected> }[] = [];
+  const filter = ({ labels, typeId }: CounterSample): boolean =>
+    typeId === LIMIT_COUNTER_TYPE_ID || Object.keys(labels).every((name) => PUBLIC_LABELS.includes(name));
+  registerPrometheusMetrics(
+    { registerMetric: (metric) => metrics.push(metric), removeSingleMetric: () => undefined },
+    { countersReader },
+    { filter },
+  );
+  return metrics.map((metric) => metric.get());
+}
+
+export function familyLines(name: string, type: string, help: string, lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`, ...lines];
+}
+
+/** @param values one value, or several with labels. Undefined gives no lines. */
+export function gaugeLines(
+  name: string,
+  help: string,
+  values: number | boolean | undefined | readonly Value[],
+): string[] {
+  const all = typeof values === 'object' ? values : values === undefined ? [] : [{ value: +values, labels: {} }];
+  return familyLines(name, 'gauge', help, samples(name, all));
+}
+
+function samples(name: string, values: readonly Value[]): string[] {
+  return values.map(({ labels, value }) => {
+    const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text.replace(/["\\\n]/g, '_')}"`);
+    return `${name}${pairs.length === 0 ? '' : `{${pairs.join()}}`} ${value}`;
+  });
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so a connection gets one answer and a
+ * bounded amount of work, and a new one always finds room. Node's HTTP server would parse every request of a pipeline. See ADR 225.
+ */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { ConfigurationError, toError } from '@aeron/core/internal';
+import type { Health } from './health-reader.ts';
+
+const PROBES = new Map<string, (health: Health) => boolean>([
+  ['/health', ({ isHealthy }) => isHealthy],
+  ['/ready', ({ isReady }) => isReady],
+]);
+const METRICS_PATH = '/metrics';
+const ENDPOINT = /^\[?(.+?)\]?:(\d{1,5})$/;
+const REQUEST_LINE = /^(GET|HEAD) (\/[^ ?]*)\S* HTTP\/1\.[01]\r?\n/;
+const END_OF_HEAD = /\r?\n\r?\n/;
+const STATUS = {
+  ok: '200 OK',
+  bad: '400 Bad Request',
+  notFound: '404 Not Found',
+  unavailable: '503 Service Unavailable',
+};
+const TEXT = 'text/plain';
+
+export const MAX_CONNECTIONS = 256;
+/** For the whole exchange, however slowly the peer sends or reads. */
+const CONNECTION_LIFE_MS = 10_000;
+const MAX_HEAD_LENGTH = 8192;
+/** A request that comes byte by byte must not cost more than one that comes at once. */
+const MAX_READ_COUNT = 32;
+/** The kernel keeps so many new connections, if `somaxconn` allows it. A full queue would drop that of a probe. */
+const BACKLOG = 4096;
+/** Reading the health walks over all counters, so probes that come together share one reading. */
+const HEALTH_LIFE_MS = 10;
+/** After the metrics were made, the next ones wait for so many times as long as that took. */
+const METRICS_PAUSE_FACTOR = 10;
+const MAX_METRICS_PAUSE_MS = 1000;
+
+export interface HealthSource {
+  read(): Health;
+  metrics(): Promise<string>;
+}
+
+export interface HealthServer {
+  readonly port: number;
+  close(): void;
+}
+
+interface Answer {
+  readonly status: string;
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+/** It never keeps the process alive. @throws ConfigurationError if the endpoint is invalid or can't be bound. */
+export async function serveHealth(endpoint: string, source: HealthSource): Promise<HealthServer> {
+  const [, host, port] = ENDPOINT.exec(endpoint) ?? [];
+  if (host === undefined) {
+    throw new ConfigurationError(`expected host:port: healthEndpoint=${endpoint}`);
+  }
+  const connections = new Connections();
+  const answers = new Answers(source);
+  const server = createServer({ allowHalfOpen: true }, (socket) => {
+    connections.add(socket);
+    readHead(socket, (head) => {
+      const [, method, path] = REQUEST_LINE.exec(head) ?? [];
+      answers.find(path, socket, ({ status, type, body }) => {
+        socket.cork();
+        socket.write(
+          `HTTP/1.1 ${status}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
+        );
+        socket.end(method === 'HEAD' ? '' : body, () => socket.destroy());
+      });
+    });
+  });
+  try {
+    await once(server.listen({ port: Number(port), host, backlog: BACKLOG }), 'listening');
+  } catch (error) {
+    throw new ConfigurationError(`can't listen for probes: healthEndpoint=${endpoint}: ${toError(error).message}`);
+  }
+  server.on('error', (error) => console.error(`health endpoint: ${error.message}`)).unref();
+  return {
+    port: (server.address() as AddressInfo).port,
+    close() {
+      server.close();
+      connections.close();
+      answers.close();
+    },
+  };
+}
+
+/** Nothing is read after the head. A peer that exceeds a limit gets no answer. */
+function readHead(socket: Socket, onHead: (head: string) => void): void {
+  let head = '';
+  let readCount = 0;
+  const onEnd = (): void => void socket.destroy();
+  const onData = (bytes: Buffer): void => {
+    head += bytes.toString('latin1', 0, MAX_HEAD_LENGTH - head.length);
+    if (END_OF_HEAD.test(head)) {
+      socket.off('data', onData).off('end', onEnd).pause();
+      onHead(head);
+    } else if (head.length >= MAX_HEAD_LENGTH || ++readCount >= MAX_READ_COUNT) {
+      socket.destroy();
+    }
+  };
+  socket.on('data', onData).on('end', onEnd);
+}
+
+/** When it is full, the address with the most connections loses its oldest one. */
+class Connections {
+  /** The oldest first. */
+  readonly #byAddress = new Map<string, Set<Socket>>();
+  #count = 0;
+
+  add(socket: Socket): void {
+    if (this.#count >= MAX_CONNECTIONS) {
+      const [address, [oldest]] = [...this.#byAddress].reduce((most, each) =>
+        each[1].size > most[1].size ? each : most,
+      );
+      this.#drop(address, oldest as Socket);
+    }
+    const address = socket.remoteAddress ?? '';
+    this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
+    this.#count++;
+    const timer = setTimeout(() => socket.destroy(), CONNECTION_LIFE_MS).unref();
+    // An error of a connection is the peer's matter, and a stranger must not fill the log.
+    socket.unref().on('error', () => undefined);
+    socket.on('close', () => {
+      clearTimeout(timer);
+      this.#drop(address, socket);
+    });
+  }
+
+  close(): void {
+    for (const socket of [...this.#byAddress.values()].flatMap((sockets) => [...sockets])) {
+      socket.destroy();
+    }
+  }
+
+  #drop(address: string, socket: Socket): void {
+    const sockets = this.#byAddress.get(address);
+    if (sockets?.delete(socket) === true) {
+      this.#count--;
+      socket.destroy();
+      if (sockets.size === 0) {
+        this.#byAddress.delete(address);
+      }
+    }
+  }
+}
+
+/** Bounds the work for the answers, however many ask. */
+class Answers {
+  readonly #source: HealthSource;
+  #health: Health | undefined;
+  #healthEndMs = 0;
+  /** Those who wait for the next metrics. So nobody gets values from before the request. */
+  readonly #scrapers = new Map<Socket, (answer: Answer) => void>();
+  #timer: NodeJS.Timeout | undefined;
+  #nextMetricsMs = 0;
+
+  constructor(source: HealthSource) {
+    this.#source = source;
+  }
+
+  /** @param path undefined if the request is invalid. */
+  find(path: string | undefined, socket: Socket, send: (answer: Answer) => void): void {
+    const probe = PROBES.get(path ?? '');
+    if (probe !== undefined) {
+      const health = this.#currentHealth();
+      send(answerOf(probe(health) ? STATUS.ok : STATUS.unavailable, 'application/json', `${JSON.stringify(health)}\n`));
+    } else if (path === METRICS_PATH) {
+      this.#scrapers.set(socket, send);
+      socket.on('close', () => this.#scrapers.delete(socket));
+      this.#planMetrics();
+    } else {
+      const text = `known requests: GET ${[...PROBES.keys(), METRICS_PATH].join(', ')}\n`;
+      send(answerOf(path === undefined ? STATUS.bad : STATUS.notFound, TEXT, text));
+    }
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#scrapers.clear();
+  }
+
+  #currentHealth(): Health {
+    if (this.#health === undefined || performance.now() >= this.#healthEndMs) {
+      this.#health = this.#source.read();
+      this.#healthEndMs = performance.now() + HEALTH_LIFE_MS;
+    }
+    return this.#health;
+  }
+
+  #planMetrics(): void {
+    if (this.#timer === undefined && this.#scrapers.size > 0) {
+      const delayMs = Math.max(this.#nextMetricsMs - performance.now(), 0);
+      this.#timer = setTimeout(() => void this.#sendMetrics(), delayMs).unref();
+    }
+  }
+
+  async #sendMetrics(): Promise<void> {
+    const waiting = [...this.#scrapers.values()];
+    const startMs = performance.now();
+    this.#scrapers.clear();
+    const answer = await this.#source.metrics().then(
+      (text) => answerOf(STATUS.ok, `${TEXT}; version=0.0.4`, text),
+      (error) => answerOf(STATUS.unavailable, TEXT, `${toError(error).message}\n`),
+    );
+    for (const send of waiting) {
+      send(answer);
+    }
+    const nowMs = performance.now();
+    this.#nextMetricsMs = nowMs + Math.min(METRICS_PAUSE_FACTOR * (nowMs - startMs), MAX_METRICS_PAUSE_MS);
+    this.#timer = undefined;
+    this.#planMetrics();
+  }
+}
+
+function answerOf(status: string, type: string, text: string): Answer {
+  return { status, type, body: Buffer.from(text) };
+}

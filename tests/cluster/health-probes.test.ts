@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The health endpoints of the built programs: they answer from a thread of their own, and notice what is stuck. See ADR 225. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, defineService } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 120_000;
+const programOf = (name: string, program: string) => join(__dirname, `../../packages/${name}/dist/bin/${program}.js`);
+const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'aeron-health-'));
+const children: Child[] = [];
+const SMALL = {
+  'aeron.term.buffer.length': '1m',
+  'aeron.ipc.term.buffer.length': '1m',
+  'aeron.archive.segment.file.length': '1m',
+  'aeron.archive.low.storage.space.threshold': '1m',
+};
+
+jest.setTimeout(2 * LIMIT_MS);
+
+afterAll(async () => {
+  await Promise.all(children.filter((child) => child.isRunning).map((child) => child.kill()));
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function start(program: string, args: readonly string[]): Child {
+  children.push(new Child(program, args));
+  return children.at(-1) as Child;
+}
+
+/** Waits until the status and the body, with a space between them, match. */
+async function answers(health: string, path: string, pattern: RegExp): Promise<void> {
+  let text = '';
+  const ask = async (): Promise<boolean> => {
+    text = await fetch(`http://${health}${path}`).then(
+      async (answer) => `${answer.status} ${await answer.text()}`,
+      String,
+    );
+    return pattern.test(text);
+  };
+  await until(ask, () => `${pattern} at ${path}, but got ${text}`, LIMIT_MS);
+}
+
+it('aeronmd and aeron-archive answer probes and metrics, and refuse a port that is taken', async () => {
+  const [ofDriver, ofArchive] = [await freeAddress(), await freeAddress()];
+  const settingsIn = (name: string) =>
+    Object.entries({ ...SMALL, 'aeron.dir': join(folder, name) }).map(([key, value]) => `-D${key}=${value}`);
+  const driver = start(programOf('driver', 'aeronmd'), [...settingsIn('driver'), '--health', ofDriver]);
+  await answers(ofDriver, '/ready', /^200 /);
+  await answers(ofDriver, '/metrics', /^aeron_up 1$/m);
+  const archive = start(programOf('archive', 'aeron-archive'), [
+    ...settingsIn('driver'),
+    ...['--existing-driver', `--health=${ofArchive}`, `-Daeron.archive.dir=${join(folder, 'archive')}`],
+    '-Daeron.archive.control.channel.enabled=false',
+  ]);
+  await answers(ofArchive, '/health', /^200 /);
+  await answers(ofArchive, '/metrics', /^aeron_archive_up 1$[\s\S]*^aeron_archive_control_sessions\{archive_id=/m);
+
+  const second = await start(programOf('driver', 'aeronmd'), [...settingsIn('second'), '--health', ofDriver]).ended;
+  expect([second.code === 0, second.stderr]).toEqual([false, expect.stringContaining('EADDRINUSE')]);
+  archive.process.kill('SIGTERM');
+  expect(await archive.ended).toMatchObject({ code: 0 });
+  driver.process.kill('SIGTERM');
+  expect(await driver.ended).toMatchObject({ signal: null, stdout: expect.stringContaining('Shutting down driver') });
+});
+
+it('a member whose service hangs still answers, and says that it is not healthy', async () => {
+  const [self, health] = [await freeAddress(), await freeAddress()];
+  const properties = {
+    ...SMALL,
+    'aeron.dir': join(folder, 'member'),
+    'aeron.cluster.log.channel': 'aeron:udp?term-length=1m',
+  };
+  const options = { self, health, directory: join(folder, 'data'), properties, step: 1 };
+  start(join(__dirname, 'programs', 'typed-member.mjs'), [JSON.stringify(options)]);
+  await answers(health, '/ready', /^200 /);
+  const service = defineService({ version: 1 }).command('hang', v.void(), () => undefined);
+  await using client = await connect(service, {
+    peers: [self],
+    connectTimeoutMs: LIMIT_MS,
+    errorHandler: () => undefined,
+  });
+  const stop = new AbortController();
+  const call = client.hang(undefined, { signal: stop.signal, timeoutMs: LIMIT_MS }).catch(() => undefined);
+  await answers(health, '/health', /^503 .*the main thread is stuck/);
+  stop.abort();
+  await call;
+});
