@@ -3,7 +3,7 @@
  * Copying a message between two buffers, by length, alignment and kind of source. Behind the thresholds in
  * packages/core/src/buffer/copy.ts.
  *
- *     npx tsx bench/micro/buffer-copy.ts
+ *     npx --no-install tsx bench/micro/buffer-copy.ts
  */
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
 import { measure } from './micro.ts';

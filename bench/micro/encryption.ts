@@ -2,7 +2,7 @@
 /**
  * Encrypting and decrypting one datagram, the fast way and the portable way. Behind ADR 120.
  *
- *     npx tsx bench/micro/encryption.ts
+ *     npx --no-install tsx bench/micro/encryption.ts
  */
 import { NodeCryptography } from '../../packages/core/src/platform/node/node-cryptography.ts';
 import { measure } from './micro.ts';

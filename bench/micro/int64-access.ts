@@ -3,7 +3,7 @@
  * Ways to reach a 64-bit field of shared memory: what core/buffer/int64.ts does, and what else it could do. The numbers of
  * docs/adr/0001-int64-access.md come from here.
  *
- *     npx tsx bench/micro/int64-access.ts
+ *     npx --no-install tsx bench/micro/int64-access.ts
  */
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';
 import { fenceAfterRelease, fullFence } from '../../packages/core/src/buffer/memory-order.ts';

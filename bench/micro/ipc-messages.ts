@@ -3,7 +3,7 @@
  * What a message costs from offer to handler through the client's own classes, apart from waiting: batches are sent and read by
  * turns in one thread, the terms cleaned in between as the driver does.
  *
- *     npx tsx bench/micro/ipc-messages.ts [CASE]
+ *     npx --no-install tsx bench/micro/ipc-messages.ts [CASE]
  */
 import { TermCleaner } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';

@@ -3,7 +3,7 @@
  * What it costs to bring one 32-byte message to the application in the styles of the event loop, in ns: async iteration over
  * views and copies, handler polling, a Node stream. One process, no writer, CPU time.
  *
- *     npx tsx bench/micro/message-iteration.ts
+ *     npx --no-install tsx bench/micro/message-iteration.ts
  */
 import { nodePlatform } from '@aeron/core/internal';
 import { readable } from '../../packages/client/src/api/node-streams.ts';

@@ -3,7 +3,7 @@
  * Measures single operations: best of several rounds by CPU time, so that a busy machine disturbs little, and heap growth over
  * all calls, which shows allocation. Run each file on its own, for the compiler specialises on what a process has seen:
  *
- *     npx tsx bench/micro/log-append.ts
+ *     npx --no-install tsx bench/micro/log-append.ts
  */
 
 const ROUNDS = 7;

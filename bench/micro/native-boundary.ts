@@ -3,7 +3,7 @@
  * What the boundary to the operating system costs: clock, mapping by each provider, filling mapped memory, and dgram. The numbers
  * of docs/adr/0002-native-boundary.md come from here.
  *
- *     npx tsx bench/micro/native-boundary.ts [path of mmap-io]
+ *     npx --no-install tsx bench/micro/native-boundary.ts [path of mmap-io]
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

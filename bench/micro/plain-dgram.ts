@@ -3,7 +3,7 @@
  * The cost of a datagram on the loopback through node:dgram alone, without code of this project. The transport `dgram` can't be faster.
  * One thread sends so many at a time, then lets the event loop take them in.
  *
- *     npx tsx bench/micro/plain-dgram.ts
+ *     npx --no-install tsx bench/micro/plain-dgram.ts
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';

@@ -3,7 +3,7 @@
  * Writing and reading SBE messages: the header that the cluster puts in front of every message, and the car of the SBE project's example,
  * with groups and text.
  *
- *     npx tsx bench/micro/sbe-messages.ts
+ *     npx --no-install tsx bench/micro/sbe-messages.ts
  */
 import { SessionMessageHeaderFlyweight } from '../../packages/codecs/src/cluster/generated/session-message-header.ts';
 import { AtomicBuffer } from '../../packages/core/src/buffer/atomic-buffer.ts';

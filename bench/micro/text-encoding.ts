@@ -2,7 +2,7 @@
 /**
  * The ways to get the bytes of a string of 32 characters. `offer(string)` needs one of them in addition to an offer of bytes.
  *
- *     npx tsx bench/micro/text-encoding.ts
+ *     npx --no-install tsx bench/micro/text-encoding.ts
  */
 import { measure } from './micro.ts';
 

@@ -14,7 +14,7 @@ command: [aeron-cluster, node, '--health=$(MEMBER_HEALTH)', node_modules/aeron-s
 env: {}
 
 keys:
-  # A Secret with peers.txt, and with 0.key, 1.key and so on for the pods.
+  # A Secret with peers.txt, and with 0.key, 1.key and so on for the pods. Each member gets only its own.
   secretName: ''
   # Without keys, whoever reaches a member can read and change all that the cluster has.
   insecure: false
@@ -27,14 +27,30 @@ healthPort: 9100
 scrape: true
 clusterDomain: cluster.local
 
+# Only pods of this namespace with the label RELEASE-client, RELEASE-replica or RELEASE-monitor set to 'true' reach the members.
+# The lists add further peers of a NetworkPolicy, such as { namespaceSelector: { matchLabels: { team: shop } } }.
+networkPolicy:
+  enabled: true
+  # They reach the ingress.
+  clients: []
+  # Backups, and standbys outside of this release. They reach all UDP ports.
+  replicas: []
+  # They reach the health port.
+  monitors: []
+
 storage:
   size: 10Gi
   className: ''
-# It counts as memory of the pod only as far as it is used.
-sharedMemory: 2Gi
-# There is no CPU limit, because a throttled member misses heartbeats.
+# The heap gets what the other two leave of the limit: 2048 MiB by default.
+memory:
+  limitMiB: 4096
+  # The size of /dev/shm, which counts against the limit.
+  sharedMiB: 1024
+  # For buffers, the other threads, and the tools that the pod runs.
+  otherMiB: 1024
+# There is no CPU limit, because a throttled member misses heartbeats. The request for memory is the limit, unless it is set here.
 resources:
-  requests: { cpu: '1', memory: 1Gi }
+  requests: { cpu: '1' }
 # No two members get the same value of this label of the machines. With '', they may share a machine.
 spreadBy: kubernetes.io/hostname
 nodeSelector: {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Takes the place of scheduler, kubelet, container engine and DNS. It runs the command of each pod with its user,
- * variables, volumes and probes, in a network namespace with a new address. This clone stands for the files of the image.
+ * variables, volumes, probes and network policy, in a network namespace with a new address. This clone stands for the files of the image.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,7 +25,11 @@ interface Volume {
   readonly persistentVolumeClaim?: { readonly claimName: string };
   readonly emptyDir?: { readonly sizeLimit: string };
   readonly configMap?: { readonly name: string };
-  readonly secret?: { readonly secretName: string; readonly defaultMode: number };
+  readonly secret?: {
+    readonly secretName: string;
+    readonly defaultMode: number;
+    readonly items?: readonly { readonly key: string }[];
+  };
 }
 
 interface Container extends Readonly<Record<'startupProbe' | 'livenessProbe' | 'readinessProbe', Probe>> {
@@ -33,13 +37,20 @@ interface Container extends Readonly<Record<'startupProbe' | 'livenessProbe' | '
   readonly args: readonly string[];
   readonly env: readonly { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[];
+  readonly securityContext: { readonly readOnlyRootFilesystem?: boolean };
+}
+
+interface IngressRule {
+  readonly ports: readonly { readonly protocol: string; readonly port?: number }[];
+  readonly from: readonly { readonly podSelector: { readonly matchLabels: Record<string, string> } }[];
 }
 
 interface Pod {
   readonly metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
   readonly spec: {
     readonly containers: readonly [Container];
+    readonly initContainers?: readonly Container[];
     readonly volumes: readonly Volume[];
     readonly hostname: string;
     readonly subdomain: string;
@@ -65,6 +76,8 @@ const IMAGE = parseDockerfile(readFileSync(join(ROOT, 'container', 'Dockerfile')
   ({ name }) => name === 'cluster',
 ) as Stage;
 const HOSTS_LENGTH = 4096;
+/** The test itself stands for a pod with these labels, and for the machine that sends the probes. */
+const HOST_LABELS = { 'bank-client': 'true', 'bank-monitor': 'true' };
 
 export class Kubelet {
   /** By name. */
@@ -124,9 +137,16 @@ export class Kubelet {
       ip link set ${space} master hub up; ip -n ${space} addr add ${running.address}/24 dev eth0
       ip -n ${space} link set lo up; ip -n ${space} link set eth0 up`);
     this.#publishNames();
-    const mounts = await this.#prepareVolumes(pod, join(this.#directory, space));
+    await this.#applyPolicies(pod, space);
+    const sources = await this.#prepareVolumes(pod, join(this.#directory, space));
+    for (const container of pod.spec.initContainers ?? []) {
+      const [status] = await once(this.#spawn(pod, container, space, sources), 'exit');
+      if (status !== 0) {
+        this.incidents.push(`an init container of ${name} has failed: status=${status}`);
+      }
+    }
     while (!running.isDeleted) {
-      await this.#runContainer(running, space, mounts);
+      await this.#runContainer(running, this.#spawn(pod, pod.spec.containers[0], space, sources));
     }
     shell(`ip link del ${space}; ip netns del ${space}`);
     this.pods.delete(name);
@@ -134,11 +154,40 @@ export class Kubelet {
     await this.#plane.call(path, 'DELETE', { gracePeriodSeconds: 0, preconditions: { uid } }).catch(ignoreIfGone);
   }
 
-  /** @returns the commands that mount them. */
-  async #prepareVolumes({ spec }: Pod, podDirectory: string): Promise<string[]> {
-    const mounts: string[] = [];
-    for (const { name, mountPath } of spec.containers[0].volumeMounts) {
-      const volume = spec.volumes.find((each) => each.name === name) as Volume;
+  /** Filters as a network plug-in does. All other pods have the labels of this one. */
+  async #applyPolicies({ metadata }: Pod, space: string): Promise<void> {
+    const path = `/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`;
+    const { items } = await this.#plane.call<{ items: { spec: { ingress: IngressRule[] } }[] }>(path);
+    const senders: [string, Record<string, string>][] = [
+      [API_ADDRESS, HOST_LABELS],
+      [`!= ${API_ADDRESS}`, metadata.labels],
+    ];
+    const rules = items
+      .flatMap(({ spec }) => spec.ingress)
+      .flatMap(({ from, ports }) =>
+        senders
+          .filter(([, labels]) =>
+            from.some(({ podSelector }) =>
+              Object.entries(podSelector.matchLabels).every(([key, value]) => labels[key] === value),
+            ),
+          )
+          .flatMap(([address]) =>
+            ports.map(
+              ({ protocol, port = '1-65535' }) => `ip saddr ${address} ${protocol.toLowerCase()} dport ${port} accept;`,
+            ),
+          ),
+      );
+    const chain = `type filter hook input priority 0; policy drop; iif lo accept; ct state established,related accept; ${rules.join(' ')}`;
+    if (items.length > 0) {
+      shell(`ip netns exec ${space} nft 'table ip policies { chain incoming { ${chain} }; }'`);
+    }
+  }
+
+  /** @returns the directory of each volume, by its name. */
+  async #prepareVolumes({ spec }: Pod, podDirectory: string): Promise<Map<string, string>> {
+    const sources = new Map<string, string>();
+    for (const volume of spec.volumes) {
+      const { name } = volume;
       let source = join(podDirectory, name);
       if (volume.persistentVolumeClaim !== undefined) {
         const path = `${OBJECTS}/persistentvolumeclaims/${volume.persistentVolumeClaim.claimName}`;
@@ -155,9 +204,9 @@ export class Kubelet {
       }
       const isWritable = (volume.persistentVolumeClaim ?? volume.emptyDir) !== undefined;
       shell(`chgrp -R ${spec.securityContext.fsGroup} ${source}; chmod ${isWritable ? 2775 : 755} ${source}`);
-      mounts.push(`mkdir -p ${mountPath}; mount --bind ${source} ${mountPath}`);
+      sources.set(name, source);
     }
-    return mounts;
+    return sources;
   }
 
   async #filesOf({ configMap, secret }: Volume, account: string): Promise<[string, string][]> {
@@ -167,7 +216,9 @@ export class Kubelet {
       return dataOf(`configmaps/${configMap.name}`);
     }
     if (secret !== undefined) {
-      return (await dataOf(`secrets/${secret.secretName}`)).map(([name, text]) => [name, atob(text)]);
+      return (await dataOf(`secrets/${secret.secretName}`))
+        .filter(([name]) => secret.items?.some(({ key }) => key === name) !== false)
+        .map(([name, text]) => [name, atob(text)]);
     }
     // The API server has added this volume for the service account.
     const path = `${OBJECTS}/serviceaccounts/${account}/token`;
@@ -175,9 +226,22 @@ export class Kubelet {
     return [['token', status.token], ['namespace', NAMESPACE], ...(await dataOf('configmaps/kube-root-ca.crt'))];
   }
 
-  async #runContainer(running: RunningPod, space: string, mounts: readonly string[]): Promise<void> {
-    const { metadata, spec } = running.pod;
-    const [container] = spec.containers;
+  #spawn(
+    { metadata, spec }: Pod,
+    container: Container,
+    space: string,
+    sources: ReadonlyMap<string, string>,
+  ): ChildProcess {
+    // The sources lie below /tmp, so the volume that covers it comes last.
+    const mounts = [...container.volumeMounts]
+      .sort((a, b) => Number(a.mountPath === '/tmp') - Number(b.mountPath === '/tmp'))
+      .map(
+        ({ name, mountPath, readOnly }) =>
+          `mkdir -p ${mountPath}; mount --bind -o ${readOnly ? 'ro' : 'rw'} ${sources.get(name)} ${mountPath}`,
+      );
+    const readOnlyPaths = container.securityContext.readOnlyRootFilesystem
+      ? ['/', '/run', '/opt', '/opt/aeron', '/var/lib']
+      : [];
     const env: Record<string, string> = {
       ...environmentOf(IMAGE),
       PATH: `/opt/aeron/node_modules/.bin:/run/bin:${process.env['PATH']}`,
@@ -196,19 +260,25 @@ export class Kubelet {
       mount --bind ${process.execPath} /run/bin/node; mount --bind ${ROOT} /run/image
       mount -t tmpfs none /opt; mkdir /opt/aeron; mount --bind /run/image /opt/aeron; mount -t tmpfs none /var/lib
       ${mounts.join('\n')}
+      ${readOnlyPaths.map((path) => `mount -o remount,bind,ro ${path}`).join('\n')}
       cd /opt/aeron; exec setpriv --reuid ${runAsUser} --regid ${runAsGroup} --groups ${fsGroup} "$@"`;
     const words = [...container.command, ...container.args].map(expand);
     const child = spawn('ip', ['netns', 'exec', space, 'sh', '-ec', script, 'sh', ...words], {
       env: { ...env, ...defined },
       detached: true,
     });
-    running.process = child;
     for (const input of [child.stdout, child.stderr]) {
       createInterface({ input }).on('line', (line) => {
         this.lines.push(`${metadata.name}: ${line}`);
         appendFileSync(join(this.#directory, 'pods.log'), timed(`${metadata.name}: ${line}\n`));
       });
     }
+    return child;
+  }
+
+  async #runContainer(running: RunningPod, child: ChildProcess): Promise<void> {
+    const { metadata, spec } = running.pod;
+    running.process = child;
     const ended = once(child, 'exit');
     const isAlive = (): boolean => child.exitCode === null && child.signalCode === null;
     const isWanted = (): boolean => isAlive() && !running.isDeleted;

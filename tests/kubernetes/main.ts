@@ -8,7 +8,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -38,7 +38,7 @@ function runInNamespaces(): void {
   process.env['PATH'] += `:${join(tools, 'bin')}`;
   const missingOf = (names: readonly string[]) => names.filter((name) => spawnSync('which', [name]).status !== 0);
   const installer = missingOf(PROGRAMS).length > 0 ? ['micromamba'] : [];
-  const missing = missingOf(['unshare', 'ip', 'setpriv', 'openssl', ...installer]);
+  const missing = missingOf(['unshare', 'ip', 'nft', 'setpriv', 'openssl', ...installer]);
   if (process.platform !== 'linux' || process.getuid?.() !== 0 || missing.length > 0) {
     console.log(`The Kubernetes test is skipped. It needs Linux, root and some programs: missing=[${missing}]`);
     return;
@@ -133,6 +133,12 @@ async function run(directory: string): Promise<void> {
   await settle(3);
   const metrics = await fetch(`http://${kubelet.pods.get('bank-1')?.address}:9100/metrics`);
   assert.match(await metrics.text(), /^aeron_/m);
+  const podRoot = `/proc/${kubelet.pods.get('bank-1')?.process?.pid}/root`;
+  const folders = readdirSync(`${podRoot}/run`).filter((name) => /^aeron-(key|peers)/.test(name));
+  const files = folders.flatMap((name) => readdirSync(`${podRoot}/run/${name}`));
+  assert.deepEqual(files.sort(), ['own.key', 'peers.txt']);
+  assert.deepEqual(readFileSync(`${podRoot}/run/aeron-key/own.key`), readFileSync(join(keys, '1.key')));
+  assert.throws(() => writeFileSync(`${podRoot}/var/lib/other`, ''), /EROFS/);
 
   step('grows to five, and shrinks to one while a surplus pod is dead');
   const [firstUid] = uids();

@@ -42,4 +42,44 @@ function render(...settings: string[]) {
     const settings = readFileSync(join(ROOT, 'docs', 'reference', 'CONFIG.md'), 'utf8');
     expect(names.filter((name) => name.startsWith('AERON_') && !settings.includes(`\`${name}\``))).toEqual([]);
   });
+
+  it('limits memory, files, keys and network as it comes', () => {
+    const chart = render('keys.secretName=keys');
+    const { containers, initContainers, volumes } = chart('StatefulSet').spec.template.spec;
+    const volumeOf = (name: string) => volumes.find((each: { name: string }) => each.name === name);
+    const heapOf = ({ env }: { env: { name: string; value: string }[] }) =>
+      env.filter(({ name }) => name === 'NODE_OPTIONS').map(({ value }) => value);
+    for (const container of [...containers, ...initContainers]) {
+      const memory = { memory: '4096Mi' };
+      expect(container).toMatchObject({
+        securityContext: { readOnlyRootFilesystem: true },
+        resources: { limits: memory, requests: memory },
+      });
+    }
+    expect([heapOf(containers[0]), volumeOf('shared-memory').emptyDir.sizeLimit]).toEqual([
+      ['--max-old-space-size=2048'],
+      '1024Mi',
+    ]);
+    const larger = render('keys.secretName=keys', 'memory.limitMiB=8192', 'env.NODE_OPTIONS=--trace-gc');
+    expect(heapOf(larger('StatefulSet').spec.template.spec.containers[0])).toEqual([
+      '--max-old-space-size=6144 --trace-gc',
+    ]);
+    expect(() => render('keys.secretName=keys', 'memory.limitMiB=2048')).toThrow('heapMiB=0');
+    expect(() => render('keys.secretName=keys', 'resources.limits.memory=1Gi')).toThrow('set memory.limitMiB');
+
+    const secrets = containers[0].volumeMounts.flatMap(({ name }: { name: string }) => volumeOf(name).secret ?? []);
+    expect(secrets).toMatchObject([{ items: [{ key: 'peers.txt' }] }]);
+
+    // A rule without peers, or a peer without labels, would admit everybody.
+    type Rule = { ports: object[]; from: { podSelector: { matchLabels: object } }[] };
+    const rules = chart('NetworkPolicy').spec.ingress.map(({ ports, from }: Rule) => [
+      ...ports,
+      ...from.map(({ podSelector }) => Object.keys(podSelector.matchLabels).at(-1)),
+    ]);
+    expect(rules).toEqual([
+      [{ protocol: 'UDP' }, 'app.kubernetes.io/instance', 'bank-replica'],
+      [{ protocol: 'UDP', port: 9002 }, 'bank-client'],
+      [{ protocol: 'TCP', port: 9100 }, 'bank-monitor'],
+    ]);
+  });
 });

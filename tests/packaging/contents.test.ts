@@ -71,6 +71,14 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
     expect(found).toEqual(file === undefined ? [] : [[file, expect.stringContaining(`# ${library} `)]]);
   });
 
+  it('has just those libraries in it that SECURITY.md names', () => {
+    const [file] = BUNDLED[folder] ?? [];
+    const licences = file === undefined ? '' : readFileSync(join(unpacked, file), 'utf8');
+    const rows = readFileSync(join(root, 'SECURITY.md'), 'utf8').split('\n');
+    const named = rows.find((row) => row.startsWith(`| ${name} |`))?.match(/(?<=`)[^`, ]+(?=`)/g) ?? [];
+    expect([...named].sort()).toEqual([...new Set(licences.match(/(?<=^# )\S+(?= \d+\.\d+\.\d+)/gm))].sort());
+  });
+
   it('passes publint', () => {
     const publint = join(root, 'node_modules', 'publint', 'src', 'cli.js');
     const result = spawnSync(process.execPath, [publint, 'run', packed.tarball, '--strict'], { encoding: 'utf8' });

@@ -24,7 +24,9 @@ const sharedMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpd
 // npx takes longer to start than most programs that the guides run with it. The README gets the real one.
 const quickPrograms = join(folder, 'programs');
 mkdirSync(quickPrograms);
-writeFileSync(join(quickPrograms, 'npx'), '#!/bin/sh\nexec "$@"\n', { mode: 0o755 });
+writeFileSync(join(quickPrograms, 'npx'), '#!/bin/sh\n[ "$1" = --no-install ] && shift && exec "$@"\n', {
+  mode: 0o755,
+});
 afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
   rmSync(sharedMemory, { recursive: true, force: true });

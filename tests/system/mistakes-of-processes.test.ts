@@ -64,7 +64,7 @@ await Aeron.connect({ aeronDirectoryName: '${directory}', driverTimeoutMs: ${SHO
       const driver = await stage.startDriver(directory);
       await driver.kill();
       await expect(Aeron.connect({ aeronDirectoryName: directory, driverTimeoutMs: SHORT_MS })).rejects.toThrow(
-        /(the driver's process has ended: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx aeronmd\)/,
+        /(the driver's process has ended: pid=|no driver heartbeat detected: ageMs=)\d+.*: start a driver \(npx --no-install aeronmd\)/,
       );
       const { stdout } = await runTool('driver-tool', directory, 'pid');
       expect(stdout.trim()).toBe(String(driver.pid)); // its process has ended

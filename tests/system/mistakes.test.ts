@@ -51,7 +51,7 @@ describe('finding the driver', () => {
     const aeronDirectoryName = '/dev/shm/aeron-nobody-at-all/aeron';
     const said = await refusal(Aeron.connect({ aeronDirectoryName, driverTimeoutMs: SHORT_MS }));
     expect(said).toMatch(/^DRIVER_TIMEOUT no media driver: aeronDirectory=\S*aeron-nobody-at-all\/aeron /);
-    expect(said).toContain('start a driver (npx aeronmd)');
+    expect(said).toContain('start a driver (npx --no-install aeronmd)');
     const { code, stderr } = await runTool('aeron-stat', aeronDirectoryName, '-t', '0', 'watch=false');
     expect([code, stderr]).toEqual([1, expect.stringContaining(`aeronmd -Daeron.dir=${aeronDirectoryName}`)]);
   });

@@ -30,11 +30,11 @@ export interface Finding {
 export type Rule = (files: readonly SourceFile[]) => Finding[];
 
 export function readSourceFiles(root: string): SourceFile[] {
-  return listSources(root).map((path) => parseSource(path, readFileSync(join(root, path), 'utf8')));
+  return listFiles(root, ENDINGS).map((path) => parseSource(path, readFileSync(join(root, path), 'utf8')));
 }
 
 /** The files that git does not ignore. Without git, all files except those in NOT_OURS. */
-function listSources(root: string): string[] {
+export function listFiles(root: string, endings: readonly string[]): string[] {
   const args = [
     '-c',
     'safe.directory=*',
@@ -43,18 +43,18 @@ function listSources(root: string): string[] {
     '--others',
     '--exclude-standard',
     '--',
-    ...ENDINGS.map((ending) => `*${ending}`),
+    ...endings.map((ending) => `*${ending}`),
   ];
   const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
-  return status === 0 ? stdout.split('\n').filter((path) => path !== '') : [...walk(root, '')];
+  return status === 0 ? stdout.split('\n').filter((path) => path !== '') : [...walk(root, '', endings)];
 }
 
-function* walk(root: string, folder: string): Generator<string> {
+function* walk(root: string, folder: string, endings: readonly string[]): Generator<string> {
   for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
     if (entry.isDirectory() && !entry.name.startsWith('.') && !NOT_OURS.has(entry.name)) {
-      yield* walk(root, path);
-    } else if (entry.isFile() && ENDINGS.some((ending) => entry.name.endsWith(ending))) {
+      yield* walk(root, path, endings);
+    } else if (entry.isFile() && endings.some((ending) => entry.name.endsWith(ending))) {
       yield path;
     }
   }

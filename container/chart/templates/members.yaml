@@ -1,6 +1,16 @@
 {{- if and (not .Values.keys.secretName) (not .Values.keys.insecure) }}
 {{- fail "the members need keys: set keys.secretName, or keys.insecure=true on a network that you trust" }}
 {{- end }}
+{{- if hasKey (.Values.resources.limits | default dict) "memory" }}
+{{- fail "set memory.limitMiB instead of resources.limits.memory, so that the heap matches the limit" }}
+{{- end }}
+{{- $memory := .Values.memory }}
+{{- $heapMiB := sub (sub $memory.limitMiB $memory.sharedMiB) $memory.otherMiB }}
+{{- if lt $heapMiB 256 }}
+{{- fail (printf "memory.limitMiB must exceed memory.sharedMiB plus memory.otherMiB by at least 256: heapMiB=%d" $heapMiB) }}
+{{- end }}
+{{- $limit := dict "memory" (printf "%dMi" (int $memory.limitMiB)) }}
+{{- $resources := merge (deepCopy .Values.resources) (dict "limits" $limit "requests" $limit) }}
 {{- $host := printf "$(POD_NAME).%s" (include "aeron.domain" .) }}
 {{- $endpoints := list }}
 {{- range list 2 3 4 5 1 }}
@@ -52,6 +62,25 @@ spec:
               labelSelector:
                 matchLabels: {{- include "aeron.labels" $ | nindent 18 }}
       {{- end }}
+      {{- if .Values.keys.secretName }}
+      # All pods have the same volumes. So only this container sees the private keys of all, and it passes one on.
+      initContainers:
+        - name: own-key
+          image: {{ .Values.image | quote }}
+          command:
+            - node
+            - -e
+            - "fs.writeFileSync('/run/aeron-key/own.key', fs.readFileSync(process.argv[1]), { mode: 0o600 })"
+          args: [/run/aeron-keys/$(POD_INDEX).key]
+          env:
+            - name: POD_INDEX
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } }
+          resources: {{ toJson $resources }}
+          securityContext: {{- include "aeron.containerSecurity" . | nindent 12 }}
+          volumeMounts:
+            - { name: keys, mountPath: /run/aeron-keys, readOnly: true }
+            - { name: own-key, mountPath: /run/aeron-key }
+      {{- end }}
       containers:
         - name: member
           image: {{ .Values.image | quote }}
@@ -70,22 +99,22 @@ spec:
             - { name: AERON_CLUSTER_DIR, value: $(MEMBER_DIRECTORY)/cluster }
             - { name: AERON_ARCHIVE_DIR, value: $(MEMBER_DIRECTORY)/archive }
             {{- if .Values.keys.secretName }}
-            - { name: AERON_SECURITY_KEY_FILE, value: /run/aeron-keys/$(POD_INDEX).key }
-            - { name: AERON_SECURITY_PEERS_FILE, value: /run/aeron-keys/peers.txt }
+            - { name: AERON_SECURITY_KEY_FILE, value: /run/aeron-key/own.key }
+            - { name: AERON_SECURITY_PEERS_FILE, value: /run/aeron-peers/peers.txt }
             - { name: AERON_SECURITY_REQUIRED, value: 'true' }
             {{- else if not (hasKey .Values.env "AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER") }}
             # Without keys, nothing else lets a new pod add its member.
             - { name: AERON_CLUSTER_AUTHORISATION_SERVICE_SUPPLIER, value: ALLOW_ALL }
             {{- end }}
-            {{- range $name, $value := .Values.env }}
+            # Of two equal options, the later one counts.
+            - { name: NODE_OPTIONS, value: {{ printf "--max-old-space-size=%d %s" $heapMiB (.Values.env.NODE_OPTIONS | default "") | trim | quote }} }
+            {{- range $name, $value := omit .Values.env "NODE_OPTIONS" }}
             - { name: {{ $name }}, value: {{ (kindIs "string" $value) | ternary $value (toJson $value) | quote }} }
             {{- end }}
           ports:
             - { name: health, containerPort: {{ .Values.healthPort }} }
-          resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: { drop: [ALL] }
+          resources: {{ toJson $resources }}
+          securityContext: {{- include "aeron.containerSecurity" . | nindent 12 }}
           startupProbe:
             httpGet: { path: /health, port: health }
             periodSeconds: 2
@@ -104,14 +133,20 @@ spec:
             - { name: shared-memory, mountPath: /dev/shm }
             - { name: pod, mountPath: /run/aeron-pod, readOnly: true }
             {{- if .Values.keys.secretName }}
-            - { name: keys, mountPath: /run/aeron-keys, readOnly: true }
+            - { name: own-key, mountPath: /run/aeron-key, readOnly: true }
+            - { name: peers, mountPath: /run/aeron-peers, readOnly: true }
             {{- end }}
+            - { name: temporary, mountPath: /tmp }
       volumes:
-        - { name: shared-memory, emptyDir: { medium: Memory, sizeLimit: {{ .Values.sharedMemory }} } }
+        - { name: shared-memory, emptyDir: { medium: Memory, sizeLimit: {{ int $memory.sharedMiB }}Mi } }
+        - { name: temporary, emptyDir: { sizeLimit: 256Mi } }
         - { name: pod, configMap: { name: {{ .Release.Name }}-pod } }
         {{- with .Values.keys.secretName }}
         # The mode is 0400.
         - { name: keys, secret: { secretName: {{ . | quote }}, defaultMode: 256 } }
+        - { name: own-key, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
+        # The member reads this file again and again, so a revocation needs no restart.
+        - { name: peers, secret: { secretName: {{ . | quote }}, defaultMode: 256, items: [{ key: peers.txt, path: peers.txt }] } }
         {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }

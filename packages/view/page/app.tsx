@@ -75,7 +75,7 @@ export function App() {
         <Findings scene={scene} onShow={show} />
         {scene.drivers.length === 0 && (
           <Empty title="No driver is running">
-            Start one with <code>npx aeronmd</code>. It appears here by itself.
+            Start one with <code>npx --no-install aeronmd</code>. It appears here by itself.
           </Empty>
         )}
         {tab === 'Streams' && scene.drivers.length > 0 && (

@@ -2,7 +2,7 @@
 /**
  * An auction that survives the loss of a machine. The highest bid wins if nobody outbids it in time. Run three nodes of it on this machine:
  *
- *     npx aeron-cluster dev --nodes 3 samples/dist/auction-service.js
+ *     npx --no-install aeron-cluster dev --nodes 3 samples/dist/auction-service.js
  *
  * @source aeron-samples/tutorial.cluster.BasicAuctionClusteredService
  */

@@ -2,7 +2,7 @@
 /**
  * The smallest replicated service: it sends each message back. Run three nodes of it on this machine:
  *
- *     npx aeron-cluster dev --nodes 3 samples/dist/echo-service.js
+ *     npx --no-install aeron-cluster dev --nodes 3 samples/dist/echo-service.js
  *
  * @source aeron-samples/EchoService
  */

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /** In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See ADR 224. */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';
+import { ArchiveTool } from '@aeron/archive/tool';
 import { Aeron, type AuthorisationSubject } from '@aeron/client';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';
 import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { NEEDS } from '../../../packages/archive/src/server/conductor/request-rights.ts';
-import { AERON_DIRECTORY, ArchiveStage } from '../../../packages/archive/src/testing/archive-stage.ts';
+import {
+  AERON_DIRECTORY,
+  ARCHIVE_DIRECTORY,
+  ArchiveStage,
+} from '../../../packages/archive/src/testing/archive-stage.ts';
 
 const ROLES = { 'archive-host': 'member', shop: 'client', guest: 'client', backup: 'replica' } as const;
 const QUIET = { errorHandler: () => undefined };
@@ -82,12 +87,33 @@ async function open(options: ArchiveOptions = {}, security = 'clients') {
 /** Valid values for the fields of all requests. */
 function fieldsFor(recordingId: number, more: object = {}): object {
   return {
-    ...{ recordingId, srcRecordingId: recordingId, dstRecordingId: recordingId, position: 0, length: -1 },
-    ...{ newStartPosition: 0, timestamp: 0, streamId: 1001, channel: ORDERS, sourceLocation: 1, autoStop: false },
-    ...{ replayChannel: 'aeron:udp?endpoint=guest:9100', replayStreamId: 2002, fileIoMaxLength: -1, replayToken: -1n },
-    ...{ limitCounterId: 0, replicationId: 1, srcControlChannel: ORDERS, srcControlStreamId: 10, liveDestination: '' },
-    ...{ channelTagId: -1n, subscriptionTagId: -1n, stopPosition: -1, replicationChannel: '', srcResponseChannel: '' },
-    ...{ replicationSessionId: -1, encodedCredentials: new Uint8Array(0) },
+    recordingId,
+    srcRecordingId: recordingId,
+    dstRecordingId: recordingId,
+    position: 0,
+    length: -1,
+    newStartPosition: 0,
+    timestamp: 0,
+    streamId: 1001,
+    channel: ORDERS,
+    sourceLocation: 1,
+    autoStop: false,
+    replayChannel: 'aeron:udp?endpoint=guest:9100',
+    replayStreamId: 2002,
+    fileIoMaxLength: -1,
+    replayToken: -1n,
+    limitCounterId: 0,
+    replicationId: 1,
+    srcControlChannel: ORDERS,
+    srcControlStreamId: 10,
+    liveDestination: '',
+    channelTagId: -1n,
+    subscriptionTagId: -1n,
+    stopPosition: -1,
+    replicationChannel: '',
+    srcResponseChannel: '',
+    replicationSessionId: -1,
+    encodedCredentials: new Uint8Array(0),
     ...more,
   };
 }
@@ -96,7 +122,7 @@ const namesWith = (...needs: string[]) =>
   Object.entries(NEEDS).flatMap(([name, need]) => (needs.includes(need) ? [name] : []));
 const each = (names: string[], outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
 
-it('no request of another key reads, changes, finds or stops a recording, also after a restart', async () => {
+it('no request of another key reads, changes, finds or stops a recording, also after a compaction', async () => {
   const { stage, connect, record, read, list, ask } = await open();
   const [shop, guest] = [await connect('shop'), await connect('guest')];
   const { recordingId, subscriptionId } = await record(shop, 'order');
@@ -135,6 +161,8 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   expect(await list(await connect('archive-host'))).toEqual([recordingId]);
 
   await stage.stopArchive();
+  const tool = new ArchiveTool(ARCHIVE_DIRECTORY, { platform: stage.platform(), print: () => undefined });
+  expect(await tool.run('compact')).toBe(0);
   await stage.startArchive();
   const [shopAgain, guestAgain] = [await connect('shop'), await connect('guest')];
   expect(await read(shopAgain, recordingId)).toEqual(['order']);

@@ -139,5 +139,5 @@ function adviceFor({ message }: AeronError, { platform, aeronDirectory }: Client
   }
   const nearby = driverDirectoriesNearby(platform.files, aeronDirectory).filter((path) => path !== aeronDirectory);
   const others = nearby.length === 0 ? '' : `. Other driver directories: ${nearby.join(' ')}`;
-  return `start a driver (npx aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
+  return `start a driver (npx --no-install aeronmd), or set the directory of the running one (aeronDirectoryName, AERON_DIR)${others}`;
 }
