@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See ADR 224. */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';
-import { ArchiveTool } from '@aeron/archive/tool';
+import { compact } from '@aeron/archive/tool';
 import { Aeron, type AuthorisationSubject } from '@aeron/client';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
@@ -161,8 +161,15 @@ it('no request of another key reads, changes, finds or stops a recording, also a
   expect(await list(await connect('archive-host'))).toEqual([recordingId]);
 
   await stage.stopArchive();
-  const tool = new ArchiveTool(ARCHIVE_DIRECTORY, { platform: stage.platform(), print: () => undefined });
-  expect(await tool.run('compact')).toBe(0);
+  const yes = async () => true;
+  await compact({
+    ports: stage.platform(),
+    directory: ARCHIVE_DIRECTORY,
+    print: () => undefined,
+    confirm: yes,
+    askForMore: yes,
+    isForced: false,
+  });
   await stage.startArchive();
   const [shopAgain, guestAgain] = [await connect('shop'), await connect('guest')];
   expect(await read(shopAgain, recordingId)).toEqual(['order']);

@@ -37,7 +37,7 @@ export class MemberLinks {
 
   constructor(dependencies: ModuleDependencies) {
     this.#clock = dependencies.platform.clock;
-    this.#trailer = new ClusterTrailer(dependencies.config);
+    this.#trailer = new ClusterTrailer(dependencies.config, dependencies.policy);
     this.#memberFiles = dependencies.memberFiles;
     const writer = new MessageWriter(this.#trailer.buffer);
     const { roster } = dependencies;
@@ -85,6 +85,7 @@ export class MemberLinks {
     if (this.#strangers.has(key) || this.#strangers.size < MAX_STRANGER_COUNT) {
       const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
       this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
+      this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
       link.send(message);
@@ -98,6 +99,7 @@ export class MemberLinks {
       return;
     }
     const nowNs = this.#clock.nanoTime();
+    this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
     this.#trailer.setWallMs(this.#clock.epochMs());
     this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
     if (message.type === 'CommitPosition') {

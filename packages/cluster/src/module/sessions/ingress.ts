@@ -380,7 +380,8 @@ export class ClientRequests {
       return;
     }
     const request = requestOf(message);
-    const denial = request.action === 'list' ? undefined : this.#changeDenial(client.principal, header);
+    const isQuestion = request.action === 'list' || request.action === 'find';
+    const denial = isQuestion ? undefined : this.#changeDenial(client.principal, header);
     const answer = denial === undefined ? changes.decide(request) : undefined;
     const report: MemberReport | undefined =
       answer?.code === 'DONE' ? { members: changes.members, memberId: answer.memberId } : undefined;
