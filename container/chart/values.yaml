@@ -43,9 +43,9 @@ storage:
   className: ''
 # The heap gets what the other two leave of the limit: 2048 MiB by default.
 memory:
-  limitMiB: 4096
-  # The size of /dev/shm, which counts against the limit.
-  sharedMiB: 1024
+  limitMiB: 5120
+  # The size of /dev/shm, which counts against the limit. `aeron-cluster config doctor` estimates the need.
+  sharedMiB: 2048
   # For buffers, the other threads, and the tools that the pod runs.
   otherMiB: 1024
 # There is no CPU limit, because a throttled member misses heartbeats. The request for memory is the limit, unless it is set here.

@@ -50,7 +50,7 @@ function render(...settings: string[]) {
     const heapOf = ({ env }: { env: { name: string; value: string }[] }) =>
       env.filter(({ name }) => name === 'NODE_OPTIONS').map(({ value }) => value);
     for (const container of [...containers, ...initContainers]) {
-      const memory = { memory: '4096Mi' };
+      const memory = { memory: '5120Mi' };
       expect(container).toMatchObject({
         securityContext: { readOnlyRootFilesystem: true },
         resources: { limits: memory, requests: memory },
@@ -58,13 +58,13 @@ function render(...settings: string[]) {
     }
     expect([heapOf(containers[0]), volumeOf('shared-memory').emptyDir.sizeLimit]).toEqual([
       ['--max-old-space-size=2048'],
-      '1024Mi',
+      '2048Mi',
     ]);
     const larger = render('keys.secretName=keys', 'memory.limitMiB=8192', 'env.NODE_OPTIONS=--trace-gc');
     expect(heapOf(larger('StatefulSet').spec.template.spec.containers[0])).toEqual([
-      '--max-old-space-size=6144 --trace-gc',
+      '--max-old-space-size=5120 --trace-gc',
     ]);
-    expect(() => render('keys.secretName=keys', 'memory.limitMiB=2048')).toThrow('heapMiB=0');
+    expect(() => render('keys.secretName=keys', 'memory.limitMiB=3072')).toThrow('heapMiB=0');
     expect(() => render('keys.secretName=keys', 'resources.limits.memory=1Gi')).toThrow('set memory.limitMiB');
 
     const secrets = containers[0].volumeMounts.flatMap(({ name }: { name: string }) => volumeOf(name).secret ?? []);

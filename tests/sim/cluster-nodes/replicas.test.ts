@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The key of a replica serves a standby or a backup, and nothing more. See ADR 223. */
-import { type ClusterClient, ClusterTool } from '@aeron/cluster';
+import { type ClientSession, type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { count, hasReported, createCounter as service } from './counter-service.ts';
@@ -49,6 +49,9 @@ it('a standby with the key of a replica follows, but neither adds itself, change
       expect(await tool(cluster, voter, 'add-member', standby.address, 'standby')).toMatch(/^0 /);
       standby.start();
       await expectFollows(cluster, client, standby);
+      const reader = await cluster.connect({ readsStandby: true, ingressEndpoints: '3=node3:9302' });
+      expect((await reader.query('count', () => true)).text()).toBe('read at the standby');
+      await reader.close();
       expect(await tool(cluster, standby, 'members')).toMatch(/^0 /);
       expect(await tool(cluster, standby, 'remove-member', '1')).toContain(
         "the key of a replica can't change the members",

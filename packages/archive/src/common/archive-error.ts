@@ -82,7 +82,8 @@ export const ARCHIVE_ERROR_CODES = {
   UNAUTHORISED_ACTION: {
     value: 13,
     doc: 'The client may not do this.',
-    advice: 'Connect with other credentials, or change the authorisation service of the archive.',
+    advice:
+      'The rights come from the key of the client, and from the grants and the authorisation service of the archive.',
   },
   REPLICATION_CONNECTION_FAILURE: {
     value: 14,

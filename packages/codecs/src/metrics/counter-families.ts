@@ -60,6 +60,7 @@ export const UP_FAMILY: CounterFamily = familyOf({
   doc: '1 if the driver is running, 0 if not.',
 });
 
+/** It is there only if the source of the counters tells that age. */
 export const HEARTBEAT_AGE_FAMILY: CounterFamily = familyOf({
   name: 'DRIVER_HEARTBEAT_AGE',
   kind: 'gauge',
@@ -104,6 +105,7 @@ export const COUNTER_FAMILIES: readonly CounterFamily[] = [
 /** Families of the application's counters, by type id. */
 export type OwnFamilies = ReadonlyMap<number, CounterFamily>;
 
+/** The families for the metrics that an application has named. */
 export function ownFamilies(metrics: Readonly<Record<number, OwnMetric>> = {}): OwnFamilies {
   return new Map(
     Object.entries(metrics).map(([typeId, { name, help, kind = 'gauge' }]) => {
@@ -124,7 +126,7 @@ export interface FoundFamily {
   readonly row: CounterRow | undefined;
 }
 
-/** @param label decides between rows with the same type id. */
+/** The family of a counter. @param label decides between rows with the same type id. */
 export function findFamily(typeId: number, counterId: number, label: string, own: OwnFamilies): FoundFamily {
   const family = own.get(typeId) ?? (typeId === SYSTEM_COUNTER_TYPE_ID ? SYSTEM_FAMILIES[counterId] : undefined);
   if (family !== undefined) {

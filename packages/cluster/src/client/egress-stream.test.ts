@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+import { newSessionHeader, SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
+import { EgressStream } from './egress-stream.ts';
+
+const UNFRAGMENTED = 0xc0;
+
+it.each([
+  [false, ['member:node0', 'member:node0']],
+  [true, ['member:node0', 'replica:backup', 'replica:backup', 'member:node0']],
+])('takes the answers of a replica only if it reads at a standby: readsStandby=%s', (readsStandby, expected) => {
+  const { buffer } = newSessionHeader().set({ leadershipTermId: 0, clusterSessionId: 7, timestamp: 0 });
+  const [member, replica] = [{ identity: 'member:node0' }, { identity: 'replica:backup' }];
+  const controlledPoll = (onFragment: (...fragment: unknown[]) => void): void => {
+    for (const context of [member, replica, replica, member]) {
+      onFragment(buffer, 0, SESSION_HEADER_LENGTH, { flags: UNFRAGMENTED, context });
+    }
+  };
+  const senders: string[] = [];
+  const onMessage = (...given: unknown[]) =>
+    void senders.push((given[4] as { context: typeof member }).context.identity);
+  new EgressStream({ controlledPoll } as never, 7, { onMessage }, {} as never, readsStandby).poll();
+  expect(senders).toEqual(expected);
+});
