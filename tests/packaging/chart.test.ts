@@ -67,7 +67,7 @@ function render(...settings: string[]) {
     expect(() => render('keys.secretName=keys', 'memory.limitMiB=3072')).toThrow('heapMiB=0');
     expect(() => render('keys.secretName=keys', 'resources.limits.memory=1Gi')).toThrow('set memory.limitMiB');
 
-    const secrets = containers[0].volumeMounts.flatMap(({ name }: { name: string }) => volumeOf(name).secret ?? []);
+    const secrets = containers[0].volumeMounts.flatMap(({ name }: { name: string }) => volumeOf(name)?.secret ?? []);
     expect(secrets).toMatchObject([{ items: [{ key: 'peers.txt' }] }]);
 
     // A rule without peers, or a peer without labels, would admit everybody.

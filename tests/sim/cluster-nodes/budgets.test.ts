@@ -100,7 +100,7 @@ it.each([
 ] as const)('%s goes on at speed within the memory of its peer', (_, from, to, channel) =>
   onMember({ 'aeron.driver.peer.max.memory': '2m', 'aeron.term.buffer.length': '4m' }, async (scene) => {
     const { cluster, member } = scene;
-    const subscription = await scene[to].addSubscription(channel, 1);
+    const subscription = await scene[to].addSubscription(channel.replace(/\|owner=.*/, ''), 1);
     const publication = await scene[from].addExclusivePublication(channel, 1);
     const message = new Int32Array(300);
     let [sentCount, receivedCount, mostLength] = [0, 0, 0];

@@ -3,7 +3,12 @@
 import { type ClientSession, type ClusterClient, ClusterTool } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
-import { count, hasReported, createCounter as service } from './counter-service.ts';
+import { count, createCounter, hasReported } from './counter-service.ts';
+
+const service = () =>
+  Object.assign(createCounter(), {
+    onStandbyQuery: (session: ClientSession) => void session.offer('read at the standby'),
+  });
 
 type Cluster = SimulatedCluster<ReturnType<typeof service>>;
 type Node = Cluster['nodes'][number];

@@ -99,7 +99,7 @@ it('explains keys: a member that trusts this node, one that does not, and what t
   };
   const logged = expect.stringMatching(/^warning .* has logged: a peer sends without security.*address=10.0.0.9/);
   expect(await examine({ ...KEY_PROPERTIES, 'aeron.cluster.log.channel': 'aeron:udp?security=off' })).toEqual([
-    expect.stringMatching(/^ok .* It trusts members=3 clients=0/),
+    expect.stringMatching(/^ok .* It trusts members=3 replicas=0 clients=0/),
     expect.stringMatching(/^warning .* logChannel has security=off/),
     expect.stringMatching(/^ok .* member 1 answers with the key b /),
     expect.stringMatching(/^warning .* member 2 does not answer/),
