@@ -7,6 +7,7 @@ import { count, createCounter, hasReported } from './counter-service.ts';
 
 const service = () =>
   Object.assign(createCounter(), {
+    onQuery: () => undefined,
     onStandbyQuery: (session: ClientSession) => void session.offer('read at the standby'),
   });
 
