@@ -205,7 +205,7 @@ function isId(target: string): boolean {
 }
 
 /** A member is named by its id, its address or its ingress endpoint. @throws ConfigurationError for any other text. */
-function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
+export function findMember({ members }: MemberConfiguration, target: string): ListedMember | undefined {
   if (isId(target)) {
     return members.find(({ id }) => id === Number(target));
   }
