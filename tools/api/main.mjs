@@ -8,7 +8,8 @@ import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extrac
 import { readPackages } from '../bootstrap/packages.cjs';
 
 /** Entries without a promise of stability, and one without exports. */
-const NOT_FOR_USERS = /\/internal$|^core\/(?!index)|^codecs\/(archive|cluster|metrics)$|^driver\/(?!index)|^agent\/register$/;
+const NOT_FOR_USERS =
+  /\/internal$|^core\/(?!index)|^codecs\/(archive|cluster|metrics)$|^driver\/(?!index)|^agent\/register$/;
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const work = join(root, '.build', 'api');

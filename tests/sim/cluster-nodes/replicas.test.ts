@@ -8,7 +8,7 @@ import { count, createCounter, hasReported } from './counter-service.ts';
 const service = () =>
   Object.assign(createCounter(), {
     onQuery: () => undefined,
-    onStandbyQuery: (session: ClientSession) => void session.offer('read at the standby'),
+    onStandbyQuery: (session: ClientSession) => void session.send('read at the standby'),
   });
 
 type Cluster = SimulatedCluster<ReturnType<typeof service>>;
