@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
-import { nodePlatform } from '../../internal.ts';
+import { nodePlatform } from './node-platform.ts';
 
 const MIB = 1024 ** 2;
 const onLinux = process.platform === 'linux' && existsSync('/dev/shm') ? it : it.skip;
