@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the conductor which clients have lost their keys while the driver ran, so that it drops what they have sent. */
+/** Tells the conductor which clients and replicas have lost their keys while the driver ran, so that it drops what they have sent. */
 import type { Identity } from '@aeron/codecs/internal';
 import { SharedKeys, type SharedSecurity } from './shared-keys.ts';
 
@@ -25,7 +25,7 @@ export class RevokedClients {
       for (const identity of this.#listed) {
         this.#revoked.add(identity);
       }
-      this.#listed = peers.map(({ name }): Identity => `client:${name}`);
+      this.#listed = peers.flatMap(({ name }): Identity[] => [`client:${name}`, `replica:${name}`]);
       for (const identity of this.#listed) {
         this.#revoked.delete(identity);
       }

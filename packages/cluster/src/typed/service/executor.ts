@@ -212,14 +212,14 @@ export class Executor {
     return isAllowed;
   }
 
-  #permissionOf(name: string): Permission | undefined {
+  #permissionOf(name: string, fallback = true): Permission | undefined {
     const { permissions } = this.rules;
-    return permissions.get(name) ?? (name === 'admin' ? undefined : permissions.get('*'));
+    return permissions.get(name) ?? (name === 'admin' || !fallback ? undefined : permissions.get('*'));
   }
 
-  /** @param fallback applies if no permission does. */
+  /** @param fallback applies if the name has no permission of its own. `*` can only narrow it. */
   #isAllowed(name: string, value: () => unknown, fallback = true): boolean {
-    const permission = this.#permissionOf(name);
+    const permission = this.#permissionOf(name, fallback);
     return permission === undefined ? fallback : permission(this.#callerContext as never, value() as never) === true;
   }
 
