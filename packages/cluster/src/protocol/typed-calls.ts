@@ -4,10 +4,11 @@
  * begin, and their names. `typed/wire/envelope.ts` has the whole format. The bytes come from clients, and can be anything.
  */
 
-const COMMAND = 1;
-const QUERY = 2;
+/** The typed layer is above this one, and has the same numbers. A test compares them. */
+const COMMAND_TYPE = 1;
+const QUERY_TYPE = 2;
 /** A longer list is invalid. */
-const MAX_LIST_COUNT = 1000;
+const MAX_COMMAND_COUNT = 1000;
 /** The most that `putListHeader` writes. */
 export const MAX_LIST_HEADER_LENGTH = 3;
 /** The kind of a request that runs no handler, such as a read of events. */
@@ -60,7 +61,7 @@ export function listCount(bytes: Uint8Array, offset: number, end: number): numbe
   for (let i = 1; i < length; i++) {
     count = 256 * count + (bytes[offset + i] as number);
   }
-  return count <= MAX_LIST_COUNT ? count : 0;
+  return count <= MAX_COMMAND_COUNT ? count : 0;
 }
 
 /** It takes the shortest form, so a part of a list is never longer than the list. @returns the length. */
@@ -82,14 +83,14 @@ export function kindAt(bytes: Uint8Array, offset: number, end: number): number {
   if (typeOffset === offset || typeOffset >= end || type >= 0x80) {
     return ODD_KIND;
   }
-  if (type !== COMMAND && type !== QUERY) {
+  if (type !== COMMAND_TYPE && type !== QUERY_TYPE) {
     return NO_KIND;
   }
   let position = skipPackedValues(
     bytes,
     typeOffset + 1,
     end,
-    type === COMMAND ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
+    type === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
   );
   position += arrayHeaderLength(bytes[position]); // a name can come with its traceparent
   const marker = bytes[position] ?? 0;

@@ -3,7 +3,7 @@
 import type { Readiness } from '../status/readiness.ts';
 
 const SUBJECT = 'lag';
-const CHECK_INTERVAL_NS = 100_000_000;
+const LAG_CHECK_INTERVAL_NS = 100_000_000;
 const FAR_BEHIND_SECONDS = 3;
 /** It is lower, so that readiness does not flap. */
 const CAUGHT_UP_NS = 1e9;
@@ -22,7 +22,7 @@ export class LagWatch {
 
   /** @param commitPosition undefined if the service has applied all that is committed. */
   check(nowNs: number, logPosition: number, commitPosition: number | undefined): void {
-    this.checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.checkAtNs = nowNs + LAG_CHECK_INTERVAL_NS;
     const lagNs = nowNs - this.#markNs;
     if (commitPosition === undefined || logPosition >= this.#markPosition) {
       if (commitPosition === undefined || lagNs < CAUGHT_UP_NS) {

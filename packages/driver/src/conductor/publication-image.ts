@@ -63,7 +63,7 @@ const SM_EOS_MULTIPLE = 5;
 export interface PublicationImageFields extends NewImageSpec {
   /** `host:port` of the sender. */
   readonly sourceIdentity: string;
-  readonly identity: string;
+  readonly identity: Identity;
   readonly state: SharedImageState;
   readonly stateIndex: number;
   readonly flow: ImageFlow;
@@ -84,9 +84,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly isResponseRequested: boolean;
   readonly log: MappedLog;
   readonly stateIndex: number;
-  readonly #identity: string;
-  readonly #dependencies: ImageDependencies;
   readonly #identity: Identity;
+  readonly #dependencies: ImageDependencies;
   readonly #shared: SharedImageState;
   readonly #flow: ImageFlow;
   readonly #subscribers: StreamSubscribers;
@@ -116,7 +115,6 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.log = fields.log;
     this.stateIndex = fields.stateIndex;
     this.#dependencies = dependencies;
-    this.#identity = fields.setup.identity;
     this.#shared = fields.state;
     this.#flow = fields.flow;
     this.#subscribers = new StreamSubscribers(this, fields.flow, fields.params.untethered, dependencies);

@@ -41,6 +41,8 @@ class Caller extends CallerAccount {
   readonly identity: string;
   /** Its messages are screened while this is above 0. */
   debtLength = 0;
+  /** Whether it has put junk into the log since the last review. Time forgives only a caller that has stopped. */
+  hasNewDebt = false;
 
   constructor(identity: string) {
     super();
@@ -175,6 +177,7 @@ export class Admission implements CostListener {
       if (session !== undefined) {
         const { caller } = session;
         this.turns.onCost(session, Math.max(durationNs, 0));
+        caller.hasNewDebt ||= refusedLength > 0;
         caller.debtLength = Math.min(caller.debtLength + JUNK_WEIGHT * Math.max(refusedLength, 0), MAX_DEBT_LENGTH);
       }
     }
@@ -228,7 +231,8 @@ export class Admission implements CostListener {
       }
     }
     for (const caller of this.#callers.values()) {
-      caller.debtLength = Math.max(caller.debtLength - FORGIVEN_LENGTH_PER_SECOND, 0);
+      caller.debtLength = Math.max(caller.debtLength - (caller.hasNewDebt ? 0 : FORGIVEN_LENGTH_PER_SECOND), 0);
+      caller.hasNewDebt = false;
       if (caller.debtLength === 0 && !present.has(caller)) {
         this.#callers.delete(caller.identity);
       }
