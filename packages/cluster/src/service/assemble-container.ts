@@ -141,7 +141,7 @@ async function assemble(
   };
   const { service } = plan;
   const link = new ModuleLink(publication, serviceId);
-  const meter = new CostMeter(link, state, serviceId, service.hasTypedCalls === true);
+  const meter = new CostMeter(link, state, serviceId);
   const tap = newTap(plan, state, link);
   const count = (): void => {
     if (!counters.errors.isClosed) {

@@ -3,16 +3,18 @@
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../protocol/session-header.ts';
-import { kindOf, listCount } from '../protocol/typed-calls.ts';
+import { kindOf } from '../protocol/typed-calls.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
 /** A report wakes the module, so one covers several cheap calls, unless the module waits for it. The first of these limits makes it due. */
-const REPORT_CALL_COUNT = 8;
-const REPORT_WORK_NS = NS_PER_MS;
+const REPORT_MESSAGE_COUNT = 8;
+const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
 const REPORT_DELAY_NS = 250 * NS_PER_MS;
+/** While the module waits, a report does not wait for the end of the duty cycle after this much work. */
+const AWAITED_WORK_NS = NS_PER_MS;
 /** So many fit a message at the shortest term length. */
 const MAX_SESSION_COUNT = 256;
 
@@ -44,7 +46,6 @@ export class CostMeter {
   readonly #link: ModuleLink;
   readonly #state: LogState;
   readonly #serviceId: number;
-  readonly #hasTypedCalls: boolean;
   readonly #prices = new Map<string, Price>();
   #costs: SessionCost[] = [];
   /** Whom the present piece of work is for, and the length of its message. */
@@ -53,21 +54,20 @@ export class CostMeter {
   #reportAtNs = Number.POSITIVE_INFINITY;
   /** The last query that was handled. */
   #queryId = 0;
-  #callCount = 0;
+  #messageCount = 0;
   #workNs = 0;
   #length = 0;
 
-  constructor(link: ModuleLink, state: LogState, serviceId: number, hasTypedCalls: boolean) {
+  constructor(link: ModuleLink, state: LogState, serviceId: number) {
     this.#link = link;
     this.#state = state;
     this.#serviceId = serviceId;
-    this.#hasTypedCalls = hasTypedCalls;
   }
 
   /** A message of the log begins. Only the leader admits, so only its services count. */
-  onMessage(session: ClientSession | undefined, bytes: Uint8Array, offset: number, length: number): void {
+  onMessage(session: ClientSession | undefined, length: number): void {
     if (session !== undefined && this.#state.role === 'LEADER') {
-      this.#begin(session, length, (this.#hasTypedCalls && listCount(bytes, offset, offset + length)) || 1);
+      this.#begin(session, length);
     }
   }
 
@@ -77,7 +77,7 @@ export class CostMeter {
     if (session === undefined) {
       this.#hurry();
     } else {
-      this.#begin(session, length, 1);
+      this.#begin(session, length);
     }
   }
 
@@ -99,7 +99,10 @@ export class CostMeter {
       this.#reportAtNs = Math.min(this.#reportAtNs, nowNs + REPORT_DELAY_NS);
       if (!isWithinEntry) {
         this.#current = undefined;
-        if (this.#workNs >= REPORT_WORK_NS || this.#costs.length >= MAX_SESSION_COUNT) {
+        if (
+          this.#workNs >= (this.isAwaited ? AWAITED_WORK_NS : REPORT_WORK_NS) ||
+          this.#costs.length >= MAX_SESSION_COUNT
+        ) {
           this.#report();
         }
       }
@@ -109,7 +112,8 @@ export class CostMeter {
 
   /** Call it at the end of each duty cycle. */
   poll(nowNs: number): void {
-    const isDue = nowNs >= this.#reportAtNs || this.#callCount >= REPORT_CALL_COUNT || this.#length >= REPORT_LENGTH;
+    const isDue =
+      nowNs >= this.#reportAtNs || this.#messageCount >= REPORT_MESSAGE_COUNT || this.#length >= REPORT_LENGTH;
     if ((isDue || (this.isAwaited && this.#costs.length > 0)) && this.#current === undefined) {
       this.#report();
     }
@@ -137,7 +141,7 @@ export class CostMeter {
     }
   }
 
-  #begin(session: ClientSession, length: number, callCount: number): void {
+  #begin(session: ClientSession, length: number): void {
     let current = this.#costs[this.#costs.length - 1];
     if (current?.clusterSessionId !== session.id) {
       current = { clusterSessionId: session.id, durationNs: 0, refusedLength: 0 };
@@ -145,7 +149,7 @@ export class CostMeter {
     }
     this.#current = current;
     this.#currentLength = ENTRY_OVERHEAD_LENGTH + length;
-    this.#callCount += callCount;
+    this.#messageCount++;
     this.#length += length;
   }
 
@@ -164,7 +168,7 @@ export class CostMeter {
     }
     this.isAwaited = false;
     this.#costs = [];
-    this.#callCount = 0;
+    this.#messageCount = 0;
     this.#workNs = 0;
     this.#length = 0;
     this.#reportAtNs = Number.POSITIVE_INFINITY;

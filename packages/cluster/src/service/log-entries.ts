@@ -114,7 +114,7 @@ export class LogEntries {
     const session = sessions.get(clusterSessionId);
     const payloadOffset = offset + SESSION_HEADER_LENGTH;
     const payloadLength = length - SESSION_HEADER_LENGTH;
-    meter.onMessage(session, buffer.bytes, payloadOffset, payloadLength);
+    meter.onMessage(session, payloadLength);
     tap.onEntry('onSessionMessage', session?.id ?? -1, buffer.bytes, payloadOffset, payloadLength);
     callbacks.applyTapped(
       'onSessionMessage',

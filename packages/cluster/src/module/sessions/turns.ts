@@ -13,7 +13,7 @@ const TURN_SLACK_NS = 2 * NS_PER_MS;
 /** The estimate for a session whose calls have not been measured yet. */
 const FIRST_CALL_NS = 5 * NS_PER_MS;
 const FIRST_WINDOW = 2;
-/** It must be above the number of calls that a service may leave unreported. */
+/** It must be above the number of messages that a service may leave unreported. */
 const SESSION_WINDOW = 16;
 const CALLER_WINDOW = 32;
 /** A window shrinks when it was not used for this long. */
