@@ -112,7 +112,7 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
 
 const REPLACES = / replaces session (\d{1,15})\/(\d{1,16})$/;
-const FIRST_TERM = /,firstTermId=(\d{1,15})$/;
+const FIRST_TERM = /\bfirstTermId=(\d{1,15})$/;
 const HISTORY = /,historyId=([0-9a-f]{12,14})\b/;
 
 /** @returns the client information of a connect request, with the name of the old session. */

@@ -5,7 +5,7 @@ import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { heapProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
-import type { Execution } from '../state/budgets.ts';
+import type { Execution, Usage } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
 import { currentTracer, hasContext, parentOf } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
@@ -169,7 +169,9 @@ export class Observer {
     for (const { identity, name, position } of consumers.slice(0, SHOWN_CONSUMERS)) {
       yield [labelOf('consumer_lag_events', { name, caller: identity }), events.nextPosition - position];
     }
-    for (const [name, { identity, used, limit }] of Object.entries(this.#state.usage(rules.limits))) {
+    // The limits are known only when the first version has begun.
+    const usage = scalars.version === 0 ? {} : this.#state.usage(rules.limits);
+    for (const [name, { identity, used, limit }] of Object.entries<Usage>(usage)) {
       yield [labelOf('used', { name }), used];
       yield [labelOf('limit', { name }), limit];
       if (used < RELIEF_SHARE * limit) {
