@@ -62,7 +62,7 @@ async function follow(
   await untilLevel();
 }
 
-async function restore(stage: ToolStage, directory: string, kind: NodeKind): Promise<void> {
+async function restore(stage: ToolStage, directory: string, kind: NodeKind, members: string[] = []): Promise<void> {
   const { nodes } = stage;
   const targets = [stage.directory, nodes.directory(0, 'archive')];
   await killForRestart(nodes, 0);
@@ -72,7 +72,7 @@ async function restore(stage: ToolStage, directory: string, kind: NodeKind): Pro
   expect(await clusterTool([directory, 'verify-backup', SERVICE])).toMatch(
     /^0 .*backup is verified: snapshotPosition=\d/s,
   );
-  expect(await clusterTool([directory, 'restore', ...targets])).toMatch(/^0 /);
+  expect(await clusterTool([directory, 'restore', ...targets, ...members])).toMatch(/^0 /);
   await nodes.startNode(0, ofKind(kind));
   expect(await ask(stage, 'four')).toBe('4:four');
 }
@@ -85,7 +85,10 @@ it(
     await stage.peer.call('backup', `${directory}-driver`, directory, endpoints, `localhost:${await freePort()}`);
     await follow(stage, directory, async () => String(await stage.peer.call('backup-status')));
     await stage.peer.call('stop-backup');
-    await restore(stage, directory, 'ours');
+    expect(await clusterTool([directory, 'restore', `${directory}-a`, `${directory}-b`])).toContain(
+      'does not know its members',
+    );
+    await restore(stage, directory, 'ours', stage.nodes.addresses);
 
     const broken = join(stage.nodes.directory(0), 'broken.mjs');
     const verify = (callbacks: string): Promise<string> => {

@@ -168,7 +168,7 @@ it('a distant or stopped standby does not slow the answers', () =>
   }));
 
 it('refuses a change that would cost the quorum, and replaces a dead member', () =>
-  run({}, async (cluster, client) => {
+  run({ allowsNodeFailures: true }, async (cluster, client) => {
     const leader = await cluster.awaitLeader();
     const [dead, alive] = cluster.nodes.filter((node) => node !== leader) as [Node, Node];
     dead.kill();
@@ -195,6 +195,7 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     dead.wipeDisk();
     dead.start();
     await cluster.until(() => !dead.isRunning);
+    expect(dead.failure?.message).toContain('refusal=NOT_LISTED');
     // The settings of this founder still name the old members.
     alive.wipeDisk();
     alive.start();
@@ -352,7 +353,7 @@ describe('a founder that has lost its disk, and whose settings name no present m
     ['at once, with keys', 0, { properties: KEY_PROPERTIES, prepare: withKeys }],
     ['after a while, with keys', 20_000, { properties: KEY_PROPERTIES, prepare: withKeys }],
   ])('founds no second cluster when it starts %s', (_, downMs, options) =>
-    run({ nodes: 1, ...options }, async (cluster, client) => {
+    run({ nodes: 1, allowsNodeFailures: true, ...options }, async (cluster, client) => {
       const [founder] = cluster.nodes as [Node];
       while (cluster.nodes.length < 3) {
         await join(cluster, client);
@@ -363,15 +364,16 @@ describe('a founder that has lost its disk, and whose settings name no present m
       founder.wipeDisk();
       await cluster.advance(downMs);
       founder.start();
-      await cluster.until(() => founder.role === 'LEADER' || hasReported(founder, 'aeron.cluster.join'));
-      expect([founder.role, await count(client)]).toEqual([expect.not.stringMatching('LEADER'), 2]);
+      await cluster.until(() => founder.role === 'LEADER' || !founder.isRunning);
+      expect([founder.failure?.message, await count(client)]).toEqual([expect.stringContaining('refusal=CLAIMED'), 2]);
 
-      // Their silence does not make it forget them.
+      // Their silence does not make it forget them, nor does a restart.
       const others = cluster.nodes.slice(1);
       others.map((node) => node.kill());
-      await cluster.throughout(4000, () => expect(founder.role).not.toBe('LEADER'));
+      founder.start();
+      await cluster.until(() => founder.role === 'LEADER' || !founder.isRunning);
+      expect(founder.failure?.message).toContain('refusal=CLAIMED');
 
-      founder.kill();
       founder.properties[JOIN] = 'node1:9102';
       await cluster.recover();
       expect(founder.service.count).toBe(2);
@@ -379,7 +381,7 @@ describe('a founder that has lost its disk, and whose settings name no present m
   );
 
   it('founds none together with founders that were removed', () =>
-    run({ nodes: 2 }, async (cluster, client) => {
+    run({ nodes: 2, allowsNodeFailures: true }, async (cluster, client) => {
       const founders = cluster.nodes.slice() as [Node, Node];
       await join(cluster, client);
       await join(cluster, client);
@@ -388,9 +390,12 @@ describe('a founder that has lost its disk, and whose settings name no present m
       founders.map((node) => node.kill());
       founders.map((node) => node.wipeDisk());
       founders.map((node) => node.start());
-      await cluster.until(() => hasReported(founders[0], 'aeron.cluster.join'));
+      await cluster.until(() => !founders[0].isRunning);
       await cluster.throughout(6000, () => expect(founders.map(({ role }) => role)).not.toContain('LEADER'));
-      expect([hasReported(founders[0], 'aeron.cluster.join'), await count(client)]).toEqual([true, 2]);
+      expect([founders[0].failure?.message, await count(client)]).toEqual([
+        expect.stringContaining('refusal=CLAIMED'),
+        2,
+      ]);
     }));
 });
 
@@ -408,15 +413,14 @@ it('a directory that has founded a cluster of its own refuses to join another on
 
 it('an empty member believes only the cluster that its settings name', () => {
   const lines: string[] = [];
-  return run({ nodes: 1, log: (line) => lines.push(line) }, async (cluster, client) => {
+  return run({ nodes: 1, allowsNodeFailures: true, log: (line) => lines.push(line) }, async (cluster, client) => {
     const added = cluster.addNode();
     await client.addMember(added.address);
     added.properties[JOIN] = '';
     added.start();
-    await cluster.until(() => added.isReady || hasReported(added, 'aeron.cluster.join'));
-    expect(added.isReady).toBe(false);
+    await cluster.until(() => added.isReady || !added.isRunning);
+    expect(added.failure?.message).toContain('refusal=CLAIMED');
 
-    added.kill();
     added.properties[JOIN] = 'node7:9002';
     added.start();
     await cluster.until(() => added.isReady || lines.some((line) => /waits for the cluster.*node0:9000/.test(line)));

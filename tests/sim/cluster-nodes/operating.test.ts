@@ -136,9 +136,10 @@ it('bounds the disk use, and members with new disks rejoin and lead', () =>
     await site.expectEqualServices();
     await site.handTo(followers[0]);
     await site.ask();
-    leader.wipeDisk();
-    followers[1].wipeDisk();
-    await site.expectEqualServices();
+    for (const node of [leader, followers[1]]) {
+      node.wipeDisk();
+      await site.expectEqualServices();
+    }
   }));
 
 it('keeps the disks bounded while a member is away, which then forms a majority with one other', () =>

@@ -252,7 +252,9 @@ it('a single member restores files while it runs, falls back to an older snapsho
       site.flipLog(node);
       node.start();
       await cluster.until(() => !node.isRunning);
-      expect(node.failure?.message).toMatch(/the log is damaged: recordingId=0 position=\d+.*from a backup/);
+      expect(node.failure?.message).toMatch(
+        /the log is damaged: recordingId=0 position=\d+.*refusal=NO_SOURCE.*restore the same backup/,
+      );
     },
     true,
   ));

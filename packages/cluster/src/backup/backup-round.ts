@@ -13,6 +13,7 @@ import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, isAeronError, type Task, until, watchProgress, within } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';
+import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { snapshotSets } from '../files/recording-log-entry.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
 import { Recording } from '../recordings/recording.ts';
@@ -56,13 +57,15 @@ export class BackupRound {
 
   *#run(endpoints: readonly string[]): Task<void> {
     const dependencies = this.#dependencies;
-    const { endpoint, member, response: first } = yield* findSource(dependencies, endpoints);
+    const found = yield* findSource(dependencies, endpoints);
+    const { endpoint, member, response: first } = found;
     const source = { archive: yield* this.#connect(member), recordingId: first.logRecordingId };
     const position = yield* this.#startPosition(source, first);
     let recordingId: number | undefined;
-    let response = first;
+    let { configuration, response } = found;
     while (response.memberId === first.memberId && response.logRecordingId === first.logRecordingId) {
       const entryCount = dependencies.recordingLog.entries.length;
+      this.#storeMembers(configuration);
       yield* this.#retrieveSnapshots(source.archive, response);
       yield* sweepCopies(this.#archive, dependencies.memberFiles);
       const problem = `timed out waiting for the log: catchupChannel=${dependencies.config.catchupChannel}`;
@@ -77,7 +80,7 @@ export class BackupRound {
         dependencies.emit('recordingLogUpdated', dependencies.recordingLog.entries);
       }
       yield* this.#follow(source);
-      ({ response } = yield* findSource(dependencies, [endpoint]));
+      ({ configuration, response } = yield* findSource(dependencies, [endpoint]));
     }
     throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`, {
       category: 'WARN',
@@ -139,6 +142,19 @@ export class BackupRound {
     }
     recordingLog.sync();
     counters.snapshots.increment();
+  }
+
+  /** They are stored before the log that they have committed, so that no restore finds that log with fewer voters. */
+  #storeMembers(configuration: MemberConfiguration): void {
+    const { memberFiles } = this.#dependencies;
+    const stored = memberFiles.record.backedUpConfiguration;
+    // The source may be a follower that is cut off, and has missed a change.
+    if (
+      configuration.changeTermId >= (stored?.changeTermId ?? -1) &&
+      JSON.stringify(configuration) !== JSON.stringify(stored)
+    ) {
+      memberFiles.change({ backedUpConfiguration: configuration });
+    }
   }
 
   /** A response names only two terms. `restore` reads all others from the log. */

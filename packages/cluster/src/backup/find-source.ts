@@ -15,6 +15,8 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, toError, until, within } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
+import { configurationOf } from '../protocol/configuration-message.ts';
 import { MessageWriter } from '../protocol/message-writer.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
@@ -24,6 +26,7 @@ export interface BackupSource {
   readonly endpoint: string;
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
+  readonly configuration: MemberConfiguration;
 }
 
 /** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
@@ -45,15 +48,18 @@ export function* findSource(dependencies: BackupDependencies, endpoints: readonl
 
 function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSource> {
   const { config, subscription } = dependencies;
+  const configurations = new Map<number, MemberConfiguration>();
   const response = yield* queryBackup({
     ...dependencies,
     channel: withEndpoint(config.consensusChannel, endpoint),
     streamId: config.consensusStreamId,
     responseChannel: yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort()),
     timeoutNs: config.responseTimeoutNs,
+    configurations,
   });
   const { memberId, leaderMemberId, clusterMembers } = response;
-  const member = parseClusterMembers(clusterMembers).find(({ id }) => id === memberId);
+  const members = parseClusterMembers(clusterMembers);
+  const member = members.find(({ id }) => id === memberId);
   if (member === undefined) {
     throw new AeronError('CLUSTER', `the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`);
   }
@@ -65,7 +71,8 @@ function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSo
     );
   }
   dependencies.emit('response', memberId, leaderMemberId, clusterMembers);
-  return { endpoint, member, response };
+  // A member of the reference sends no configuration, because its members never change, and all of them vote.
+  return { endpoint, member, response, configuration: configurations.get(memberId) ?? foundersOf(members) };
 }
 
 // Asks one member for its log, its last leadership term and a set of snapshots.
@@ -82,6 +89,8 @@ export interface BackupQuery {
   /** The channel on which the member reaches `subscription`. */
   readonly responseChannel: string;
   readonly timeoutNs: number;
+  /** Gets the configurations that precede the answers, by the ids of their senders. */
+  readonly configurations: Map<number, MemberConfiguration>;
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Asks for the newest snapshots up to this position. By default for the newest of all. */
   readonly logPosition?: number | undefined;
@@ -128,12 +137,13 @@ function* exchange(query: BackupQuery, publication: Publication): Task<BackupRes
 
 type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
-function* nextAnswer({ channel, subscription }: BackupQuery, correlationId: number): Task<Answer> {
+function* nextAnswer({ channel, configurations, subscription }: BackupQuery, correlationId: number): Task<Answer> {
   let answer: Answer | Error | undefined;
   const take = (message: { readonly correlationId: number | bigint; toObject(): Answer }): void => {
     answer = message.correlationId === correlationId ? message.toObject() : answer;
   };
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
+    MemberConfiguration: (message) => void configurations.set(message.memberId, configurationOf(message.toObject())),
     BackupResponse: take,
     Challenge: take,
     SessionEvent: (event) => {

@@ -20,7 +20,8 @@ export const electionSettings = settingsTable(
     foundingDelayNs: duration({
       property: 'aeron.cluster.founding.delay',
       default: '1s',
-      doc: 'How long a member with an empty directory listens for a running cluster that still lists its address, before it founds a new one.',
+      min: '1s',
+      doc: 'How long a member listens for a running cluster that lists its address, before it founds a new one, begins a new history, or leads as the only voter.',
     }),
     electionTimeoutNs: duration({
       property: 'aeron.cluster.election.timeout',

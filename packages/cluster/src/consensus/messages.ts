@@ -173,6 +173,9 @@ export interface DiskReport {
   readonly hasLostData: boolean;
   /** The sender has restored or imported data, and waits for a history id. */
   readonly isFounding: boolean;
+  /** See `HistoryOrigin`. 0 and none if the sender has no origin. */
+  readonly sourceId: number;
+  readonly founders: readonly { readonly diskId: number }[];
   readonly hasReferencePeer: boolean;
   /** Complete sets, oldest first. */
   readonly snapshots: readonly ReportedSnapshot[];

@@ -75,26 +75,6 @@ describe('the history of a member with disk id 1', () => {
     ],
     ['is not founded without one of them', {}, [[2, 0]], false, undefined],
     [
-      'is new after a restore',
-      { isRestored: true },
-      [
-        [2, 7],
-        [4, 9],
-      ],
-      false,
-      7,
-    ],
-    [
-      'is not founded by a restored minority',
-      { isRestored: true },
-      [
-        [2, 9],
-        [4, 9],
-      ],
-      false,
-      undefined,
-    ],
-    [
       'is none beside a member of the reference',
       {},
       [

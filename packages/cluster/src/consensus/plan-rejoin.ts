@@ -60,23 +60,20 @@ const ID_LIMIT = 2 ** 48;
  * @returns undefined while the member must wait for more answers.
  */
 export function chooseHistory(
-  own: { readonly diskId: number; readonly historyId?: number | undefined; readonly isRestored?: boolean | undefined },
+  own: { readonly diskId: number; readonly historyId?: number | undefined },
   memberCount: number,
   { disks, hasReferenceMember }: Pick<Survey<Identity>, 'disks' | 'hasReferenceMember'>,
 ): number | undefined {
   if (own.historyId !== undefined && own.historyId !== NO_HISTORY) {
     return own.historyId;
   }
-  const ids = own.isRestored ? [] : disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY);
+  const ids = disks.map(({ historyId }) => historyId).filter((id) => id !== NO_HISTORY);
   if (ids.length > 0) {
     const needed = Math.min(ids.length, quorumSize(memberCount));
     return ids.find((id) => ids.filter((each) => each === id).length >= needed) ?? own.historyId;
   }
   if ([own, ...disks].filter(({ diskId }) => diskId !== 0).length === memberCount) {
-    const id = disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
-    // Members that are restored one after the other would otherwise each begin a history of their own.
-    const founderCount = 1 + disks.filter(({ historyId }) => historyId === NO_HISTORY || historyId === id).length;
-    return founderCount >= quorumSize(memberCount) ? id : undefined;
+    return disks.reduce((sum, { diskId }) => (sum + diskId) % ID_LIMIT, own.diskId) || 1;
   }
   return hasReferenceMember ? NO_HISTORY : own.historyId;
 }

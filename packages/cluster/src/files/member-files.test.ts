@@ -2,7 +2,8 @@
 
 import { SimulatedWorld } from '@aeron/core/testing';
 import { type ClusterMember, memberAt } from '../config/cluster-members.ts';
-import { planMembership } from './member-configuration.ts';
+import { identify } from '../consensus/plan-start.ts';
+import { refusalError } from '../consensus/refusals.ts';
 import { MemberFiles } from './member-files.ts';
 import { COPY_NAMES } from './member-record.ts';
 import { encodeNodeState, NODE_STATE_FILE_LENGTH, NODE_STATE_FILE_NAME } from './node-state-file.ts';
@@ -29,11 +30,14 @@ function start(seed = 1) {
   const open = (canRepair = true, memberId = 0): MemberFiles =>
     new MemberFiles(world.platform('member'), DIRECTORY, {
       canRepair,
-      identify: (record) =>
-        planMembership(
-          { clusterDirectoryName: DIRECTORY, join: [], members: MEMBERS, member: MEMBERS[memberId] as ClusterMember },
-          record,
-        ),
+      identify: (record) => {
+        const member = MEMBERS[memberId] as ClusterMember;
+        const identity = identify({ join: [], members: MEMBERS, member, membersCheck: 'endpoints' }, record);
+        if (identity.action === 'refuse') {
+          throw refusalError(identity, DIRECTORY);
+        }
+        return identity.action === 'start' ? identity.membership : undefined;
+      },
       onError: (error) => errors.push(error),
     });
   const read = (name: string): Uint8Array => files.read(`${DIRECTORY}/${name}`).slice();

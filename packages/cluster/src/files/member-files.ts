@@ -19,8 +19,8 @@ import {
   toError,
   withOpenFile,
 } from '@aeron/core/internal';
+import type { StoredMembership } from '../consensus/addresses.ts';
 import { votersOf } from '../consensus/configuration.ts';
-import type { StoredMembership } from './member-configuration.ts';
 import {
   COPY_NAMES,
   changeOf,

@@ -12,7 +12,7 @@ import { createChecksum } from '@aeron/archive/internal';
 import { AtomicBuffer, type Files, type Platform } from '@aeron/core/internal';
 import { isSeed, type RepairCause } from '../consensus/plan-recovery.ts';
 import { seededHistory } from '../consensus/plan-rejoin.ts';
-import type { MemberConfiguration } from './member-configuration.ts';
+import type { StartRecord } from '../consensus/plan-start.ts';
 import { MemoryFile } from './memory-file.ts';
 import { NO_VOTE, type Vote } from './node-state-file.ts';
 import { RECORDING_LOG_NAME, readAll } from './recording-log.ts';
@@ -20,18 +20,11 @@ import type { RecordingLogEntry } from './recording-log-entry.ts';
 
 export const COPY_NAMES = ['member-state-0.dat', 'member-state-1.dat'] as const;
 
-export interface MemberRecord {
+export interface MemberRecord extends StartRecord {
   /** Rises with each change. */
   readonly generation: number;
   /** A random number that the directory gets with its first record. */
   readonly diskId: number;
-  /** Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members. */
-  readonly historyId?: number | undefined;
-  /** The directory was restored from a backup, so it must begin a new history. */
-  readonly isRestored?: boolean | undefined;
-  /** This member, and all members. */
-  readonly memberId?: number | undefined;
-  readonly configuration?: MemberConfiguration | undefined;
   readonly vote: Vote;
   /** The terms and snapshots, as recording.log holds them. */
   readonly recordingLog: Uint8Array;
@@ -108,7 +101,10 @@ export function recoverRecord({ copies, recordingLog, vote }: FoundFiles, diskId
   }
   // Each disk counts its generations from 0, so either copy may be the old one.
   if (intact.some((copy) => copy.diskId !== known.diskId)) {
-    return lose({ ...known, historyId: undefined }, 'the copies of the record are from different disks');
+    return lose(
+      { ...known, historyId: undefined, origin: undefined },
+      'the copies of the record are from different disks',
+    );
   }
   const change = changeOf(recordingLog, known);
   // A flipped bit changes only one of the two fields.
@@ -183,6 +179,13 @@ export function readCopies(files: Files, directory: string): (MemberRecord | und
   return COPY_NAMES.map((name) => `${directory}/${name}`)
     .filter((path) => files.kind(path) !== 'none')
     .map((path) => decodeRecord(files.read(path)));
+}
+
+/** The newest intact copy. It changes nothing. */
+export function readNewestCopy(files: Files, directory: string): MemberRecord | undefined {
+  return readCopies(files, directory)
+    .filter((copy) => copy !== undefined)
+    .sort((a, b) => b.generation - a.generation || b.commitPosition - a.commitPosition)[0];
 }
 
 /** For a disk or a history: 48 bits, and never 0. */

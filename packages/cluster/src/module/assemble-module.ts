@@ -14,6 +14,9 @@ import { createIdleStrategy, type MarkFile, type Server, ServerErrors, startWith
 import { addressOf } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
+import type { StoredMembership } from '../consensus/addresses.ts';
+import { identify, ownerRefusal } from '../consensus/plan-start.ts';
+import { refusalError, refuse } from '../consensus/refusals.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
 import {
   candidateTermOfMarkFile,
@@ -22,9 +25,9 @@ import {
   linkClusterMarkFile,
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
-import { checkNotRemoved, checkOwner, planMembership, type StoredMembership } from '../files/member-configuration.ts';
 import { MemberFiles } from '../files/member-files.ts';
 import { hasRecord } from '../files/member-record.ts';
+import { isRemoved } from '../files/removal-note.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';
@@ -76,13 +79,20 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
         files.deleteTree(`${clusterDirectoryName}/${name}`);
       }
     }
-    checkNotRemoved(files, clusterDirectoryName);
+    // Its old state could repair a member that has lost its disk, and the two would be a second cluster.
+    if (isRemoved(files, clusterDirectoryName)) {
+      throw refusalError(refuse('REMOVED', ''), clusterDirectoryName);
+    }
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let membership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
       canRepair: config.rejoinEnabled,
       identify: (record) => {
-        membership = planMembership(config, record);
+        const identity = identify(config, record);
+        if (identity.action === 'refuse') {
+          throw refusalError(identity, clusterDirectoryName);
+        }
+        membership = identity.action === 'start' ? identity.membership : undefined;
         return membership;
       },
       initialTermId: candidateTermOfMarkFile(markFile),
@@ -131,7 +141,10 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     const { historyId, repairCause, latestTermId, memberId } = memberFiles.record;
     // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
-    checkOwner(given.config.clusterDirectoryName, isOwned ? memberId : undefined, membership.memberId);
+    const refusal = ownerRefusal(isOwned ? memberId : undefined, membership.memberId);
+    if (refusal !== undefined) {
+      throw refusalError(refusal, given.config.clusterDirectoryName);
+    }
     memberFiles.change(membership);
     notice(`member ${membership.memberId} has joined the cluster`);
   }

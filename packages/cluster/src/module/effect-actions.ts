@@ -3,6 +3,7 @@
 
 import { AgentTerminationError } from '@aeron/core';
 import { AeronError, type CycleTime, isAeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
+import type { MemberConfiguration } from '../consensus/addresses.ts';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type {
   AppendClusterAction,
@@ -15,7 +16,6 @@ import type {
 import type { Input } from '../consensus/inputs.ts';
 import { termTimestamp } from '../consensus/log-terms.ts';
 import type { MemberMessage } from '../consensus/messages.ts';
-import type { MemberConfiguration } from '../files/member-configuration.ts';
 import type { ReplicatedState } from '../state/replicated-state.ts';
 import type { ControlToggle } from './base/control-toggle.ts';
 import { catchupDestination, liveDestination } from './log/log-channels.ts';

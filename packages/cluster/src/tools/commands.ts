@@ -143,8 +143,8 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
     run: verifyBackup,
   },
   restore: {
-    usage: '<new-cluster-dir> <new-archive-dir>',
-    doc: 'Makes the directories of a member from a backup.',
+    usage: '<new-cluster-dir> <new-archive-dir> [address...]',
+    doc: 'Makes the directories of a member from a backup. With addresses, the cluster goes on with those members.',
     run: restore,
   },
   inspect: {

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands `backup` and `restore`. */
 
-import { copyRange } from '@aeron/archive/internal';
+import { copyRange, createChecksum } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
-import { AeronError, type Files, withOpenFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type Files, withOpenFile } from '@aeron/core/internal';
 import { ClusterBackup } from '../backup/cluster-backup.ts';
+import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
+import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
 import { MemberFiles } from '../files/member-files.ts';
+import { readNewestCopy } from '../files/member-record.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots, type RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { type BackupContents, contentsText, inspectBackup } from './inspect-backup.ts';
 import { whileStopped } from './mark-files.ts';
+import { describeHistory, prepareHistory } from './new-history.ts';
 import { backupArchiveDirectory, withOwnArchive } from './own-archive.ts';
 import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
 
@@ -81,13 +85,19 @@ function untilDone({ print, settings, signal }: ClusterToolCall, backup: Cluster
 
 export async function restore(call: ClusterToolCall, args: readonly string[]): Promise<number> {
   const { files } = call.platform;
-  const [clusterDirectory = '', archiveDirectory = ''] = args.map((path) => files.canonical(path));
+  const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
+  const configuration = membersToRestore(call, args.slice(2));
   const targetFiles = (): string[] => [clusterDirectory, archiveDirectory].flatMap((path) => contentsOf(files, path));
   const [existing] = targetFiles();
   if (existing !== undefined) {
     throw new AeronError('FILE_ACCESS', `restore needs empty directories: found=${existing}; move the old files away`);
   }
   try {
+    files.createDirectories(clusterDirectory);
+    const onError = (error: Error): void => call.print(error.message);
+    const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
+    // A member refuses an origin without members. It would take half a restore for an empty directory, and found a cluster.
+    memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
     const entries = await copyBackup(call, archiveDirectory);
     const contents = await withOwnArchive(call, archiveDirectory, async (archive) => {
       const found = await inspectBackup(call, archive, entries);
@@ -96,8 +106,17 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
       }
       return found;
     });
-    writeRecord(call, clusterDirectory, contents);
+    const history = { sourceId: sourceIdOf(contents, configuration), configuration, logPosition: contents.logPosition };
+    prepareHistory(call, memberFiles, history, () => {
+      for (const snapshot of contents.snapshots) {
+        memberFiles.recordingLog.appendSnapshot(snapshot);
+      }
+      for (const term of contents.terms) {
+        memberFiles.recordingLog.storeTerm(term);
+      }
+    });
     call.print(`member is restored: ${contentsText(contents)}`);
+    describeHistory(call, history);
     return SUCCESS;
   } catch (error) {
     for (const path of targetFiles()) {
@@ -107,21 +126,38 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
   }
 }
 
-/** One change of the record, and the last step, so that no member starts from half a restore. */
-function writeRecord({ platform, print }: ClusterToolCall, directory: string, contents: BackupContents): void {
-  platform.files.createDirectories(directory);
-  const memberFiles = new MemberFiles(platform, directory, {
-    canRepair: false,
-    onError: (error) => print(error.message),
-  });
-  memberFiles.change({ isRestored: true }, () => {
-    for (const snapshot of contents.snapshots) {
-      memberFiles.recordingLog.appendSnapshot(snapshot);
+/**
+ * @param named the address of each member, or one value of `aeron.cluster.members`. None for the members of the backup.
+ * @throws AeronError if neither names the members; ConfigurationError.
+ */
+function membersToRestore({ directory, platform }: ClusterToolCall, named: readonly string[]): MemberConfiguration {
+  if (named.length > 0) {
+    const members = named.flatMap((text, id): readonly ClusterMember[] =>
+      named.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberAt(id, text)],
+    );
+    const endpoints = members.flatMap(boundEndpoints);
+    const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
+    if (shared !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `two members have the same endpoint: endpoint=${shared}`);
     }
-    for (const term of contents.terms) {
-      memberFiles.recordingLog.storeTerm(term);
-    }
-  });
+    return foundersOf(members);
+  }
+  const { backedUpConfiguration } = readNewestCopy(platform.files, directory) ?? {};
+  if (backedUpConfiguration === undefined) {
+    const problem = `the backup does not know its members, as with one that the reference has made: path=${directory}`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. Name the address of each member after the two directories`);
+  }
+  return backedUpConfiguration;
+}
+
+/** Each machine computes it for itself. The time of the last term tells the logs of different clusters apart. */
+function sourceIdOf({ logPosition, terms }: BackupContents, { changeTermId, members }: MemberConfiguration): number {
+  const { leadershipTermId, timestamp } = terms.at(-1) ?? {};
+  const voters = members.map(({ id, role }) => [id, role]);
+  const text = Buffer.from(JSON.stringify([logPosition, leadershipTermId, timestamp, changeTermId, voters]));
+  const buffer = AtomicBuffer.allocate(text.length);
+  buffer.bytes.set(text);
+  return (createChecksum('CRC-32C')(buffer, 0, text.length) >>> 0) + 1;
 }
 
 /** The root of a new file system counts as empty. */

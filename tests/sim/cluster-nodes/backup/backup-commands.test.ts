@@ -84,7 +84,7 @@ describe('cluster-tool', () => {
   it(
     'begins one history if the members are restored and started one after the other',
     () =>
-      onStage({ nodes: 3, stepMs: 4 }, async (stage) => {
+      onStage({ nodes: 3, stepMs: 8, allowsNodeFailures: true }, async (stage) => {
         const { cluster } = stage;
         await stage.send(2);
         await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
@@ -95,12 +95,14 @@ describe('cluster-tool', () => {
           node.wipeDisk();
           await stage.restore(node);
           node.start();
-          await cluster.advance(4000);
+          // It refuses while a member of the old history runs. The last one finds none.
+          await cluster.until(() => !node.isRunning || hasReported(node, 'waits until a majority'));
         }
-        const [first, second, last] = cluster.nodes;
-        await cluster.until(() => first?.isReady === true && second?.isReady === true, 10_000);
-        expect(last && hasReported(last, 'the others already have a history')).toBe(true);
-        last?.wipeDisk();
+        const refused = expect.stringContaining('refusal=CLUSTER_RUNS');
+        expect(cluster.nodes.map(({ failure }) => failure?.message)).toEqual([refused, refused, undefined]);
+        const [first, , last] = cluster.nodes;
+        first?.start();
+        await cluster.until(() => first?.isReady === true && last?.isReady === true);
         await cluster.recover();
         expect(await stage.send(1)).toBe(3);
       }),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there. */
-import type { Configuration } from '@aeron/cluster/consensus/configuration';
+import type { MemberConfiguration as Configuration } from '@aeron/cluster/consensus/addresses';
+import type { Heard } from '@aeron/cluster/consensus/choose-configuration';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 import type { LogEnd } from '@aeron/cluster/consensus/quorum';
 import type { ElectionState } from '@aeron/cluster/consensus/states';
@@ -45,7 +46,7 @@ export class LocalStates {
   readonly #events = new Map<string, MemberEvent>();
 
   readonly #memberCount: number;
-  readonly #heard = new WeakMap<Configuration, MemberEvent[]>();
+  readonly #heard = new WeakMap<Configuration, (MemberEvent & Heard)[]>();
 
   constructor(memberCount: number) {
     this.#memberCount = memberCount;
@@ -53,16 +54,17 @@ export class LocalStates {
 
   /** A configuration with the ids of the member that is `offset` further in the ring. */
   rotate(configuration: Configuration, offset: number): Configuration {
-    const members = configuration.members.map(({ id, role }) => ({ id: this.#idAt(id, offset), role }));
+    const members = configuration.members.map((each) => ({ ...each, id: this.#idAt(each.id, offset) }));
     return { ...configuration, members: members.sort((left, right) => left.id - right.id) };
   }
 
   /** The event by which that member hears of the configuration. */
-  heard(configuration: Configuration, offset: number): MemberEvent {
+  heard(configuration: Configuration, offset: number): MemberEvent & Heard {
     const events = cached(this.#heard, configuration, () => []);
+    const facts = { type: 'heard', senderId: this.#idAt(0, offset), isCommitted: false, isProven: true };
     events[offset] ??= this.#intern(
-      JSON.stringify({ type: 'configurationHeard', configuration: this.rotate(configuration, offset) }),
-    );
+      JSON.stringify({ ...facts, configuration: this.rotate(configuration, offset) }),
+    ) as MemberEvent & Heard;
     return events[offset];
   }
 

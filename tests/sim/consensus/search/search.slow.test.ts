@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Small bounds of the exhaustive search. `npm run nightly` has larger ones. */
+import * as addresses from '@aeron/cluster/consensus/addresses';
 import { Member, Votes } from '@aeron/cluster/consensus/member';
 import { forgetEmptyTerms } from '../forget-empty-terms.ts';
 import { search } from './search.ts';
@@ -10,6 +11,7 @@ it.each([
   { concurrency: 'pairs', terms: 3, entries: 1 },
   { concurrency: 'all', terms: 2, entries: 0 },
   { concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' },
+  { concurrency: 'pairs', terms: 3, entries: 0, roles: 'vvv', moves: true },
 ] as const)('finds every state safe: %j', (bounds) => {
   expect(search(bounds)).toBeGreaterThan(10_000);
 });
@@ -30,5 +32,15 @@ it('finds two quorums if a leader changes the members before a quorum has stored
   });
   expect(() => search({ concurrency: 'pairs', terms: 2, entries: 0, roles: 'vvvv' })).toThrow(
     'elected by different voters',
+  );
+});
+
+it('finds a member that ends by an undone move, if addresses outlive their change', () => {
+  const { withMovesOf } = addresses;
+  jest
+    .spyOn(addresses, 'withMovesOf')
+    .mockImplementation((base, other, id) => withMovesOf(base, { ...other, changeTermId: base.changeTermId }, id));
+  expect(() => search({ concurrency: 'pairs', terms: 3, entries: 0, roles: 'vvv', moves: true })).toThrow(
+    'a member ends',
   );
 });

@@ -5,12 +5,12 @@
  * Any message may be lost. Otherwise it arrives at once, and so does its answer.
  *
  * With `roles`, any leader may also try to promote a learner or to remove a voter, and any member may hear the
- * configuration of any other.
+ * configuration of any other. With `moves`, it may also try to give a member another address.
  */
 import { foundingConfiguration, replaces, votersOf } from '@aeron/cluster/consensus/configuration';
 import { compareLogs } from '@aeron/cluster/consensus/quorum';
 import { cached, type LocalState, LocalStates } from './local-states.ts';
-import type { MemberEvent } from './searched-member.ts';
+import { choiceOf, HOME, type MemberEvent } from './searched-member.ts';
 
 export interface Bounds {
   /** At most 10. */
@@ -26,6 +26,8 @@ export interface Bounds {
   readonly concurrency: 'pairs' | 'all' | 'delays';
   /** One letter for each of three or four members at the start: `v` for a voter, `l` for a learner. Default: three fixed voters. */
   readonly roles?: string | undefined;
+  /** Needs `roles`. */
+  readonly moves?: boolean | undefined;
 }
 
 interface World {
@@ -44,6 +46,7 @@ const TIMEOUT = { type: 'timeout' } as const;
 const TICK = { type: 'tick' } as const;
 const RECORD = [...'0123456789'].map((entry) => ({ type: 'record', entry }) as const);
 const CHANGE = [0, 1, 2, 3].map((memberId) => ({ type: 'change', memberId }) as const);
+const MOVE = [0, 1, 2, 3].map((memberId) => ({ type: 'move', memberId }) as const);
 /** A message and its answer. */
 const HOPS = 2;
 const FIXED = foundingConfiguration([0, 1, 2].map((id) => ({ id, role: 'voter' })));
@@ -69,7 +72,7 @@ class Search {
   run(): number {
     const { roles } = this.#bounds;
     const founders = [...(roles ?? 'vvv')].map(
-      (letter, id) => ({ id, role: letter === 'v' ? 'voter' : 'learner' }) as const,
+      (letter, id) => ({ id, role: letter === 'v' ? 'voter' : 'learner', endpoints: HOME, moveCount: 0 }) as const,
     );
     const members = founders.map(({ id }) => {
       const configuration = roles === undefined ? undefined : this.#local.rotate(foundingConfiguration(founders), id);
@@ -79,6 +82,7 @@ class Search {
     for (const world of this.#queue) {
       try {
         checkSafety(world);
+        this.#checkEnds(world);
         this.#expand(world);
       } catch (cause) {
         throw new Error(`${(cause as Error).message}: states=${this.#queue.length}\n${describe(world)}`, { cause });
@@ -120,9 +124,39 @@ class Search {
       if (leaderOffset === 0) {
         this.#apply(world, id, CHANGE[offset] as MemberEvent, 0);
       }
+      if (leaderOffset === 0 && this.#bounds.moves === true) {
+        this.#apply(world, id, MOVE[offset] as MemberEvent, 0);
+      }
       const own = memberOf(world, to).disk.configuration;
       if (configuration !== undefined && configuration.changeTermId !== own?.changeTermId) {
         this.#apply(this.#alone(world, id, to), to, this.#local.heard(configuration, offset), 0);
+      }
+    }
+  }
+
+  /**
+   * A member ends only by a change that no election can undo, and a change that is undone leaves no address behind. Only a
+   * leader says here that its configuration is committed; a follower learns that from it.
+   */
+  #checkEnds(world: World): void {
+    const { members } = world;
+    for (const [id, { committedTermId, disk }] of members.entries()) {
+      const { configuration } = disk;
+      const isCommitted = committedTermId > (configuration?.changeTermId ?? committedTermId);
+      const mayEnd = configuration !== undefined && (isCommitted || this.#bounds.moves === true);
+      for (let offset = 1; mayEnd && offset < members.length; offset++) {
+        const hearer = memberOf(world, id + offset);
+        const heard = { ...this.#local.heard(configuration, offset), isCommitted };
+        const { action } = choiceOf(hearer.disk, hearer.committed.length, heard);
+        for (let step = 0; (action === 'removed' || action === 'moved') && step < members.length; step++) {
+          const rivalId = (id + offset + step) % members.length;
+          const hearerOffset = (members.length - step) % members.length;
+          const entry = memberOf(world, rivalId).disk.configuration?.members.find((each) => each.id === hearerOffset);
+          expectThat(
+            entry?.endpoints !== HOME || bestBallot(world, rivalId) === undefined,
+            'a member ends, though a leader could be elected that lists it',
+          );
+        }
       }
     }
   }

@@ -3,10 +3,13 @@
  * The real rules of one member, on an adapter whose operations end at once. Time stands still between timeouts.
  * Each member calls itself 0, and the next ones in the ring 1, 2 and so on. So all share one graph of local states.
  */
+import type { MemberConfiguration } from '@aeron/cluster/consensus/addresses';
+import { withMovesOf } from '@aeron/cluster/consensus/addresses';
+import { type Choice, chooseConfiguration, type Heard } from '@aeron/cluster/consensus/choose-configuration';
 import type { Configuration } from '@aeron/cluster/consensus/configuration';
 import { ConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, Send } from '@aeron/cluster/consensus/effects';
-import type { ConfigurationHeard, Input } from '@aeron/cluster/consensus/inputs';
+import type { Input } from '@aeron/cluster/consensus/inputs';
 import type { LogTerm } from '@aeron/cluster/consensus/log-terms';
 import { Member } from '@aeron/cluster/consensus/member';
 import type { ConsensusSettings } from '@aeron/cluster/consensus/member-setup';
@@ -18,15 +21,17 @@ export interface Disk {
   /** One digit per entry: the term that wrote it. Positions count entries. */
   readonly entries: string;
   /** Undefined if the members never change. */
-  readonly configuration?: Configuration | undefined;
+  readonly configuration?: MemberConfiguration | undefined;
 }
 
 export type MemberEvent =
   /** A member gets a message only if its configuration is from the same change as that of the sender. */
   | (MemberMessage & { readonly changeTermId?: number | undefined })
-  | ConfigurationHeard
+  | (Heard & { readonly type: 'heard' })
   /** Removes a voter, or promotes a learner. */
   | { readonly type: 'change'; readonly memberId: number }
+  /** Gives a member another address, at which it does not run. */
+  | { readonly type: 'move'; readonly memberId: number }
   | { readonly type: 'campaign' | 'timeout' | 'tick' }
   | { readonly type: 'record'; readonly entry: string };
 
@@ -47,6 +52,16 @@ const SETTINGS: ConsensusSettings = {
   random: () => 0,
 };
 const TICK = { type: 'tick' } as const;
+/** The address at which each member runs. */
+export const HOME = 'home';
+
+/** What the member 0 with this disk makes of the configuration of another one. */
+export function choiceOf({ configuration, terms }: Disk, commitPosition: number, heard: Heard): Choice {
+  const committedTermId = terms.findLast((term) => term.termBaseLogPosition < commitPosition)?.leadershipTermId ?? -1;
+  const isAt = (endpoints: string): boolean => endpoints === HOME;
+  const own = { memberId: 0, configuration: configuration as MemberConfiguration, committedTermId, isAt };
+  return chooseConfiguration(own, heard);
+}
 
 export class SearchedMember {
   readonly member: Member;
@@ -98,6 +113,12 @@ export class SearchedMember {
       case 'change':
         this.#change(event.memberId);
         break;
+      case 'move':
+        this.#move(event.memberId);
+        break;
+      case 'heard':
+        this.#hear(event);
+        break;
       case 'timeout':
         this.#nowMs += TIMEOUT_MS;
         break;
@@ -136,6 +157,30 @@ export class SearchedMember {
     this.#step({ type: 'changeMembers', configuration: { ...old, members }, leadershipTermId, logPosition: 0 });
   }
 
+  #move(memberId: number): void {
+    const old = this.disk.configuration as MemberConfiguration;
+    if (old.members.some(({ id, moveCount }) => id === memberId && moveCount === 0)) {
+      const members = old.members.map((each) =>
+        each.id === memberId ? { ...each, endpoints: 'away', moveCount: 1 } : each,
+      );
+      const { leadershipTermId } = this.member;
+      this.#step({ type: 'changeMembers', configuration: { ...old, members }, leadershipTermId, logPosition: 0 });
+    }
+  }
+
+  /** A member that would end goes on here, which allows more than can happen. The search checks each such end. */
+  #hear(heard: Heard): void {
+    const { action, configuration } = choiceOf(this.disk, this.member.log.quorumPosition, heard);
+    if (action === 'fork') {
+      throw new Error('a member asks for a repair, though no disk has gone back');
+    }
+    if (action === 'adopt') {
+      this.#step({ type: 'configurationHeard', configuration });
+    } else if (action === 'keep' && JSON.stringify(configuration) !== JSON.stringify(this.disk.configuration)) {
+      this.#write({ configuration });
+    }
+  }
+
   #reportProgress(): void {
     const { electionState, role } = this.member;
     const position = this.disk.entries.length;
@@ -165,6 +210,9 @@ export class SearchedMember {
 
   #carryOut(effect: Effect): Input[] {
     const { configuration, entries, terms } = this.disk;
+    // As `Roster.store` does it.
+    const stored = (next: Configuration | undefined): MemberConfiguration | undefined =>
+      configuration && withMovesOf((next ?? configuration) as MemberConfiguration, configuration, 0);
     switch (effect.type) {
       case 'send':
         this.sent.push({ ...effect, changeTermId: this.disk.configuration?.changeTermId });
@@ -178,13 +226,13 @@ export class SearchedMember {
             ...terms,
             { leadershipTermId: effect.leadershipTermId, termBaseLogPosition: effect.termBaseLogPosition },
           ],
-          configuration: configuration && (effect.configuration ?? configuration),
+          configuration: stored(effect.configuration),
         });
         return [];
       case 'storeConfiguration':
         if (configuration !== undefined) {
           this.sent = []; // the heartbeats before a change are those of any tick
-          this.#write({ configuration: effect.configuration });
+          this.#write({ configuration: stored(effect.configuration) });
         }
         return [];
       case 'closeLog':

@@ -52,7 +52,9 @@ export const diskReport = message(
     historyId: HISTORY_ID.at(72),
     hasLostData: boolean32.at(80).about('The sender has had data, so the cluster is not new.'),
     isFounding: boolean32.at(84).about('The sender has restored or imported data, and waits for a history id.'),
+    sourceId: i64.at(88).about('Identifies the backup from which the sender was restored. 0 if there is none.'),
     snapshots: group(SNAPSHOT),
+    founders: group({ diskId: i64.at(0).about('A disk that has begun the history of the sender from that backup.') }),
   },
   { doc: 'Answers a DiskQuery. The snapshots are complete sets, from old to new.' },
 );

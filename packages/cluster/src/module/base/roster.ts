@@ -2,8 +2,8 @@
 /** The members of the cluster as this member has stored them. All parts of the module take them from here. */
 import { AeronError } from '@aeron/core';
 import { type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../consensus/addresses.ts';
 import { type Voters, votersOf } from '../../consensus/configuration.ts';
-import { type MemberConfiguration, type StoredMembership, withMovesOf } from '../../files/member-configuration.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 
 export class Roster {
@@ -54,10 +54,10 @@ export class Roster {
     this.#listeners.push(listener);
   }
 
-  /** Stores a configuration, but keeps the later addresses that are known. @param editLog see `MemberFiles.change`. */
+  /** Stores a configuration, with the later addresses that `withMovesOf` keeps. @param editLog see `MemberFiles.change`. */
   store(next: MemberConfiguration, editLog?: () => void): void {
     const old = this.configuration;
-    const configuration = withMovesOf(next, old);
+    const configuration = withMovesOf(next, old, this.memberId);
     const textOf = ({ changeTermId, members }: MemberConfiguration): string => JSON.stringify([changeTermId, members]);
     const hasChanged = textOf(configuration) !== textOf(old);
     if (hasChanged || configuration.termId !== old.termId || editLog !== undefined) {

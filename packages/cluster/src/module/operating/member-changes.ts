@@ -11,9 +11,9 @@ import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/clus
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
+import { memberLike } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { memberLike } from '../../files/member-configuration.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import {
   ANSWER_CODES,

@@ -10,8 +10,8 @@ import {
   memberAt,
   memberWith,
 } from '../../config/cluster-members.ts';
+import { type ListedMember, type MemberConfiguration, memberLike, withMove } from '../../consensus/addresses.ts';
 import { type MemberRole, votersOf } from '../../consensus/configuration.ts';
-import { type ListedMember, type MemberConfiguration, memberLike, withMove } from '../../files/member-configuration.ts';
 import type { MemberRequest } from '../../protocol/member-request.ts';
 
 export const MAX_MEMBER_COUNT = 32;

@@ -5,20 +5,17 @@
  * A member sends its configuration when that changes, to a member whose trailer shows another one, and repeatedly to those
  * that it has lost touch with. The receiver answers if it knows more.
  */
-import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
-import { AeronError, AgentTerminationError, toError } from '@aeron/core/internal';
+import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
-import { MEMBER_ROLES, replaces } from '../../consensus/configuration.ts';
+import { type MemberConfiguration, memberLike, withMove } from '../../consensus/addresses.ts';
+import { chooseConfiguration } from '../../consensus/choose-configuration.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import {
-  type MemberConfiguration,
-  memberLike,
-  noteRemoval,
-  withMove,
-  withMovesOf,
-} from '../../files/member-configuration.ts';
+import { awaitsHistory } from '../../consensus/plan-start.ts';
+import { REMEDIES, type Refusal, refusalError, refuse } from '../../consensus/refusals.ts';
+import { noteRemoval } from '../../files/removal-note.ts';
+import { configurationMessage, configurationOf, senderOf } from '../../protocol/configuration-message.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { ConfigurationMessage, Origin } from './member-inbox.ts';
@@ -30,6 +27,8 @@ const REPEAT_INTERVAL_NS = 250_000_000;
 const MIN_INTERVAL_NS = 20_000_000;
 /** A member that must end first answers the tool that may have asked for that. */
 const END_DELAY_NS = 200_000_000;
+/** A member that has moved says after this time that it has found nobody. */
+const NOTICE_DELAY_NS = 5e9;
 
 /** The consensus rules, once they run. */
 export interface ConfigurationOwner {
@@ -40,14 +39,26 @@ export interface ConfigurationOwner {
   lostIds(): readonly number[];
 }
 
+interface Ending {
+  readonly reason: string;
+  readonly configuration: MemberConfiguration;
+  /** An end that the operator has asked for is no failure. A refusal to start is one. */
+  readonly isExpected: boolean;
+  readonly atNs: number;
+}
+
 export class ConfigurationExchange {
   owner: ConfigurationOwner;
   /** Set when the cluster has removed this member, or has moved it to another address. */
-  ending: { readonly reason: string; readonly configuration: MemberConfiguration; readonly atNs: number } | undefined;
+  ending: Ending | undefined;
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
   readonly #sentAtNs = new Map<number, number>();
   #repeatAtNs: number;
+  /** Whether the member has been in a term since its start. */
+  #hasServed = false;
+  /** Infinity once it has heard another member. */
+  #noticeAtNs: number;
   /** Set when the log of this member has turned out to be another one than that of the cluster. */
   #fork: { readonly configuration: MemberConfiguration; readonly repairCause: RepairCause } | undefined;
 
@@ -56,6 +67,7 @@ export class ConfigurationExchange {
     this.#dependencies = dependencies;
     this.#links = links;
     this.#repeatAtNs = platform.clock.nanoTime() + REPEAT_INTERVAL_NS;
+    this.#noticeAtNs = platform.clock.nanoTime() + NOTICE_DELAY_NS;
     this.owner = {
       adopt: (configuration) => roster.store(configuration),
       isCommitted: () => false,
@@ -75,9 +87,13 @@ export class ConfigurationExchange {
       throw restartRequest(this.#fork.repairCause.reason);
     }
     if (this.ending !== undefined && nowNs >= this.ending.atNs) {
-      this.#dependencies.notice(this.ending.reason);
-      throw new AgentTerminationError(this.ending.reason, { isExpected: true });
+      const { isExpected, reason } = this.ending;
+      if (isExpected) {
+        this.#dependencies.notice(reason);
+      }
+      throw new AgentTerminationError(reason, { isExpected });
     }
+    this.#hasServed ||= this.owner.isCommitted();
     if (nowNs >= this.#repeatAtNs) {
       this.#repeatAtNs = nowNs + REPEAT_INTERVAL_NS;
       const ids = this.owner.lostIds();
@@ -85,7 +101,7 @@ export class ConfigurationExchange {
         this.sendTo(id);
       }
       if (ids.length > 0 && !this.owner.isCommitted()) {
-        this.#callNamedMembers();
+        this.#callNamedMembers(nowNs);
       }
     }
   }
@@ -102,10 +118,10 @@ export class ConfigurationExchange {
 
   /** @throws AeronError INVALID_MESSAGE. */
   onMessage(message: ConfigurationMessage, { hasHistory }: Origin): void {
-    const { config, memberFiles, platform, roster } = this.#dependencies;
+    const { config, memberFiles, roster } = this.#dependencies;
     const heard = configurationOf(message);
-    // A restored member begins a cluster of its own.
-    if (memberFiles.record.isRestored === true || this.ending !== undefined) {
+    // A command has named the members with which this one begins a history.
+    if (awaitsHistory(memberFiles.record) || this.ending !== undefined || this.#fork !== undefined) {
       return;
     }
     // Without a history id, only the address of the sender tells its own cluster from another one that lists this member.
@@ -113,46 +129,31 @@ export class ConfigurationExchange {
     if (memberFiles.record.historyId === undefined && memberLike(roster.configuration.members, sender) === undefined) {
       return;
     }
-    // A sender without a history id may have its configuration from another cluster, so it speaks only for itself.
+    this.#noticeAtNs = Number.POSITIVE_INFINITY;
+    const committedTermId = this.#committedTermId();
+    const isAt = (endpoints: string): boolean =>
+      memberWith({ id: roster.memberId, endpoints }).consensusEndpoint === config.member.consensusEndpoint;
     const isProven = hasHistory || (memberFiles.record.historyId ?? NO_HISTORY) === NO_HISTORY;
-    const isSameChange = heard.changeTermId === roster.configuration.changeTermId;
-    const members = heard.members.filter(({ id }) => isProven || (isSameChange && id === message.memberId));
-    // A commit makes the members of its term final. Only a disk that has gone back can contradict that. Its member may
-    // have led alone, so the terms prove nothing then, and the later change counts.
-    const termId = this.#committedTermId();
-    const { changeTermId } = roster.configuration;
-    const isSettled = changeTermId < termId && heard.changeTermId < termId;
-    const isNewer =
-      isProven &&
-      (isSettled ? message.isCommitted && heard.changeTermId > changeTermId : replaces(heard, roster.configuration));
-    const next = isNewer
-      ? withMovesOf(heard, roster.configuration)
-      : withMovesOf(roster.configuration, { ...heard, members });
-    const own = next.members.find(({ id }) => id === roster.memberId);
-    if (own === undefined) {
-      // Until then, the next leader may undo the removal.
-      if (message.isCommitted) {
-        const fact = roster.memberId < heard.nextMemberId ? 'was removed from' : 'is not in';
-        const advice = 'To add it, start it with empty directories and aeron.cluster.join';
-        noteRemoval(platform.files, config.clusterDirectoryName, this.#end(next, `${fact} the cluster. ${advice}`));
-      }
-    } else if (memberLike([own], config.member) === undefined) {
-      const address = addressOf(memberWith(own));
-      this.#end(next, `has another address in the cluster: address=${address}. Start it there, or run move-member`);
+    const { action, configuration: next } = chooseConfiguration(
+      { memberId: roster.memberId, configuration: roster.configuration, committedTermId, isAt },
+      { senderId: message.memberId, configuration: heard, isCommitted: message.isCommitted, isProven },
+    );
+    if (action === 'removed' || action === 'moved') {
+      this.#end(next);
+      return;
+    }
+    const configuration = withMove(next, config.member);
+    if (action === 'fork') {
+      const facts = `leadershipTermId=${committedTermId} changeTermId=${heard.changeTermId}`;
+      const reason = `its directory has gone back to before a change of the members: ${facts}`;
+      this.#fork = { configuration, repairCause: { kind: 'LOST', reason } };
+    } else if (action === 'adopt') {
+      this.owner.adopt(configuration);
     } else {
-      const configuration = withMove(next, config.member);
-      if (isNewer && isSettled) {
-        const facts = `leadershipTermId=${termId} changeTermId=${heard.changeTermId}`;
-        const reason = `its directory has gone back, and it has committed entries with members that had changed by then: ${facts}`;
-        this.#fork = { configuration, repairCause: { kind: 'LOST', reason } };
-      } else if (isNewer) {
-        this.owner.adopt(configuration);
-      } else {
-        roster.store(configuration);
-      }
-      if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
-        this.#answer(sender);
-      }
+      roster.store(configuration);
+    }
+    if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
+      this.#answer(sender);
     }
   }
 
@@ -168,12 +169,17 @@ export class ConfigurationExchange {
   }
 
   /** If all members have moved at once, only their settings say where the others are. */
-  #callNamedMembers(): void {
-    const { config, roster } = this.#dependencies;
+  #callNamedMembers(nowNs: number): void {
+    const { config, onError, roster } = this.#dependencies;
     const { members } = roster.configuration;
     if (members.some(({ id, moveCount }) => id === roster.memberId && moveCount > 0)) {
       for (const named of config.members.filter((each) => memberLike(members, each) === undefined)) {
         this.#links.sendToStranger(named.consensusEndpoint, this.#message(false));
+      }
+      if (nowNs >= this.#noticeAtNs && !this.#hasServed) {
+        this.#noticeAtNs = Number.POSITIVE_INFINITY;
+        const problem = `this member has moved, and reaches no other: addresses=${roster.others.map(addressOf).join(' ')}`;
+        onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.NAME_PEERS}`, { category: 'WARN' }));
       }
     }
   }
@@ -185,57 +191,36 @@ export class ConfigurationExchange {
     return recordingLog.terms.findLast((term) => term.termBaseLogPosition < position)?.leadershipTermId ?? NULL_VALUE;
   }
 
-  /** @returns the reason. */
-  #end(configuration: MemberConfiguration, text: string): string {
-    const { platform, roster } = this.#dependencies;
-    const reason = `member ${roster.memberId} ends, because it ${text}`;
-    this.ending = { reason, configuration, atNs: platform.clock.nanoTime() + END_DELAY_NS };
-    return reason;
+  /** @param configuration lacks this member, or has it at another address. */
+  #end(configuration: MemberConfiguration): void {
+    const { members } = configuration;
+    const { config, memberFiles, platform, roster } = this.#dependencies;
+    const { memberId } = roster;
+    const own = members.find(({ id }) => id === memberId);
+    const address = own && addressOf(memberWith(own));
+    let cause: string | Refusal;
+    if (memberFiles.record.historyId === undefined && config.join.length === 0) {
+      // Its id is only a guess of its settings, so what the cluster says about that id does not concern it.
+      const listedId = memberLike(members, config.member)?.id ?? 'none';
+      cause = refuse(
+        'NOT_LISTED',
+        `address=${addressOf(config.member)} memberId=${memberId} listedMemberId=${listedId}`,
+      );
+    } else if (address === undefined) {
+      cause = `member ${memberId} ends, because it was removed from the cluster. ${REMEDIES.JOIN}`;
+      noteRemoval(platform.files, config.clusterDirectoryName, cause);
+    } else if (this.#hasServed) {
+      cause = `member ${memberId} ends, because it has another address in the cluster: address=${address}. ${REMEDIES.OWN_ADDRESS}`;
+    } else {
+      cause = refuse('MOVED', `memberId=${memberId} address=${address}`);
+    }
+    const reason = typeof cause === 'string' ? cause : refusalError(cause, config.clusterDirectoryName).message;
+    const atNs = platform.clock.nanoTime() + END_DELAY_NS;
+    this.ending = { reason, configuration, isExpected: reason === cause, atNs };
   }
 
   #message(isAnswer: boolean): ConfigurationMessage {
-    const { configuration, memberId } = this.#dependencies.roster;
-    const members = configuration.members.map((member) => ({ ...member, role: MEMBER_ROLES.indexOf(member.role) }));
-    const isCommitted = this.owner.isCommitted();
-    return {
-      ...configuration,
-      type: 'MemberConfiguration',
-      memberId,
-      isCommitted,
-      isAnswer,
-      joinId: NULL_VALUE,
-      members,
-    };
+    const fields = configurationMessage(this.#dependencies.roster, this.owner.isCommitted(), isAnswer);
+    return { ...fields, type: 'MemberConfiguration' };
   }
-}
-
-/** @param message has passed `configurationOf`. */
-export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
-  return memberWith(members.find(({ id }) => id === memberId) as (typeof members)[number]);
-}
-
-/** @throws AeronError INVALID_MESSAGE. */
-export function configurationOf(message: MemberConfigurationFields): MemberConfiguration {
-  const { changeTermId, memberId, nextMemberId, termId } = message;
-  const invalid = (problem: string): Error =>
-    new AeronError('INVALID_MESSAGE', `invalid configuration from member ${memberId}: ${problem}`);
-  if (!Number.isSafeInteger(termId + 1) || changeTermId < NULL_VALUE || changeTermId > termId) {
-    throw invalid(`termId=${termId} changeTermId=${changeTermId}`);
-  }
-  const members = message.members.map(({ endpoints, id, moveCount, role: code }, index) => {
-    const role = MEMBER_ROLES[code];
-    if (role === undefined || moveCount < 0 || id >= nextMemberId || id <= (message.members[index - 1]?.id ?? -1)) {
-      throw invalid(`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
-    }
-    try {
-      memberWith({ id, endpoints });
-    } catch (error) {
-      throw invalid(toError(error).message);
-    }
-    return { id, role, endpoints, moveCount };
-  });
-  if (!members.some(({ id }) => id === memberId) || !members.some(({ role }) => role === 'voter')) {
-    throw invalid('it lacks its sender, or has no voter');
-  }
-  return { termId, changeTermId, nextMemberId, members };
 }

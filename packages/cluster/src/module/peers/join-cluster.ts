@@ -7,11 +7,12 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type ErrorHandler, type MarkFile, toError } from '@aeron/core/internal';
 import { addressOf, formatEndpoints } from '../../config/cluster-members.ts';
-import { memberLike, type StoredMembership, withMove } from '../../files/member-configuration.ts';
+import { memberLike, type StoredMembership, withMove } from '../../consensus/addresses.ts';
+import { REMEDIES } from '../../consensus/refusals.ts';
 import { withSecurity } from '../../protocol/client-security.ts';
+import { configurationOf, senderOf } from '../../protocol/configuration-message.ts';
 import { MessageWriter } from '../../protocol/message-writer.ts';
 import type { ConsensusModulePlan } from '../base/consensus-module-options.ts';
-import { configurationOf, senderOf } from './configuration-exchange.ts';
 import { RetriedPublication } from './member-links.ts';
 import { ClusterTrailer, hasTrailer, OTHER_CONFIGURATION } from './peer-gate.ts';
 
@@ -94,7 +95,7 @@ export async function joinCluster(
 
 /** @returns a function that reads the consensus channel. It throws if the cluster has refused. */
 function answerReader(
-  { config, notice, platform }: ConsensusModulePlan,
+  { config, platform }: ConsensusModulePlan,
   { consensusSubscription, onError }: JoinDependencies,
   joinId: number,
 ) {
@@ -115,7 +116,8 @@ function answerReader(
         if (platform.clock.nanoTime() >= strangerNoticeAtNs) {
           strangerNoticeAtNs = Number.POSITIVE_INFINITY;
           const facts = `address=${addressOf(sender)} join=${config.join}`;
-          notice(`the new member waits for the cluster, and ignores a member that join does not name: ${facts}`);
+          const problem = `the new member waits for the cluster, and ignores a member that join does not name: ${facts}`;
+          onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.UPDATE_JOIN}`, { category: 'WARN' }));
         }
         return;
       }

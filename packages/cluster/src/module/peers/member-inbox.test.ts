@@ -4,7 +4,7 @@ import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { Ledger } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ClusterMember } from '../../config/cluster-members.ts';
-import { foundersOf } from '../../files/member-configuration.ts';
+import { foundersOf } from '../../consensus/addresses.ts';
 import { planMembers } from '../../launcher/port-plan.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
 import { Roster } from '../base/roster.ts';

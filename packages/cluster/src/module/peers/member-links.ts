@@ -9,7 +9,6 @@ import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { type Clock, toError } from '@aeron/core/internal';
 import type { CommitPosition } from '../../consensus/messages.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { MessageWriter } from '../../protocol/message-writer.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import type { PeerMessage } from './member-inbox.ts';
@@ -80,7 +79,7 @@ export class MemberLinks {
       const link = this.#strangers.get(endpoint)?.link ?? this.#open(endpoint);
       this.#strangers.set(endpoint, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
       this.#trailer.setWallMs(this.#clock.epochMs());
-      this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+      this.#trailer.setHistory(this.#memberFiles.record);
       link.send(message);
     }
   }
@@ -93,7 +92,7 @@ export class MemberLinks {
     }
     const nowNs = this.#clock.nanoTime();
     this.#trailer.setWallMs(this.#clock.epochMs());
-    this.#trailer.setHistoryId(this.#memberFiles.record.historyId ?? NO_HISTORY);
+    this.#trailer.setHistory(this.#memberFiles.record);
     if (message.type === 'CommitPosition') {
       link.commits.offer(message, nowNs);
     } else {

@@ -10,9 +10,11 @@ import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
 import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { hasOtherRules, MEMBER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { isFixed, type MemberConfiguration } from '../../consensus/addresses.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { historyText, NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { isFixed, type MemberConfiguration } from '../../files/member-configuration.ts';
+import { awaitsHistory, type StartRecord } from '../../consensus/plan-start.ts';
+import { REMEDIES } from '../../consensus/refusals.ts';
 import { formatDifference } from '../base/compatibility.ts';
 import type { Roster } from '../base/roster.ts';
 
@@ -23,7 +25,7 @@ export interface GateDependencies {
   readonly onError: ErrorHandler;
 }
 
-/** A restored member needs the disk ids of all others, even of those with its old history. They answer, and no more. */
+/** A member without a history asks the others for theirs. One of another history gets an answer, and no more. */
 const SURVEY_TEMPLATE_IDS: readonly number[] = [
   CLUSTER_SCHEMA.messages.DiskQuery.templateId,
   CLUSTER_SCHEMA.messages.DiskReport.templateId,
@@ -43,7 +45,7 @@ interface CheckedFields {
 export class PeerGate {
   /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
   hasOtherConfiguration = false;
-  /** The address of the last sender that has a history, but other members or settings than this one. */
+  /** The address of the last sender that has a history or is about to begin one, but has other members or settings than this one. */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: TrailerSettings;
@@ -82,7 +84,7 @@ export class PeerGate {
     }
     const difference = this.#trailer.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
-    if (difference !== undefined && historyIdOfTrailer(buffer, offset, length) !== NO_HISTORY) {
+    if (difference !== undefined && historyFieldOf(buffer, offset, length) !== NO_HISTORY) {
       this.stranger = (header.context as Image).sourceIdentity;
     }
     return (
@@ -115,7 +117,7 @@ export class PeerGate {
     if (!this.#foreign.has(image)) {
       this.#foreign.add(image);
       const problem = `it belongs to another cluster: foundHistoryId=${historyText(found)} ownHistoryId=${historyText(own)}`;
-      const advice = 'Give the member with the wrong id its own directories, or empty ones';
+      const advice = `If most members have the other id, this one has a wrong volume. ${REMEDIES.OWN_DIRECTORIES}`;
       this.#onError(
         new AeronError('CLUSTER_PEER_REFUSED', `the peer at ${image.sourceIdentity} is refused: ${problem}. ${advice}`),
       );
@@ -189,6 +191,8 @@ const MARKER = -0x2c51a3e7;
 const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
+/** Replaces the history id of a member that was restored, so that no member that it calls founds a cluster beside it. */
+const AWAITED_HISTORY = -1;
 const SIGN_BIT = 1 << 31;
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -222,8 +226,11 @@ export class ClusterTrailer {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
 
-  setHistoryId(historyId: number): void {
-    this.buffer.putInt64Unaligned(OFFSETS.historyId, historyId);
+  setHistory(record: StartRecord): void {
+    this.buffer.putInt64Unaligned(
+      OFFSETS.historyId,
+      awaitsHistory(record) ? AWAITED_HISTORY : (record.historyId ?? NO_HISTORY),
+    );
   }
 
   /** @returns how the sender differs from this member. Undefined if it does not, or if the message has no trailer. */
@@ -305,8 +312,12 @@ export function wallMsOfTrailer(buffer: AtomicBuffer, offset: number, length: nu
   return buffer.getInt64Unaligned(offset + length - TRAILER_LENGTH + OFFSETS.wallMs);
 }
 
-/** @returns `NO_HISTORY` if the message has no trailer. */
+/** @returns `NO_HISTORY` if the message has no trailer, or if its sender has no history yet. */
 export function historyIdOfTrailer(buffer: AtomicBuffer, offset: number, length: number): number {
+  return Math.max(NO_HISTORY, historyFieldOf(buffer, offset, length));
+}
+
+function historyFieldOf(buffer: AtomicBuffer, offset: number, length: number): number {
   const at = offset + length - TRAILER_LENGTH + OFFSETS.historyId;
   return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
 }

@@ -29,6 +29,8 @@ const EMPTY_DISK: Omit<DiskReport, 'correlationId' | 'memberId'> = {
   isRejoining: true,
   hasLostData: false,
   isFounding: false,
+  sourceId: 0,
+  founders: [],
   hasReferencePeer: false,
   snapshots: [],
 };
@@ -123,10 +125,11 @@ export class DiskSurvey {
   /** Answers with what the record says. Unless `facts` say otherwise, the member has nothing that others can rely on. */
   answer({ correlationId, memberId }: DiskQuery, facts: Partial<DiskReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
-    const { diskId, historyId = NO_HISTORY, vote } = memberFiles.record;
+    const { diskId, historyId = NO_HISTORY, origin, vote } = memberFiles.record;
     const candidateTermId = Math.max(vote.candidateTermId, recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE);
     const own = { correlationId, memberId: config.clusterMemberId, diskId, historyId, candidateTermId };
-    this.#links.send(memberId, { ...EMPTY_DISK, ...own, ...facts });
+    const founders = origin?.founderDiskIds.map((id) => ({ diskId: id })) ?? [];
+    this.#links.send(memberId, { ...EMPTY_DISK, ...own, sourceId: origin?.sourceId ?? 0, founders, ...facts });
   }
 
   /** Answers for a running member. If its archive fails there is no answer, and the other one asks again. */

@@ -52,7 +52,7 @@ export function* inspectDisk(disk: Disk): Task<DiskFacts> {
       ? { stored: record.logOrigin.origin, found: originOf(descriptor) }
       : undefined;
   const unusable: DiskFacts['unusable'][number][] = [];
-  const isImported = record.historyId === undefined && record.isRestored !== true;
+  const isImported = record.historyId === undefined && record.origin === undefined;
   const facts = { ...record, entries, isImported, log, logOrigins, base: undefined, unusable, terms: [] };
   for (const base of log === undefined ? [] : recoveryBases(entries, log, disk.config.serviceCount)) {
     const reason = yield* checkSnapshots(disk, base);

@@ -11,18 +11,20 @@
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addPublication } from '@aeron/client/internal';
 import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
-import { type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
+import { type DiskQuery, type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
+import { historyText, NO_HISTORY, planRejoin, type RejoinPlan, type Survey } from '../../consensus/plan-rejoin.ts';
 import {
-  chooseHistory,
-  historyText,
-  NO_HISTORY,
-  planRejoin,
-  type RejoinPlan,
-  type Survey,
-} from '../../consensus/plan-rejoin.ts';
+  awaitsHistory,
+  mayFound,
+  planStart,
+  type StartFacts,
+  type StartPlan,
+  type StartRow,
+} from '../../consensus/plan-start.ts';
 import type { LogEnd } from '../../consensus/quorum.ts';
-import type { MemberRecord } from '../../files/member-record.ts';
+import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
+import { randomId } from '../../files/member-record.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
 import { Recording } from '../../recordings/recording.ts';
@@ -39,10 +41,17 @@ import { type DiskSurvey, ofHistory } from './disk-survey.ts';
 /** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
 export const REPAIR_SUBJECT = 'repair';
 
-const CLAIMED =
-  'this member founds no cluster, because a running one lists its address, and its settings do not name that cluster';
 /** A longer pause between two polls does not count as listening, because the media driver may have stood still too. */
 const LONGEST_POLL_GAP_NS = 200_000_000;
+
+/** The voters that run have answered after this many election timeouts. */
+const PATIENCE = 2;
+const NO_SURVEY: Survey<DiskReport> = {
+  disks: [],
+  waitedMs: 0,
+  hasReferenceMember: false,
+  leadershipTermId: NULL_VALUE,
+};
 
 const ANY_FORMAT: LogFormat = { initialTermId: 0, termBufferLength: 0, mtuLength: 0 };
 
@@ -62,6 +71,8 @@ interface NewStart {
   readonly logRecordingId?: number;
 }
 
+type Decision = Extract<StartPlan, { readonly historyId: number }>;
+
 export function canRepair({ config, roster }: ModuleDependencies): boolean {
   return config.rejoinEnabled && roster.voters.otherIds.length > 0;
 }
@@ -74,10 +85,19 @@ export function requestInstall(dependencies: ModuleDependencies, repairCause: Re
   return restartRequest(repairCause.reason);
 }
 
-/** Stores the id that `chooseHistory` has given. */
-export function joinHistory({ config, memberFiles, notice }: ModuleDependencies, historyId: number): void {
+/** Stores the history that the member has founded or joined. @param more is stored in the same step. */
+export function joinHistory(
+  { config, memberFiles, notice }: ModuleDependencies,
+  historyId: number,
+  more: Parameters<ModuleDependencies['memberFiles']['change']>[0] = {},
+): void {
   if (historyId !== memberFiles.record.historyId) {
-    memberFiles.change({ historyId, isRestored: undefined });
+    memberFiles.change({
+      historyId,
+      stranger: undefined,
+      ...more,
+      ...(historyId === NO_HISTORY && { origin: undefined }),
+    });
     if (historyId !== NO_HISTORY) {
       notice(`member ${config.clusterMemberId} belongs to the cluster with historyId=${historyText(historyId)}`);
     }
@@ -94,6 +114,8 @@ export class Installer {
   #ownFacts: Partial<DiskReport> = {};
   #leadershipTermId = NULL_VALUE;
   #lastText = '';
+  /** The row of the last decision. */
+  #row: StartRow | undefined;
   /** How much longer the member listens for a cluster that it may have belonged to. See ADR 181. */
   #listenNs: number;
   #polledNs: number;
@@ -101,9 +123,8 @@ export class Installer {
   constructor(disk: Disk, peers: Peers) {
     const { configurations, inbox, survey } = peers;
     this.#disk = disk;
-    const { historyId, isRestored } = disk.memberFiles.record;
     this.#peers = peers;
-    this.#listenNs = historyId === undefined && isRestored !== true ? disk.config.foundingDelayNs : 0;
+    this.#listenNs = disk.config.foundingDelayNs;
     this.#polledNs = disk.platform.clock.nanoTime();
     inbox.onOtherConfiguration = (memberId) => configurations.sendTo(memberId);
     inbox.owners = {
@@ -117,9 +138,8 @@ export class Installer {
       survey: (message) => {
         if (message.type !== 'DiskQuery') {
           survey.onMessage(message);
-        } else if (!this.#isListening) {
-          // With an earlier answer, the others would found a history for this member too. They repeat their query.
-          survey.answer(message, { ...this.#ownFacts, diskId: this.#identity.diskId });
+        } else {
+          this.#answer(message);
         }
       },
     };
@@ -134,35 +154,83 @@ export class Installer {
     }
     this.#peers.links.poll(platform.clock.nanoTime());
     this.#peers.inbox.poll();
+    this.#noteStranger();
     const nowNs = platform.clock.nanoTime();
     this.#peers.configurations.poll(nowNs);
     this.#listenNs -= Math.min(nowNs - this.#polledNs, LONGEST_POLL_GAP_NS);
     this.#polledNs = nowNs;
   }
 
-  get #isListening(): boolean {
-    return this.#listenNs > 0 && this.#disk.memberFiles.record.historyId === undefined;
-  }
-
-  /** A member that knows of a running cluster withholds its disk id, without which no history can be founded. */
-  get #identity(): MemberRecord {
-    const { memberFiles, roster } = this.#disk;
-    const { record } = memberFiles;
-    const knowsCluster = this.#peers.inbox.stranger !== undefined || roster.configuration.changeTermId !== NULL_VALUE;
-    return knowsCluster && record.historyId === undefined && !record.isRestored ? { ...record, diskId: 0 } : record;
-  }
-
-  /** Ends when a member that has data, but no history id, knows to which history it belongs. */
-  *findHistory(): Task<void> {
-    const { memberFiles, roster } = this.#disk;
-    this.#ownFacts = { isFounding: true };
+  /**
+   * Ends when a member that keeps its disk knows to which history it belongs.
+   *
+   * @returns false if it needs a repair after all. @throws ConfigurationError if it refuses to start.
+   */
+  *findHistory(): Task<boolean> {
+    const { memberFiles } = this.#disk;
+    const { origin } = memberFiles.record;
+    const isAwaited = awaitsHistory(memberFiles.record);
+    this.#ownFacts = { isFounding: memberFiles.record.historyId === undefined };
     const nextSurvey = this.#surveys(undefined);
-    while (memberFiles.record.historyId === undefined) {
-      const survey = yield* nextSurvey();
-      const historyId = chooseHistory(this.#identity, roster.repairIds.length, survey);
-      if (historyId !== undefined) {
-        joinHistory(this.#disk, historyId);
-      }
+    let decision = this.#decide(NO_SURVEY, undefined);
+    while (decision === undefined) {
+      decision = this.#decide(yield* nextSurvey(), undefined);
+    }
+    const { action, founderDiskIds = [], historyId } = decision;
+    const reason = 'it was restored after the others had begun their history';
+    joinHistory(this.#disk, historyId, {
+      ...(isAwaited && origin && { origin: { ...origin, founderDiskIds } }),
+      ...(action === 'repair' && { repairCause: { kind: 'LOST', reason } }),
+    });
+    return action !== 'repair';
+  }
+
+  /** Ends when the member has heard each cluster that lists its address. */
+  *listen(): Task<void> {
+    yield* until('LISTEN', () => (this.#listenNs <= 0 && this.#peers.configurations.ending === undefined) || undefined);
+  }
+
+  /** @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start. */
+  #decide(survey: Survey<DiskReport>, lack: StartFacts['lack']): Decision | undefined {
+    const { config, memberFiles, platform, roster } = this.#disk;
+    const plan = planStart({
+      ...memberFiles.record,
+      ...survey,
+      memberId: roster.memberId,
+      configuration: roster.configuration,
+      randomId: awaitsHistory(memberFiles.record) ? randomId(platform.host) : NO_HISTORY,
+      lack,
+      isRejoinEnabled: config.rejoinEnabled,
+      hasListened: this.#listenNs <= 0,
+      hasWaited: survey.waitedMs * NS_PER_MS >= PATIENCE * config.electionTimeoutNs,
+    });
+    this.#row = plan.row;
+    if (plan.action === 'refuse') {
+      throw refusalError(plan, config.clusterDirectoryName);
+    }
+    return plan.action === 'wait' ? undefined : plan;
+  }
+
+  /** A supervisor starts a member that has refused again and again, and at some time the others may be silent. */
+  #noteStranger(): void {
+    const { memberFiles } = this.#disk;
+    const { stranger } = this.#peers.inbox;
+    const { record } = memberFiles;
+    if (stranger !== undefined && record.historyId === undefined && record.stranger === undefined) {
+      memberFiles.change({ stranger });
+    }
+  }
+
+  /**
+   * With the disk id of a member that still listens, the others would found a history for it too. They repeat their
+   * query. A restored member answers without that id, so that one with a higher member id leaves the founding to it.
+   */
+  #answer(query: DiskQuery): void {
+    const { record } = this.#disk.memberFiles;
+    const isListening = this.#listenNs > 0 && record.historyId === undefined;
+    if (!isListening || awaitsHistory(record)) {
+      const diskId = !isListening && mayFound(record) ? record.diskId : 0;
+      this.#peers.survey.answer(query, { ...this.#ownFacts, diskId });
     }
   }
 
@@ -171,7 +239,7 @@ export class Installer {
    * @returns false if an outdated disk is to be used after all. With any other cause, the member waits for a repair.
    */
   *install(repairCause: RepairCause, logEnd: LogEnd | undefined): Task<boolean> {
-    const { memberFiles, roster } = this.#disk;
+    const { memberFiles } = this.#disk;
     const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
     this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' || memberFiles.record.isRejoining };
     const nextSurvey = this.#surveys(repairCause);
@@ -180,7 +248,7 @@ export class Installer {
       const survey = yield* nextSurvey();
       checkHasSource(this.#disk, repairCause);
       const settings = consensusSettings(this.#disk, ANY_FORMAT, () => 0);
-      const historyId = chooseHistory(this.#identity, roster.repairIds.length, survey);
+      const { historyId } = this.#decide(survey, repairCause.kind) ?? {};
       const disks = ofHistory(survey.disks, historyId);
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
@@ -198,19 +266,23 @@ export class Installer {
 
   /** @returns a task that runs the next survey, one in each election timeout. It explains a long wait. */
   #surveys(repairCause: RepairCause | undefined): () => Task<Survey<DiskReport>> {
-    const { config, platform, roster } = this.#disk;
+    const { config, memberFiles, platform, roster } = this.#disk;
     const startNs = platform.clock.nanoTime();
     let askedNs = Number.NEGATIVE_INFINITY;
     let disks: readonly DiskReport[] = [];
     return function* (this: Installer) {
-      if (askedNs - startNs >= 2 * config.electionTimeoutNs) {
+      // A restored member decides on answers that are newer than its own disk id, as `#answer` needs it.
+      if (awaitsHistory(memberFiles.record) || roster.voters.otherIds.length === 0) {
+        yield* this.listen();
+      }
+      if (askedNs - startNs >= PATIENCE * config.electionTimeoutNs) {
         this.#explainWait(repairCause, disks);
       }
       yield* until('ASK_MEMBERS', () => platform.clock.nanoTime() >= askedNs + config.electionTimeoutNs || undefined);
       askedNs = platform.clock.nanoTime();
       disks = yield* this.#peers.survey.ask();
-      if (disks.every(({ historyId }) => historyId === NO_HISTORY)) {
-        yield* until('LISTEN', () => !this.#isListening || undefined);
+      if (memberFiles.record.historyId === undefined && disks.every(({ historyId }) => historyId === NO_HISTORY)) {
+        yield* this.listen();
       }
       this.hasAwaitedMembers = disks.length < roster.voters.otherIds.length;
       const hasReferenceMember =
@@ -238,33 +310,41 @@ export class Installer {
       ids.size > 1
         ? `waits because the others belong to different clusters: historyIds=${[...ids].map(historyText)}`
         : `waits for other members: memberIds=${silentIds}`;
-    const { stranger } = this.#peers.inbox;
-    const isClaimed = stranger !== undefined && ids.size === 0 && this.#identity.diskId === 0;
-    if ((isClaimed ? CLAIMED : text) === this.#lastText) {
+    const { origin } = memberFiles.record;
+    const restoredIds = disks.flatMap(({ memberId, sourceId }) =>
+      sourceId === (origin?.sourceId ?? 0) ? [] : memberId,
+    );
+    const state = `${text} ${restoredIds} ${this.#row}`;
+    if (state === this.#lastText) {
       return;
     }
-    this.#lastText = isClaimed ? CLAIMED : text;
-    if (isClaimed) {
-      const advice =
-        'To bring it back into that cluster, start it with empty directories and aeron.cluster.join. For a new cluster, first remove its address from that one';
-      onError(new AeronError('CLUSTER_PEER_REFUSED', `${CLAIMED}: sender=${stranger}. ${advice}`));
-    } else if (repairCause === undefined && memberFiles.record.isRestored && silentIds.length === 0) {
-      const problem = `this member was restored, but the others already have a history: historyIds=${[...ids].map(historyText)}`;
-      const advice = 'To join them, give it empty directories. To go back to the backup, restore the others too';
-      onError(new AeronError('CLUSTER_PEER_REFUSED', `${problem}. ${advice}`));
-    } else if (repairCause === undefined || repairCause.kind === 'EMPTY') {
-      notice(
-        `member ${config.clusterMemberId} has ${repairCause ? 'an empty' : 'a restored or imported'} directory and ${text}`,
+    this.#lastText = state;
+    if (this.#row === 'MAJORITY_LOST') {
+      const emptyIds = [
+        roster.memberId,
+        ...disks.flatMap((disk) => (disk.historyId === NO_HISTORY ? disk.memberId : [])),
+      ];
+      const problem = `a majority of the voters has empty directories, so the others may lack answered calls: emptyIds=${emptyIds}`;
+      onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
+    } else if (awaitsHistory(memberFiles.record)) {
+      const facts = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
+      const problem = `this member was restored, and waits until a majority of the voters runs with the same backup: ${facts}`;
+      onError(
+        new AeronError('CLUSTER', `${problem}. ${REMEDIES.RESTORE}. ${REMEDIES.NAME_MEMBERS}`, { category: 'WARN' }),
       );
+    } else if (repairCause?.kind === 'EMPTY' && ids.size === 0 && restoredIds.length > 0) {
+      notice(
+        `member ${config.clusterMemberId} has an empty directory and waits until the restored members are a majority: memberIds=${restoredIds}`,
+      );
+    } else if (repairCause === undefined || repairCause.kind === 'EMPTY') {
+      notice(`member ${config.clusterMemberId} has ${repairCause ? 'an empty' : 'an imported'} directory and ${text}`);
     } else if (silentIds.length > 0 || ids.size > 1) {
       readiness.report(REPAIR_SUBJECT, `its repair ${text}: ${repairCause.reason}`);
     } else {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
       readiness.report(REPAIR_SUBJECT, problem);
-      const advice = repairCause.isForeign
-        ? 'give each member its own archive directory'
-        : 'restore the cluster from a backup';
-      onError(new AeronError('CLUSTER', `${problem}; ${advice}`));
+      const advice = repairCause.isForeign ? 'Give each member its own archive directory' : REMEDIES.RESTORE;
+      onError(new AeronError('CLUSTER', `${problem}. ${advice}`));
     }
   }
 
@@ -340,10 +420,9 @@ export class Installer {
 }
 
 /** The only voter of a cluster that has had other members must not begin again with nothing. */
-export function checkHasSource({ roster }: ModuleDependencies, { kind, reason }: RepairCause): void {
+export function checkHasSource({ config, roster }: ModuleDependencies, { kind, reason }: RepairCause): void {
   if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
-    const advice = 'this member is the only voter, so no other member can repair it: restore it from a backup';
-    throw new AeronError('CLUSTER', `${reason}; ${advice}`, { category: 'FATAL' });
+    throw refusalError(refuse('NO_SOURCE', `${reason}; voterIds=${roster.voters.ids}`), config.clusterDirectoryName);
   }
 }
 

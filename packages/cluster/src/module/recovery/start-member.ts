@@ -20,7 +20,7 @@ import {
   type RecoveryPlan,
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
-import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
+import { refusalError, refuse } from '../../consensus/refusals.ts';
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
 import { sweepCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
@@ -44,7 +44,6 @@ import {
   createLog,
   type Disk,
   Installer,
-  joinHistory,
   type Peers,
   REPAIR_SUBJECT,
 } from './install-snapshot.ts';
@@ -163,6 +162,9 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
     const verdict = judgeDisk(facts);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
+      if (disk.roster.voters.otherIds.length === 0 && repairCause.kind !== 'EMPTY') {
+        yield* polling(installer, installer.listen()); // it may learn of other voters, which can repair it
+      }
       checkHasSource(disk, repairCause);
     }
     // A member that has copied nothing is empty for good reason: the others have no snapshots.
@@ -182,14 +184,12 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
         continue;
       }
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
-      const advice = 'no other member can repair this: check the disk, and restore the member from a backup';
-      throw new AeronError('CLUSTER', `${repairCause.reason}; ${advice}`, { category: 'FATAL' });
+      throw refusalError(refuse('NO_SOURCE', `${repairCause.reason};`), config.clusterDirectoryName);
     }
     acceptDisk(disk, facts, verdict);
-    if (disk.roster.voters.otherIds.length > 0 && !config.rejoinEnabled && !memberFiles.record.isRestored) {
-      joinHistory(disk, memberFiles.record.historyId ?? NO_HISTORY); // it asks the others while it runs
+    if (yield* polling(installer, installer.findHistory())) {
+      return;
     }
-    return yield* polling(installer, installer.findHistory());
   }
 }
 

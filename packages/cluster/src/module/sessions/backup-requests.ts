@@ -11,6 +11,7 @@ import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
+import { configurationMessage } from '../../protocol/configuration-message.ts';
 import { type SessionDependencies, sessionEvent } from '../base/session-dependencies.ts';
 import type { BackupMessage, Origin } from '../peers/member-inbox.ts';
 import { StandbyNotifications } from '../recovery/standby-snapshots.ts';
@@ -160,6 +161,10 @@ export class BackupRequests {
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
+      // Until the next term has begun, a change of the members may be undone.
+      roster.configuration.changeTermId < term.leadershipTermId &&
+      // The response has no roles. A backup of the reference skips this message.
+      stream.send('MemberConfiguration', configurationMessage(roster, view.isConfigurationCommitted, true)) &&
       stream.send('BackupResponse', {
         correlationId,
         logRecordingId: term.recordingId,

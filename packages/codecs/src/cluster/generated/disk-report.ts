@@ -12,12 +12,15 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1002;
-const BLOCK_LENGTH = 88;
+const BLOCK_LENGTH = 96;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** What follows the fixed fields of a DiskReport until something is set: empty groups and data. */
-const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0);
+const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 8, 0, 0, 0);
+
+/** What follows the fixed fields of an element of DiskReportSnapshots until something is set: empty groups and data. */
+const DISK_REPORT_SNAPSHOTS_EMPTY_TAIL = Uint8Array.of(8, 0, 0, 0);
 
 /** The fields of DiskReportSnapshots as a plain object. */
 export interface DiskReportSnapshotsFields {
@@ -77,6 +80,7 @@ export class DiskReportSnapshots {
     this.count++;
     this.buffer.putUint16(this.#start + 2, this.count);
     this.#advance();
+    this.buffer.putUint8Array(this.offset + this.actingBlockLength, DISK_REPORT_SNAPSHOTS_EMPTY_TAIL);
     return this;
   }
 
@@ -212,6 +216,134 @@ export class DiskReportSnapshots {
   }
 }
 
+/** The fields of DiskReportFounders as a plain object. */
+export interface DiskReportFoundersFields {
+  readonly diskId: number;
+}
+
+/** The elements of `founders` of a DiskReport, one at a time. */
+export class DiskReportFounders {
+  buffer: AtomicBuffer = NO_BUFFER;
+  /** Where the current element starts. */
+  offset = 0;
+  actingBlockLength = 8;
+  actingVersion = 17;
+  /** Number of elements. */
+  count = 0;
+  #start = 0;
+  #passed = 0;
+
+  /** Moves to the group whose header is at `start`, before its first element. */
+  wrap(buffer: AtomicBuffer, start: number, actingVersion: number): this {
+    this.buffer = buffer;
+    this.offset = start + 4;
+    this.actingBlockLength = buffer.view.getUint16(start, true);
+    this.actingVersion = actingVersion;
+    this.count = buffer.view.getUint16(start + 2, true);
+    this.#start = start;
+    this.#passed = 0;
+    return this;
+  }
+
+  get hasNext(): boolean {
+    return this.#passed < this.count;
+  }
+
+  /** Moves to the next element. */
+  next(): this {
+    if (this.#passed >= this.count) {
+      throw new RangeError(`no more elements: count=${this.count}`);
+    }
+    return this.#advance();
+  }
+
+  /** Adds an element behind the last one and moves to it. Set all its fields before the next one is added. */
+  add(): this {
+    this.count = this.buffer.getUint16(this.#start + 2);
+    while (this.hasNext) {
+      this.#advance();
+    }
+    if (this.count >= 65534) {
+      throw new RangeError(`too many elements in DiskReportFounders: count=${this.count}`);
+    }
+    this.count++;
+    this.buffer.putUint16(this.#start + 2, this.count);
+    this.#advance();
+    return this;
+  }
+
+  /** Adds an element for each plain object. */
+  addAll(elements: readonly DiskReportFoundersFields[]): this {
+    for (const element of elements) {
+      this.add().set(element);
+    }
+    return this;
+  }
+
+  #advance(): this {
+    if (this.#passed > 0) {
+      this.offset = this.#end;
+    }
+    this.#passed++;
+    return this;
+  }
+
+  /** Where the current element ends. */
+  get #end(): number {
+    return this.offset + this.actingBlockLength;
+  }
+
+  /** Gives a view of each element, from the first. No cursor moves. */
+  *[Symbol.iterator](): Generator<DiskReportFounders> {
+    const { buffer, count, actingVersion } = this;
+    const start = this.#start;
+    let offset = start + 4;
+    for (let passed = 1; passed <= count; passed++) {
+      const element = new DiskReportFounders().wrap(buffer, start, actingVersion);
+      element.offset = offset;
+      element.#passed = passed;
+      yield element;
+      offset = element.#end;
+    }
+  }
+
+  /** A disk that has begun the history of the sender from that backup. */
+  get diskId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set diskId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): DiskReportFoundersFields {
+    return {
+      diskId: this.diskId,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: DiskReportFoundersFields): this {
+    this.diskId = values.diskId;
+    return this;
+  }
+
+  /** Where the group with its header at `start` ends, or -1 if it does not end before `limit`. */
+  static end(buffer: AtomicBuffer, start: number, _actingVersion: number, limit = buffer.capacity): number {
+    if (start + 4 > limit) {
+      return -1;
+    }
+    const blockLength = buffer.view.getUint16(start, true);
+    const count = buffer.view.getUint16(start + 2, true);
+    if (count > 0 && blockLength < 8) {
+      return -1;
+    }
+    const end = start + 4 + count * blockLength;
+    return end > limit ? -1 : end;
+  }
+}
+
 /** The fields of DiskReport as a plain object. */
 export interface DiskReportFields {
   readonly correlationId: number;
@@ -229,7 +361,9 @@ export interface DiskReportFields {
   readonly historyId: number;
   readonly hasLostData: boolean;
   readonly isFounding: boolean;
+  readonly sourceId: number;
   readonly snapshots: readonly DiskReportSnapshotsFields[];
+  readonly founders: readonly DiskReportFoundersFields[];
 }
 
 /**
@@ -405,6 +539,15 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 84, value ? 1 : 0);
   }
 
+  /** Identifies the backup from which the sender was restored. 0 if there is none. */
+  get sourceId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 88);
+  }
+
+  set sourceId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 88, value);
+  }
+
   get #snapshotsStart(): number {
     return this.offset + this.actingBlockLength;
   }
@@ -419,14 +562,28 @@ export class DiskReportFlyweight implements SbeFlyweight {
     return cursor.wrap(this.buffer, this.#snapshotsStart, this.actingVersion);
   }
 
+  get #foundersStart(): number {
+    return DiskReportSnapshots.end(this.buffer, this.#snapshotsStart, this.actingVersion);
+  }
+
+  /** Each access gives a new cursor, before the first element. */
+  get founders(): DiskReportFounders {
+    return this.foundersWith(new DiskReportFounders());
+  }
+
+  /** Moves a cursor that you keep to the start of `founders`, which allocates nothing. */
+  foundersWith(cursor: DiskReportFounders): DiskReportFounders {
+    return cursor.wrap(this.buffer, this.#foundersStart, this.actingVersion);
+  }
+
   get encodedLength(): number {
-    const end = DiskReportSnapshots.end(this.buffer, this.#snapshotsStart, this.actingVersion);
+    const end = DiskReportFounders.end(this.buffer, this.#foundersStart, this.actingVersion);
     return end - this.messageStart;
   }
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 88;
+    const required = 96;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -434,6 +591,10 @@ export class DiskReportFlyweight implements SbeFlyweight {
     end = DiskReportSnapshots.end(this.buffer, end, this.actingVersion, limit);
     if (end < 0) {
       return tooShortFor('snapshots', length);
+    }
+    end = DiskReportFounders.end(this.buffer, end, this.actingVersion, limit);
+    if (end < 0) {
+      return tooShortFor('founders', length);
     }
     return undefined;
   }
@@ -456,7 +617,9 @@ export class DiskReportFlyweight implements SbeFlyweight {
       historyId: this.historyId,
       hasLostData: this.hasLostData,
       isFounding: this.isFounding,
+      sourceId: this.sourceId,
       snapshots: Array.from(this.snapshots, (element) => element.toObject()),
+      founders: Array.from(this.founders, (element) => element.toObject()),
     };
   }
 
@@ -478,7 +641,9 @@ export class DiskReportFlyweight implements SbeFlyweight {
     this.historyId = values.historyId;
     this.hasLostData = values.hasLostData;
     this.isFounding = values.isFounding;
+    this.sourceId = values.sourceId;
     this.snapshots.addAll(values.snapshots);
+    this.founders.addAll(values.founders);
     return this;
   }
 

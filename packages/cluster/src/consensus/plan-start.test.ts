@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+import { memberAt } from '../config/cluster-members.ts';
+import { foundersOf } from './addresses.ts';
+import {
+  type HeardDisk,
+  identify,
+  planStart,
+  type StartFacts,
+  type StartRecord,
+  type StartRow,
+  type StartSettings,
+} from './plan-start.ts';
+
+const membersAt = (hosts: string) => [...hosts].map((host, id) => memberAt(id, `${host}:9000`));
+const founders = (hosts: string) => foundersOf(membersAt(hosts));
+const changed = (hosts: string) => ({ ...founders(hosts), termId: 5, changeTermId: 4 });
+const ORIGIN = { sourceId: 77, founderDiskIds: [] };
+
+describe('which member starts', () => {
+  /** @param peers one letter for each host. The capital one is this member. */
+  const settings = (peers: string, more: Partial<StartSettings> = {}): StartSettings => {
+    const members = membersAt(peers.toLowerCase());
+    const member = members[peers.search(/[A-Z]/)] as StartSettings['member'];
+    return { join: [], members, member, membersCheck: 'endpoints', ...more };
+  };
+  const JOIN = { join: ['x:9002'] };
+  const used = { historyId: 9, memberId: 1 };
+
+  it.each<[string, StartSettings, StartRecord, string]>([
+    ['an empty founder', settings('aBc'), {}, '1 of a,b,c'],
+    ['an empty member with join', settings('B', JOIN), {}, 'join'],
+    ['a founder with data', settings('aBc'), { ...used, configuration: founders('abc') }, '1 of a,b,c'],
+    ['a member with old settings', settings('B'), { ...used, configuration: changed('abc') }, '1 of a,b,c'],
+    ['a member at a new address', settings('X', JOIN), { ...used, configuration: changed('abc') }, '1 of a,x,c'],
+    ['the disk of another member', settings('C'), { ...used, configuration: changed('abc') }, 'OTHER_OWNER'],
+    ['a seeded disk elsewhere', settings('X'), { historyId: 9, configuration: changed('abc') }, 'NOT_IN_DIRECTORY'],
+    ['a founder with fewer peers', settings('A'), { configuration: founders('abc') }, 'FEWER_MEMBERS'],
+    [
+      'a cluster of one with join',
+      settings('A', JOIN),
+      { ...used, memberId: 0, configuration: founders('a') },
+      'OWN_CLUSTER',
+    ],
+    ['a backup', settings('A'), { backedUpConfiguration: changed('abc') }, 'IS_BACKUP'],
+    ['half a restore', settings('A'), { origin: ORIGIN }, 'RESTORE_INCOMPLETE'],
+    ['a restored founder', settings('A'), { origin: ORIGIN, configuration: changed('abc') }, '0 of a,b,c'],
+    [
+      'a restored member with join',
+      settings('C', JOIN),
+      { origin: ORIGIN, configuration: changed('abc') },
+      '2 of a,b,c',
+    ],
+    ['a restore elsewhere', settings('X'), { origin: ORIGIN, configuration: changed('abc') }, 'NOT_IN_BACKUP'],
+    [
+      'a restore with other peers',
+      settings('Axy'),
+      { origin: ORIGIN, configuration: founders('abc') },
+      'NOT_IN_BACKUP',
+    ],
+    [
+      'a restore whose members have their own lists',
+      settings('Axy', { membersCheck: 'ids' }),
+      { origin: ORIGIN, configuration: founders('abc') },
+      '0 of a,x,y',
+    ],
+    [
+      'a forced member at a new address',
+      settings('X'),
+      { origin: ORIGIN, memberId: 0, configuration: changed('a') },
+      '0 of x',
+    ],
+  ])('%s', (_, given, record, expected) => {
+    const identity = identify(given, record);
+    const { configuration, memberId } = identity.action === 'start' ? identity.membership : {};
+    const hosts = configuration?.members.map(({ endpoints }) => endpoints[0]);
+    expect('code' in identity ? identity.code : hosts ? `${memberId} of ${hosts}` : identity.action).toBe(expected);
+  });
+});
+
+describe('what member 1 with the disk id 10 does', () => {
+  const disk = (memberId: number, more: Partial<HeardDisk> = {}): HeardDisk => ({
+    memberId,
+    diskId: 100 * (memberId + 1),
+    historyId: 0,
+    isFounding: false,
+    sourceId: 0,
+    founders: [],
+    ...more,
+  });
+  const restored = (memberId: number, more = {}) => disk(memberId, { sourceId: 77, isFounding: true, ...more });
+  const begun = (memberId: number, ...diskIds: number[]) =>
+    disk(memberId, { sourceId: 77, historyId: 8, founders: diskIds.map((diskId) => ({ diskId })) });
+  const ALONE = { memberId: 0, configuration: founders('a') };
+  const EMPTY = { lack: 'EMPTY' } as const;
+  const RESTORED = { origin: ORIGIN };
+  const STRANGER = { stranger: 'x:1' };
+
+  it.each<[StartRow, Partial<StartFacts>, string]>([
+    ['ALONE', { ...ALONE, historyId: 9, hasListened: false }, 'wait'],
+    ['OWN_HISTORY', { ...ALONE, historyId: 9 }, 'goOn 9'],
+    ['OWN_HISTORY', { historyId: 9, hasListened: false }, 'goOn 9'],
+    ['OWN_HISTORY', { historyId: 9, lack: 'DAMAGED' }, 'repair 9'],
+    ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { historyId: 9 }), disk(2)] }, 'wait'],
+    ['OTHERS_HAVE_HISTORY', { ...EMPTY, disks: [disk(0, { historyId: 410 }), disk(2)] }, 'repair 410'],
+    ['OTHERS_HAVE_HISTORY', { ...EMPTY, hasListened: false, disks: [disk(0, { historyId: 9 })] }, 'repair 9'],
+    ['OTHERS_HAVE_HISTORY', { disks: [disk(0, { historyId: 9 })] }, 'join 9'],
+    ['OTHERS_HAVE_HISTORY', { disks: [disk(0, { historyId: 9 }), disk(2, { historyId: 8 })] }, 'wait'],
+    ['LISTENING', { ...EMPTY, hasListened: false, disks: [disk(0), disk(2)] }, 'wait'],
+    ['LISTENING', { hasListened: false, isRejoinEnabled: false }, 'wait'],
+    ['CLAIMED', { ...ALONE, ...STRANGER, hasWaited: false }, 'wait'],
+    ['CLAIMED', { ...ALONE, ...STRANGER }, 'CLAIMED'],
+    ['CLAIMED', { ...STRANGER, isRejoinEnabled: false }, 'CLAIMED'],
+    ['OTHERS_RESTORED', { ...EMPTY, disks: [restored(0), disk(2)] }, 'wait'],
+    ['ASKS_LATER', { isRejoinEnabled: false }, 'goOn 0'],
+    ['ASKS_LATER', { historyId: 0, hasListened: false }, 'goOn 0'],
+    ['FIRST_START', { ...EMPTY, disks: [disk(0), disk(2)] }, 'found 410'],
+    ['FIRST_START', ALONE, 'found 10'],
+    ['FIRST_START', { ...EMPTY, disks: [disk(0)] }, 'wait'],
+    ['FIRST_START', { ...EMPTY, configuration: changed('abc'), disks: [disk(0), disk(2)] }, 'wait'],
+    ['FIRST_START', { ...EMPTY, hasReferenceMember: true }, 'repair 0'],
+    ['STRANGER', { ...RESTORED, ...ALONE, ...STRANGER }, 'CLUSTER_RUNS'],
+    ['OLD_HISTORY', { ...RESTORED, disks: [disk(0, { historyId: 9 }), restored(2)] }, 'CLUSTER_RUNS'],
+    ['NOT_LISTENED', { ...RESTORED, ...ALONE, hasListened: false }, 'wait'],
+    ['RESTORED_BESIDE_REFERENCE', { ...RESTORED, hasReferenceMember: true }, 'join 0'],
+    ['COUNTED', { ...RESTORED, disks: [begun(0, 100, 10)] }, 'join 8'],
+    ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { historyId: 8 })] }, 'repair 8'],
+    ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
+    ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
+    ['MAJORITY', { ...RESTORED, ...ALONE }, 'found 42'],
+    ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'found 42'],
+    ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, disks: [restored(0, { diskId: 0 }), restored(2)] }, 'wait'],
+    ['MAJORITY', { ...RESTORED, disks: [disk(0), restored(2, { sourceId: 78 })] }, 'wait'],
+  ])('%s: %j', (row, facts, expected) => {
+    const plan = planStart({
+      memberId: 1,
+      configuration: founders('abc'),
+      diskId: 10,
+      randomId: 42,
+      lack: undefined,
+      isRejoinEnabled: true,
+      hasListened: true,
+      hasWaited: true,
+      disks: [],
+      hasReferenceMember: false,
+      ...facts,
+    });
+    const text = 'code' in plan ? plan.code : 'historyId' in plan ? `${plan.action} ${plan.historyId}` : plan.action;
+    expect([plan.row, text]).toEqual([row, expected]);
+  });
+});

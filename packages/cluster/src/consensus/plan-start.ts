@@ -1,0 +1,326 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The decision at each start of a member: it goes on, founds a history, joins one, is repaired, or refuses. See ADR 217.
+ *
+ * `identify` needs only the directory and the settings, and says which member starts. `planStart` adds what that member
+ * has heard from the others. In both, the first row that applies decides.
+ */
+import { addressOf, type ClusterMember, formatEndpoints, memberWith } from '../config/cluster-members.ts';
+import { foundersOf, type MemberConfiguration, memberLike, type StoredMembership, withMove } from './addresses.ts';
+import { votersOf } from './configuration.ts';
+import { type DiskReport, NULL_VALUE } from './messages.ts';
+import type { RepairCause } from './plan-recovery.ts';
+import { chooseHistory, historyText, NO_HISTORY } from './plan-rejoin.ts';
+import { quorumSize } from './quorum.ts';
+import { type Refusal, refuse } from './refusals.ts';
+
+/** The data with which `restore` or `force-new-cluster` has told a member to begin a new history. See ADR 216. */
+export interface HistoryOrigin {
+  /** Equal on the members that were restored from the same backup, for the same members. Never 0. */
+  readonly sourceId: number;
+  /** The disks that have begun the history. Empty until then. */
+  readonly founderDiskIds: readonly number[];
+}
+
+/** What the record of a member says about its cluster. */
+export interface StartRecord {
+  /** Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members. */
+  readonly historyId?: number | undefined;
+  readonly origin?: HistoryOrigin | undefined;
+  /** This member, and all members. */
+  readonly memberId?: number | undefined;
+  readonly configuration?: MemberConfiguration | undefined;
+  /** Only in the directory of a backup: the members of the cluster that it copies. */
+  readonly backedUpConfiguration?: MemberConfiguration | undefined;
+  /** A member of another cluster that has called this one before it had a history. A restart must not forget that. */
+  readonly stranger?: string | undefined;
+}
+
+/** Whether a command has told the member to begin a new history, and it has not done so yet. */
+export function awaitsHistory({ historyId, origin }: StartRecord): boolean {
+  return origin !== undefined && historyId === undefined;
+}
+
+// Which member starts.
+
+export interface StartSettings {
+  readonly join: readonly string[];
+  readonly member: ClusterMember;
+  readonly members: readonly ClusterMember[];
+  /** With `ids`, the members may know each other under different endpoints. */
+  readonly membersCheck: string;
+}
+
+/** With `join`, the member asks a running cluster for its id. */
+export type Identity =
+  | { readonly action: 'start'; readonly membership: StoredMembership }
+  | { readonly action: 'join' };
+
+/**
+ * The settings count until the directory belongs to a cluster, and beside members of the reference. After that they
+ * give only the address of this member, and those of founders that have never moved.
+ */
+export function identify(settings: StartSettings, record: StartRecord): Identity | Refusal {
+  const { configuration: stored, historyId = NO_HISTORY } = record;
+  const { join, member } = settings;
+  if (record.backedUpConfiguration !== undefined) {
+    return refuse('IS_BACKUP', '');
+  }
+  if (awaitsHistory(record)) {
+    return stored === undefined ? refuse('RESTORE_INCOMPLETE', '') : identifyRestored(settings, record, stored);
+  }
+  const isUnchanged = stored?.changeTermId === NULL_VALUE;
+  if (stored === undefined || (isUnchanged && (historyId === NO_HISTORY || record.memberId === undefined))) {
+    return join.length > 0 ? { action: 'join' } : identifyFounder(settings, record);
+  }
+  const namesFounders = namesFoundersOf(settings, stored);
+  const founders = foundersOf(settings.members).members;
+  const members = stored.members.map((each, index) =>
+    namesFounders && each.moveCount === 0 && each.id !== member.id ? (founders[index] ?? each) : each,
+  );
+  const expectedId = namesFounders ? member.id : memberLike(members, member)?.id;
+  const memberId = record.memberId ?? expectedId;
+  if (memberId === undefined) {
+    return refuse('NOT_IN_DIRECTORY', `endpoints=${formatEndpoints(member)}`);
+  }
+  return (
+    ownClusterRefusal(settings, stored) ??
+    ownerRefusal(memberId, expectedId ?? memberId) ??
+    startAs(memberId, withMove({ ...stored, members }, { ...member, id: memberId }))
+  );
+}
+
+/** Two members with the same disk would count its votes and entries twice, and those of the other disk not at all. */
+export function ownerRefusal(foundMemberId: number | undefined, memberId: number): Refusal | undefined {
+  return foundMemberId === undefined || foundMemberId === memberId
+    ? undefined
+    : refuse('OTHER_OWNER', `foundMemberId=${foundMemberId} memberId=${memberId}`);
+}
+
+function identifyFounder({ member, members }: StartSettings, record: StartRecord): Identity | Refusal {
+  const { termId = NULL_VALUE, members: lastMembers = [] } = record.configuration ?? {};
+  // Fewer members would have a quorum of their own, and begin a second history.
+  const fewer = refuse('FEWER_MEMBERS', `memberCount=${members.length} lastMemberCount=${lastMembers.length}`);
+  return (
+    ownerRefusal(record.memberId, member.id) ??
+    (members.length < lastMembers.length ? fewer : startAs(member.id, { ...foundersOf(members), termId }))
+  );
+}
+
+/** The command has named the members, and no setting changes them. */
+function identifyRestored(
+  settings: StartSettings,
+  record: StartRecord,
+  stored: MemberConfiguration,
+): Identity | Refusal {
+  const { member } = settings;
+  const [only, second] = stored.members;
+  // No other member needs the address of the one that `force-new-cluster` has left.
+  if (only !== undefined && second === undefined && record.memberId === only.id) {
+    return ownClusterRefusal(settings, stored) ?? startAs(only.id, withMove(stored, { ...member, id: only.id }));
+  }
+  const founders = foundersOf(settings.members).members;
+  const namesFounders = namesFoundersOf(settings, stored);
+  const members = namesFounders && settings.membersCheck === 'ids' ? founders : stored.members;
+  const own = members.find(({ endpoints }) => endpoints === formatEndpoints(member));
+  const differs = members.some((each, index) => each.moveCount === 0 && each.endpoints !== founders[index]?.endpoints);
+  if (own === undefined || (namesFounders && (differs || own.id !== member.id))) {
+    const restored = stored.members.map((each) => addressOf(memberWith(each))).join(' ');
+    return refuse(
+      'NOT_IN_BACKUP',
+      `restoredMembers=[${restored}] named=[${settings.members.map(addressOf).join(' ')}]`,
+    );
+  }
+  return (
+    ownClusterRefusal(settings, stored) ??
+    ownerRefusal(record.memberId, own.id) ??
+    startAs(own.id, { ...stored, members })
+  );
+}
+
+function namesFoundersOf({ join, members }: StartSettings, stored: MemberConfiguration): boolean {
+  const idsOf = (list: readonly { readonly id: number }[]): string => list.map(({ id }) => id).join();
+  return stored.changeTermId === NULL_VALUE && join.length === 0 && idsOf(stored.members) === idsOf(members);
+}
+
+function ownClusterRefusal({ join, member }: StartSettings, stored: MemberConfiguration): Refusal | undefined {
+  const isAlone = stored.changeTermId === NULL_VALUE && stored.members.length === 1;
+  return isAlone && join.length > 0 && !join.includes(member.ingressEndpoint)
+    ? refuse('OWN_CLUSTER', `join=${join}`)
+    : undefined;
+}
+
+function startAs(memberId: number, configuration: MemberConfiguration): Identity {
+  return { action: 'start', membership: { memberId, configuration } };
+}
+
+// What that member does.
+
+export type HeardDisk = Pick<DiskReport, 'diskId' | 'founders' | 'historyId' | 'isFounding' | 'memberId' | 'sourceId'>;
+
+export interface StartFacts extends StartRecord, StoredMembership {
+  readonly memberId: number;
+  readonly configuration: MemberConfiguration;
+  readonly diskId: number;
+  /** The id for a history that this member begins. */
+  readonly randomId: number;
+  /** What the disk lacks, if other members are to supply it. */
+  readonly lack: RepairCause['kind'] | undefined;
+  readonly isRejoinEnabled: boolean;
+  /** Whether the member has listened for `aeron.cluster.founding.delay`. */
+  readonly hasListened: boolean;
+  /** Whether the voters that run have had time to answer. */
+  readonly hasWaited: boolean;
+  /** The answers of the other voters. */
+  readonly disks: readonly HeardDisk[];
+  readonly hasReferenceMember: boolean;
+}
+
+export type StartPlan =
+  | Refusal
+  | { readonly action: 'wait' }
+  | {
+      /** With `repair`, the member takes its data from the others. With all other actions it keeps what it has. */
+      readonly action: 'goOn' | 'found' | 'join' | 'repair';
+      readonly historyId: number;
+      readonly founderDiskIds?: readonly number[];
+    };
+
+type Row = (facts: StartFacts) => StartPlan | false | undefined;
+
+const WAIT = { action: 'wait' } as const;
+
+const OWN_HISTORY_ROWS = {
+  // Any other member needs the votes of others, and so hears them before it serves.
+  ALONE: (facts) => !facts.hasListened && isAlone(facts) && WAIT,
+  OWN_HISTORY: ({ historyId = NO_HISTORY, lack }) =>
+    historyId !== NO_HISTORY && { action: lack === undefined ? 'goOn' : 'repair', historyId },
+} satisfies Record<string, Row>;
+
+const NEW_HISTORY_ROWS = {
+  STRANGER: ({ stranger }) => stranger !== undefined && refuse('CLUSTER_RUNS', `sender=${stranger}`),
+  OLD_HISTORY: (facts) => {
+    const ownIds = begunFromSource(facts).map(({ historyId }) => historyId);
+    return runsRefusal(facts.disks.find(({ historyId }) => historyId !== NO_HISTORY && !ownIds.includes(historyId)));
+  },
+  NOT_LISTENED: ({ hasListened }) => !hasListened && WAIT,
+  RESTORED_BESIDE_REFERENCE: ({ hasReferenceMember, lack }) =>
+    hasReferenceMember && { action: lack === undefined ? 'join' : 'repair', historyId: NO_HISTORY },
+  COUNTED: (facts) => {
+    const begun = begunFromSource(facts).find((disk) => counts(disk, facts.diskId));
+    const founderDiskIds = begun?.founders.map(({ diskId }) => diskId) ?? [];
+    return facts.lack === undefined && begun && { action: 'join', historyId: begun.historyId, founderDiskIds };
+  },
+  // An earlier disk of this member may have voted in that history, so it counts as one that has lost its disk.
+  LATE: (facts) => {
+    const { historyId } = begunFromSource(facts)[0] ?? {};
+    const runs = facts.disks.filter((disk) => disk.historyId === historyId).length >= quorumOf(facts);
+    return historyId !== undefined && runs && { action: facts.isRejoinEnabled ? 'repair' : 'join', historyId };
+  },
+  // That history can't go on without these disks, so it comes from an earlier restore of the same backup.
+  EARLIER_RESTORE: (facts) => {
+    const [begun] = begunFromSource(facts);
+    const left = readyDiskIds(facts).filter((diskId) => begun !== undefined && !counts(begun, diskId));
+    return begun && ((left.length >= quorumOf(facts) && runsRefusal(begun)) || WAIT);
+  },
+  // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must copy.
+  MAJORITY: (facts) => {
+    const { configuration, disks, hasWaited, memberId, origin, randomId } = facts;
+    const { ids } = votersOf(configuration, memberId);
+    const founderDiskIds = readyDiskIds(facts);
+    const isFirst = !disks.some((disk) => disk.sourceId === origin?.sourceId && disk.memberId < memberId);
+    const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(facts) : ids.length);
+    const begins = ids.includes(memberId) && facts.lack === undefined && isFirst && isEnough;
+    return begins ? { action: 'found', historyId: randomId, founderDiskIds } : WAIT;
+  },
+} satisfies Record<string, Row>;
+
+const NO_HISTORY_ROWS = {
+  // The others may lack answered calls. Only a command may give those up, and it begins a new history.
+  MAJORITY_LOST: (facts) => hasLostMajority(facts) && WAIT,
+  OTHERS_HAVE_HISTORY: (facts) =>
+    facts.disks.some(({ historyId }) => historyId !== NO_HISTORY) && withHistory(facts, 'join', facts.diskId),
+  LISTENING: ({ hasListened, historyId }) => historyId === undefined && !hasListened && WAIT,
+  // One that the settings name may still answer. A member that has learnt a change from such a one waits for its voters.
+  CLAIMED: ({ configuration, hasWaited, historyId, stranger }) =>
+    historyId === undefined &&
+    stranger !== undefined &&
+    configuration.changeTermId === NULL_VALUE &&
+    (hasWaited ? refuse('CLAIMED', `sender=${stranger}`) : WAIT),
+  OTHERS_RESTORED: ({ disks }) => disks.some(({ sourceId }) => sourceId !== 0) && WAIT,
+  // It asks the others for the history while it runs.
+  ASKS_LATER: (facts) =>
+    (facts.historyId === NO_HISTORY || (!facts.isRejoinEnabled && !isAlone(facts))) &&
+    facts.lack === undefined && { action: 'goOn', historyId: NO_HISTORY },
+  FIRST_START: (facts) => withHistory(facts, 'found', mayFound(facts) ? facts.diskId : 0),
+} satisfies Record<string, Row>;
+
+export type StartRow = keyof typeof OWN_HISTORY_ROWS | keyof typeof NEW_HISTORY_ROWS | keyof typeof NO_HISTORY_ROWS;
+
+export function planStart(facts: StartFacts): StartPlan & { readonly row: StartRow } {
+  const rows = awaitsHistory(facts) ? NEW_HISTORY_ROWS : { ...OWN_HISTORY_ROWS, ...NO_HISTORY_ROWS };
+  const decided = Object.entries<Row>(rows).flatMap(([row, decide]) => {
+    const plan = decide(facts);
+    return plan ? { ...plan, row: row as StartRow } : [];
+  });
+  return decided[0] as (typeof decided)[number]; // the last row of each table always applies
+}
+
+/** A member that knows of a cluster withholds its disk id, without which the others can't found a history either. */
+export function mayFound(record: StartRecord): boolean {
+  const knowsChange = !awaitsHistory(record) && record.configuration?.changeTermId !== NULL_VALUE;
+  return record.historyId !== undefined || (record.stranger === undefined && !knowsChange);
+}
+
+/** Whether this disk and others are new, and so many that they may have been a quorum of the history that the rest has. */
+function hasLostMajority(facts: StartFacts): boolean {
+  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, memberId } = facts;
+  const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
+  const keptIds = disks.map((disk) => disk.historyId).filter((id) => id !== NO_HISTORY);
+  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0) {
+    return false;
+  }
+  // The founders store the id that they have computed at different times.
+  const founding = { disks: disks.map((disk) => ({ ...disk, historyId: NO_HISTORY })), hasReferenceMember };
+  const isFounder = keptIds[0] === chooseHistory({ diskId }, memberCount, founding);
+  return !isFounder && disks.length + 1 - keptIds.length >= quorumSize(memberCount);
+}
+
+function withHistory(facts: StartFacts, action: 'found' | 'join', diskId: number): StartPlan {
+  const memberCount = votersOf(facts.configuration, facts.memberId).otherIds.length + 1;
+  const historyId = chooseHistory({ diskId, historyId: facts.historyId }, memberCount, facts);
+  if (historyId === undefined) {
+    return WAIT;
+  }
+  if (action === 'found' && historyId !== NO_HISTORY && (facts.lack ?? 'EMPTY') === 'EMPTY') {
+    return { action, historyId };
+  }
+  return { action: facts.lack === undefined ? 'join' : 'repair', historyId };
+}
+
+function isAlone({ configuration, memberId }: StartFacts): boolean {
+  return votersOf(configuration, memberId).otherIds.length === 0;
+}
+
+function quorumOf({ configuration, memberId }: StartFacts): number {
+  return votersOf(configuration, memberId).quorum;
+}
+
+/** The members that have begun a history from the same source as this one. */
+function begunFromSource({ disks, origin }: StartFacts): HeardDisk[] {
+  return disks.filter(({ historyId, sourceId }) => historyId !== NO_HISTORY && sourceId === origin?.sourceId);
+}
+
+/** This disk, and those of the other voters that are ready to begin a history from the same source. */
+function readyDiskIds({ diskId, disks, origin }: StartFacts): number[] {
+  const ready = disks.filter((disk) => disk.isFounding && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
+  return [diskId, ...ready.map((disk) => disk.diskId)];
+}
+
+function counts({ founders }: HeardDisk, diskId: number): boolean {
+  return founders.some((founder) => founder.diskId === diskId);
+}
+
+function runsRefusal(disk: HeardDisk | undefined): Refusal | undefined {
+  return disk && refuse('CLUSTER_RUNS', `memberId=${disk.memberId} historyId=${historyText(disk.historyId)}`);
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Why a member does not start, and what the operator can do. The operator of the random runs finds these remedies in
+ * the messages and carries them out, so each must work wherever a row offers it. See ADR 217.
+ */
+import { ConfigurationError } from '@aeron/core';
+
+export const REMEDIES = {
+  JOIN: 'To bring it into the running cluster, start it with empty directories and aeron.cluster.join; if that cluster does not list its address, run add-member first',
+  RESTORE: 'To go back to a backup, stop all members, and restore the same backup into empty directories on each',
+  NAME_MEMBERS: 'For other members or addresses, restore again, and name all members after the two directories',
+  FORCE: 'To go on from the data of one member or standby, stop all members, and run force-new-cluster on that one',
+  FOUND: 'For a new cluster without data, stop all members, and empty their directories',
+  OWN_DIRECTORIES: 'Give this member its own directories, or empty ones, which it fills from the other members',
+  OWN_ADDRESS: 'To keep its data, start it at the address that the cluster lists',
+  UNSET_JOIN: 'To go on alone, unset aeron.cluster.join',
+  UPDATE_JOIN: 'If that is its cluster, name the present members in aeron.cluster.join',
+  NAME_FOUNDERS: 'To go on with the others, name all of them in peers (aeron.cluster.members)',
+  NAME_PEERS: 'If all members have new addresses, name these in peers (aeron.cluster.members) of each member',
+} as const;
+
+export type Remedy = keyof typeof REMEDIES;
+
+const REFUSALS = {
+  REMOVED: { problem: 'the directory belongs to a member that was removed', remedies: ['JOIN'] },
+  IS_BACKUP: { problem: 'the directory is a backup, on which no member may run', remedies: ['RESTORE'] },
+  RESTORE_INCOMPLETE: { problem: 'the restore into this directory was interrupted', remedies: ['RESTORE', 'JOIN'] },
+  NOT_IN_BACKUP: {
+    problem: 'the directory was restored for other members or addresses than the settings name',
+    remedies: ['NAME_MEMBERS', 'JOIN'],
+  },
+  OTHER_OWNER: { problem: 'the directory belongs to another member', remedies: ['OWN_DIRECTORIES'] },
+  NOT_IN_DIRECTORY: {
+    problem: 'no member of the cluster in this directory has the endpoints of this one',
+    remedies: ['OWN_DIRECTORIES'],
+  },
+  FEWER_MEMBERS: {
+    problem: 'aeron.cluster.members has fewer members than at the last start',
+    remedies: ['NAME_FOUNDERS', 'FORCE', 'FOUND'],
+  },
+  OWN_CLUSTER: {
+    problem: "this member has founded a cluster of its own, so it can't join another one without losing its data",
+    remedies: ['UNSET_JOIN', 'JOIN'],
+  },
+  CLAIMED: {
+    problem:
+      'this member founds no cluster, because one with other members or settings has called it, and so lists its address',
+    remedies: ['JOIN', 'FOUND'],
+  },
+  CLUSTER_RUNS: {
+    problem:
+      'this member begins no new history, because it has heard a member of another one, which may have newer data',
+    remedies: ['JOIN', 'RESTORE', 'FORCE'],
+  },
+  NOT_LISTED: {
+    problem: 'this member has no data, and the cluster does not list it under the id that its place in peers gives',
+    remedies: ['JOIN'],
+  },
+  MOVED: { problem: 'this member has another address in the cluster', remedies: ['OWN_ADDRESS', 'JOIN'] },
+  NO_SOURCE: { problem: 'no other member can repair this one', remedies: ['RESTORE', 'FORCE'] },
+} as const satisfies Record<string, { readonly problem: string; readonly remedies: readonly Remedy[] }>;
+
+export interface Refusal {
+  readonly action: 'refuse';
+  readonly code: keyof typeof REFUSALS;
+  /** Pairs of the form `name=value`. */
+  readonly facts: string;
+}
+
+export function refuse(code: Refusal['code'], facts: string): Refusal {
+  return { action: 'refuse', code, facts };
+}
+
+/** @param path of the cluster directory. */
+export function refusalError({ code, facts }: Refusal, path: string): ConfigurationError {
+  const { problem, remedies } = REFUSALS[code];
+  const details = `${facts} path=${path} refusal=${code}`.trim();
+  return new ConfigurationError([`${problem}: ${details}`, ...remedies.map((name) => REMEDIES[name])].join('. '));
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The message in which a member tells its configuration to other members and to backups. */
+import type { MemberConfigurationFields } from '@aeron/codecs/cluster';
+import { AeronError, toError } from '@aeron/core/internal';
+import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
+import type { MemberConfiguration, StoredMembership } from '../consensus/addresses.ts';
+import { MEMBER_ROLES } from '../consensus/configuration.ts';
+import { NULL_VALUE } from '../consensus/messages.ts';
+
+export function configurationMessage(
+  { configuration, memberId }: StoredMembership,
+  isCommitted: boolean,
+  isAnswer: boolean,
+): MemberConfigurationFields {
+  const members = configuration.members.map((member) => ({ ...member, role: MEMBER_ROLES.indexOf(member.role) }));
+  return { ...configuration, memberId, isCommitted, isAnswer, joinId: NULL_VALUE, members };
+}
+
+/** @param message has passed `configurationOf`. */
+export function senderOf({ memberId, members }: MemberConfigurationFields): ClusterMember {
+  return memberWith(members.find(({ id }) => id === memberId) as (typeof members)[number]);
+}
+
+/** @throws AeronError INVALID_MESSAGE. */
+export function configurationOf(message: MemberConfigurationFields): MemberConfiguration {
+  const { changeTermId, memberId, nextMemberId, termId } = message;
+  const invalid = (problem: string): Error =>
+    new AeronError('INVALID_MESSAGE', `invalid configuration from member ${memberId}: ${problem}`);
+  if (!Number.isSafeInteger(termId + 1) || changeTermId < NULL_VALUE || changeTermId > termId) {
+    throw invalid(`termId=${termId} changeTermId=${changeTermId}`);
+  }
+  const members = message.members.map(({ endpoints, id, moveCount, role: code }, index) => {
+    const role = MEMBER_ROLES[code];
+    if (role === undefined || moveCount < 0 || id >= nextMemberId || id <= (message.members[index - 1]?.id ?? -1)) {
+      throw invalid(`id=${id} role=${code} moveCount=${moveCount} nextMemberId=${nextMemberId}`);
+    }
+    try {
+      memberWith({ id, endpoints });
+    } catch (error) {
+      throw invalid(toError(error).message);
+    }
+    return { id, role, endpoints, moveCount };
+  });
+  if (!members.some(({ id }) => id === memberId) || !members.some(({ role }) => role === 'voter')) {
+    throw invalid('it lacks its sender, or has no voter');
+  }
+  return { termId, changeTermId, nextMemberId, members };
+}
