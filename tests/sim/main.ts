@@ -26,7 +26,7 @@ const USAGE = `usage: npm run sim -- [--scenario NAME] [--minutes N | --seeds N]
   --seeds N          run this number of seeds for each scenario
   --first S          first seed, or 'random' (default: 1)
   --workers N        number of processes that run seeds (default: 1)
-  --built            cluster-nodes runs on the built packages instead of the sources
+  --built            the scenarios of whole nodes run on the built packages instead of the sources
   --seed S           run only this seed, and print all of its failure
   --fuzz-minutes N   instead, send mutated and random frames and commands for this time
   --fuzz N           instead, send this number of mutated and random frames and commands`;

@@ -3,6 +3,7 @@
 import { ArchiveSimulation } from './archive/archive-simulation.ts';
 import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
+import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
@@ -21,6 +22,7 @@ export interface SimulatedRun {
 
 export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>> = {
   'cluster-nodes': (seed) => new SwarmRun(seed),
+  'cluster-operator': (seed) => new OperatorRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),
   'udp-secure': (seed) => new UdpSimulation(seed, true),

@@ -30,8 +30,12 @@ const CI_STEPS = [
   background('sim-tests', `${SLOW_TESTS} sim`),
   background('allocation', `${SLOW_TESTS} allocation`),
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
-  background('simulation', 'npm run sim -- --except cluster-nodes,cluster-secure,udp-secure --seeds 10 --workers 2'),
+  background(
+    'simulation',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,udp-secure --seeds 10 --workers 2',
+  ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
+  background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
@@ -61,11 +65,13 @@ const NIGHTLY_STEPS = [
   ['bench', 'npm run bench -- --quick'],
   ['sweep', 'npm run bench -- --sweep'],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
-  ['simulation', 'npm run sim -- --except cluster-nodes --first random --minutes 6 --workers 2'],
+  ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
+  ['simulation', 'npm run sim -- --except cluster-nodes,cluster-operator --first random --minutes 6 --workers 2'],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
   ['search', 'npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0'],
   ['search-members', 'npm run script -- tests/sim/consensus/search/main.ts pairs,4,0,vll pairs,3,1,vvl'],
+  ['search-moves', 'npm run script -- tests/sim/consensus/search/main.ts pairs,3,1,vvv,moves'],
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],

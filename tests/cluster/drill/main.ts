@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What an operator does over the years, on three real nodes under load. After each step the client checks that no confirmed message is lost or doubled.
+ * What an operator does over the years, on real nodes under load. The cluster begins with one member, grows to three, and replaces its founder.
+ * After each step the client checks that no confirmed message is lost or doubled.
  * Build the packages first:
  *
  *     npm run script -- tests/cluster/drill/main.ts
@@ -18,15 +19,34 @@ const SERVICE = fileURLToPath(new URL('../../system/programs/ledger-service.mjs'
 const MESSAGES_BEFORE_PURGE = 4000;
 
 await using nodes = await ClusterNodes.start({
+  count: 1,
+  launcher: (all, id) =>
+    all.runProgram(id, id === 0 ? { 'aeron.cluster.members': all.members.split('|')[0] ?? '' } : joining(all, id)),
   properties: { ...SHORT_TIMEOUTS.leader, 'aeron.archive.segment.file.length': '256k' },
 });
 await using ledger = await LedgerClient.start(nodes);
 const backup = join(nodes.folder, 'backup');
-const consensusEndpoints = nodes.endpoints.map(([, consensus]) => consensus).join();
+/** The ids of the present members. */
+let memberIds = [0];
+
+await step('the cluster grows to three members', async () => {
+  await addMember();
+  await addMember();
+});
+
+await step('the founder is replaced', async () => {
+  await addMember();
+  const ended = nodes.expectEnd(0);
+  await onMember(1, 'remove-member', '0');
+  await ended;
+  memberIds = memberIds.slice(1);
+});
+
+const consensusEndpoints = memberIds.map((id) => nodes.endpoints[id]?.[1]).join();
 
 await step('rolling restart with leadership transfer', async () => {
   await onMember(await nodes.untilLeader(), 'transfer-leadership');
-  for (const id of nodes.memberIds) {
+  for (const id of memberIds) {
     await nodes.untilLeader();
     await nodes.stop(id); // a leader transfers leadership on SIGTERM
     await ledger.untilAnswered();
@@ -37,8 +57,8 @@ await step('rolling restart with leadership transfer', async () => {
 await step('snapshot and purge', async () => {
   await ledger.untilAnswered(MESSAGES_BEFORE_PURGE);
   await onMember(await nodes.untilLeader(), 'snapshot');
-  await ledger.checkMembers();
-  for (const id of nodes.memberIds) {
+  await ledger.checkMembers(memberIds);
+  for (const id of memberIds) {
     await onMember(id, 'purge', '1');
   }
 });
@@ -59,15 +79,15 @@ await step('backup under load', async () => {
 await step('all disks are lost and restored', async () => {
   // No backup can have what is confirmed after it, so the client waits from the last backup until the disks are gone.
   ledger.isPaused = true;
-  await ledger.checkMembers();
+  await ledger.checkMembers(memberIds);
   await tool(backup, 'backup', consensusEndpoints);
-  await Promise.all(nodes.memberIds.map((id) => nodes.kill(id)));
+  await Promise.all(memberIds.map((id) => nodes.kill(id)));
   ledger.isPaused = false;
-  for (const id of nodes.memberIds) {
+  for (const id of memberIds) {
     nodes.wipe(id);
     await tool(backup, 'restore', nodes.directory(id, 'cluster'), nodes.directory(id, 'archive'));
   }
-  await nodes.startAll();
+  await Promise.all(memberIds.map((id) => nodes.startNode(id)));
 });
 
 console.log('the drill has passed: nothing is lost and nothing is doubled');
@@ -77,7 +97,23 @@ async function step(title: string, act: () => Promise<void>): Promise<void> {
   await act();
   await nodes.untilLeader();
   await ledger.untilAnswered();
-  console.log(`  all members have the same ${await ledger.checkMembers()} messages`);
+  console.log(`  all members have the same ${await ledger.checkMembers(memberIds)} messages`);
+}
+
+/** A member that has joined names only itself, and keeps `join`, also with the founder in it. */
+function joining({ endpoints, members }: ClusterNodes, id: number): Record<string, string> {
+  const others = endpoints.filter((_, other) => other !== id).map(([ingress]) => ingress);
+  return { 'aeron.cluster.members': members.split('|')[id] ?? '', 'aeron.cluster.join': others.join() };
+}
+
+async function addMember(): Promise<void> {
+  const id = await nodes.planNode();
+  await onMember(await nodes.untilLeader(), 'add-member', nodes.addresses[id] ?? '');
+  await nodes.startNode(id);
+  memberIds.push(id);
+  const votes = async (): Promise<boolean> =>
+    (await ledger.client.members()).some((member) => member.id === id && member.role === 'voter');
+  await nodes.until(votes, `member ${id} votes`);
 }
 
 function onMember(memberId: number, ...args: readonly string[]): Promise<void> {

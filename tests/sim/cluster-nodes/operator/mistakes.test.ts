@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Mistakes of operators that have made a second cluster, or have ended a healthy member. The random runs mix them. */
+import { REMEDIES } from '@aeron/cluster/consensus/refusals';
+import { simulate } from '@aeron/cluster/testing';
+import { hasReported } from '../counter-service.ts';
+import type { Machine } from './machine.ts';
+import { type Backup, Operator } from './operator.ts';
+import { createWriteList } from './writes.ts';
+
+type Three = [Machine, Machine, Machine];
+
+function run(nodes: number, script: (operator: Operator) => Promise<void>): Promise<unknown> {
+  const options = { service: createWriteList, nodes, stepMs: 16, allowsNodeFailures: true, checksDeterminism: false };
+  return simulate(options, async (cluster) => {
+    const operator = new Operator(cluster);
+    cluster.permitLoss(); // the witness knows which losses were announced
+    cluster.setCalmStep(48);
+    await operator.recover();
+    await script(operator);
+  });
+}
+
+async function grow(operator: Operator): Promise<Three> {
+  while (operator.members.length < 3) {
+    const machine = operator.spareMachine();
+    operator.members.push(machine);
+    await operator.join(machine);
+    await operator.recover();
+  }
+  return operator.members as Three;
+}
+
+/** Starts a member, and waits for its end. It must not serve meanwhile. */
+async function refusalOf({ cluster }: Operator, machine: Machine): Promise<string | undefined> {
+  const { node } = machine;
+  machine.start();
+  await cluster.until(() => !node.isRunning || node.role !== undefined);
+  return /refusal=(\w+)/.exec(node.failure?.message ?? '')?.[1];
+}
+
+async function untilReady({ cluster }: Operator, ...machines: Machine[]): Promise<void> {
+  machines.map((machine) => machine.start());
+  await cluster.until(() => machines.every(({ node }) => node.isReady));
+}
+
+it('a cluster that has grown is restored with its old settings, and serves only with a majority', () =>
+  run(1, async (operator) => {
+    const { cluster, witness } = operator;
+    const [a, b, c] = await grow(operator);
+    const { historyId } = witness;
+    await operator.backUp();
+    const [backup] = operator.backups as [Backup];
+    operator.abandon([a, b, c]);
+    await operator.restore(b, backup, []);
+    b.start();
+    expect(await refusalOf(operator, a)).toBe('CLAIMED'); // the founder was not restored
+    await cluster.until(() => hasReported(b.node, 'waits until a majority'));
+    expect(cluster.leader).toBeUndefined();
+
+    await operator.restore(a, backup, []);
+    await untilReady(operator, a, b);
+    expect([await operator.write(), witness.historyId === historyId]).toEqual([true, false]);
+    await operator.restore(c, backup, []);
+    await untilReady(operator, c);
+    await cluster.until(() => c.node.service.writes.length >= witness.answered.length);
+
+    // Other addresses need the command that names them.
+    operator.abandon([a, b, c]);
+    a.moveTo(a.nextAddress());
+    await operator.restore(a, backup, []);
+    expect(await refusalOf(operator, a)).toBe('NOT_IN_BACKUP');
+    await operator.restore(a, backup, [a.address], 1);
+    expect(await refusalOf(operator, a)).toBe('RESTORE_INCOMPLETE');
+    await operator.restore(a, backup, [a.address]);
+    await untilReady(operator, a);
+    expect(await operator.write()).toBe(true);
+  }));
+
+it('a founder never serves beside the cluster that has grown from it', () =>
+  run(1, async (operator) => {
+    const { cluster } = operator;
+    await operator.backUp();
+    const image = operator.members[0]?.image() ?? [];
+    const [a, b, c] = await grow(operator);
+    await operator.backUp();
+    for (const backup of operator.backups) {
+      await operator.restore(a, backup, []);
+      expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+    }
+    operator.witness.forbidLoss();
+
+    a.node.wipeDisk();
+    a.peers = [b, c, a].map(({ address }) => address);
+    expect(await refusalOf(operator, a)).toBe('NOT_LISTED');
+
+    a.peers = [a.address];
+    a.rollBack(image);
+    a.start();
+    await cluster.until(() => a.node.role !== undefined);
+    expect([a.node.role, hasReported(a.node, 'has gone back')]).toEqual(['FOLLOWER', true]);
+    await operator.recover();
+
+    await operator.force(a);
+    expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+    cluster.partition(a.node);
+    expect(await refusalOf(operator, a)).toBe('CLUSTER_RUNS');
+  }));
+
+it('members that have all moved at once say that they need peers', () =>
+  run(3, async (operator) => {
+    for (const machine of operator.members) {
+      machine.node.kill();
+      machine.moveTo(machine.nextAddress());
+      machine.peers = [machine.address];
+    }
+    operator.members.map((machine) => machine.start());
+    await operator.cluster.until(() => operator.members.every(({ node }) => hasReported(node, REMEDIES.NAME_PEERS)));
+    await operator.recover();
+  }));
+
+it('a move that was undone ends no member when its leader comes back', () =>
+  run(3, async (operator) => {
+    const { cluster, members } = operator;
+    const leader = operator.leader as Machine;
+    const [moved, third] = members.filter((each) => each !== leader) as [Machine, Machine];
+    const running = leader.tool(['move-member', moved.address, 'elsewhere:9000']);
+    await cluster.until(() => leader.configuration?.changeTermId !== -1);
+    cluster.partition(leader.node);
+    leader.node.kill();
+    await running;
+    await cluster.awaitLeader();
+    expect(third.configuration?.changeTermId).toBe(-1);
+    cluster.heal();
+    third.node.kill();
+    leader.start();
+    await cluster.until(() => !moved.node.isRunning || leader.node.isReady);
+    expect([moved.node.isRunning, await operator.write()]).toEqual([true, true]);
+  }));
+
+it('a majority with empty disks does not go on with what a lagging member has', () =>
+  run(3, async (operator) => {
+    const { cluster, members } = operator;
+    const [lagging, ...wiped] = members as Three;
+    await lagging.node.stop();
+    await cluster.poll(() => operator.write());
+    wiped.map(({ node }) => node.wipeDisk());
+    members.map((machine) => machine.start());
+    await cluster.until(
+      () => cluster.leader !== undefined || wiped.every(({ node }) => hasReported(node, REMEDIES.FORCE)),
+    );
+    expect(cluster.leader).toBeUndefined();
+  }));

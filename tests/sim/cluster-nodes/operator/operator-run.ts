@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See ADR 219. */
+import { createHash } from 'node:crypto';
+import { SimulationFailure, simulate } from '@aeron/cluster/testing';
+import { MemoryPool } from '@aeron/core/testing';
+import type { SimulatedRun } from '../../scenarios.ts';
+import type { RunSummary } from '../../simulation.ts';
+import { ACTIONS, type Scene } from './actions.ts';
+import type { Cluster, Machine } from './machine.ts';
+import { Operator } from './operator.ts';
+import { createWriteList } from './writes.ts';
+
+const ACTION_COUNT = 5;
+const STEP_MS = 16;
+const CALM_STEP_MS = 3 * STEP_MS;
+/** A process runs one seed at a time. */
+const memory = new MemoryPool();
+
+export class OperatorRun implements SimulatedRun {
+  world = { nowNs: 0 };
+  readonly trace: string[] = [];
+  readonly #seed: number;
+
+  constructor(seed: number) {
+    this.#seed = seed;
+  }
+
+  async run(): Promise<RunSummary> {
+    const seed = this.#seed;
+    const log = (line: string): void => void this.trace.push(line);
+    const nodes = seed % 3 === 0 ? 3 : 1;
+    const options = {
+      service: createWriteList,
+      seed,
+      nodes,
+      stepMs: STEP_MS,
+      log,
+      memory,
+      allowsNodeFailures: true,
+      // An answer names the history, so it differs when a restored member replays it.
+      checksDeterminism: false,
+    };
+    let operator!: Operator;
+    memory.reclaim();
+    const { entryCount, virtualMs } = await simulate(options, (cluster) => {
+      this.world = cluster.world;
+      operator = new Operator(cluster);
+      return operate(cluster, { operator, images: [] });
+    }).catch((error) => {
+      throw error instanceof SimulationFailure ? error.cause : error;
+    });
+    return {
+      steps: entryCount,
+      virtualMs,
+      messages: operator.witness.answerCount,
+      checkedLength: 0,
+      images: 0,
+      actions: operator.actions,
+      fingerprint: createHash('sha256').update(this.trace.join()).digest().readInt32LE(),
+    };
+  }
+}
+
+async function operate(cluster: Cluster, scene: Scene): Promise<void> {
+  const { images, operator } = scene;
+  const { random } = cluster;
+  cluster.permitLoss(); // the witness knows which losses were announced
+  cluster.setCalmStep(CALM_STEP_MS);
+  await operator.recover();
+  for (let index = 0; index < ACTION_COUNT; index++) {
+    const machine = index === 0 ? (operator.members[0] as Machine) : random.pick(operator.members);
+    const { historyId } = operator.witness;
+    images.push({ machine, files: machine.image(), historyId, voterCount: operator.voters.length });
+    const choices = Object.entries(ACTIONS).flatMap((row) => Array<typeof row>(row[1].weight(scene)).fill(row));
+    const [name, action] = random.pick(choices);
+    operator.count(name);
+    await action.run(scene);
+    await operator.recover();
+  }
+}
