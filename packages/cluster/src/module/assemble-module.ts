@@ -18,6 +18,7 @@ import type { StoredMembership } from '../consensus/addresses.ts';
 import { identify, ownerRefusal } from '../consensus/plan-start.ts';
 import { refusalError, refuse } from '../consensus/refusals.ts';
 import { DigestExchange } from '../divergence/digest-exchange.ts';
+import { keepAccessGuards } from '../files/access-guards.ts';
 import {
   candidateTermOfMarkFile,
   clusterMarkFileOptions,
@@ -83,6 +84,7 @@ export async function assembleModule(plan: ConsensusModulePlan): Promise<ModuleS
     if (isRemoved(files, clusterDirectoryName)) {
       throw refusalError(refuse('REMOVED', ''), clusterDirectoryName);
     }
+    keepAccessGuards(files, clusterDirectoryName, plan.policy);
     const errors = new ServerErrors(markFile, platform.clock, plan);
     let membership: StoredMembership | undefined;
     const memberFiles = new MemberFiles(platform, clusterDirectoryName, {
@@ -167,6 +169,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
   const extension = plan.extension && new ExtensionHost(plan.extension, { aeron, config, onError, platform });
   const shared = {
     config,
+    policy: plan.policy,
     platform,
     aeron,
     clusterClock,

@@ -17,7 +17,7 @@ import { isSchema, type Schema } from './shape.ts';
 
 const MIB = 1024 ** 2;
 /** The client has these itself. With `then` it would pass for a promise. */
-const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'close', 'cluster', 'then'];
+const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'setLimit', 'close', 'cluster', 'then'];
 /** Permissions that belong to no handler or event. */
 const PERMISSION_NAMES = ['*', 'consumers', 'admin'];
 const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
@@ -36,7 +36,9 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
+  /** Those for memory are upper bounds, unless they are declared. See `withMemoryLimits`. */
   readonly limits: ServiceLimits;
+  readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
   readonly needsActivation: boolean;
   readonly migrate: ((context: never) => unknown) | undefined;
@@ -56,12 +58,14 @@ export const NO_RULES: Rules = {
     maxWork: 4_000_000,
     keyTtlMs: 120_000,
     keyMaxTtlMs: 3_600_000,
+    tableMemoryLength: Number.MAX_SAFE_INTEGER,
     keyMemoryLength: 256 * MIB,
     answerMemoryLength: 64 * MIB,
     eventMemoryLength: 16 * MIB,
     eventDiskLength: 1024 * MIB,
     whenEventsFull: 'drop',
   },
+  declaredLimits: new Set(),
   permissions: new Map(),
   needsActivation: false,
   migrate: undefined,
@@ -94,6 +98,7 @@ export function nextRules(
     events: new Map([...previous.events, ...Object.entries(events)]),
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
     limits: limitsOf(previous.limits, options.limits ?? {}),
+    declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
     needsActivation: activation === 'manual',
     migrate,
     previous,
@@ -164,21 +169,35 @@ export function versionsOf(rules: Rules): Rules[] {
   return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
 }
 
+/** The declarations that decide what an entry of the log does, and who gets an answer. */
+const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
+  commands: ({ commands }) => commands.keys(),
+  timers: ({ timers }) => timers.keys(),
+  'unique indexes': ({ tables }) =>
+    [...tables].flatMap(([table, indexes]) =>
+      [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
+    ),
+  limits: ({ limits, declaredLimits }) => Array.from(declaredLimits, (name) => `${name}=${limits[name as 'maxWork']}`),
+  permissions: ({ permissions }) => permissions.keys(),
+};
+
 /**
- * A hash of the declarations that decide what an entry of the log does. It covers no code, no queries, and no indexes
- * that refuse nothing, so a release can change those. It stays the same when older versions are dropped from the code.
+ * A hash for each part of the outline. It covers no code, no queries, and no indexes that refuse nothing, so a release
+ * can change those. It stays the same when older versions are dropped from the code.
  */
-export function outlineOf({ commands, timers, limits, tables }: Rules): string {
-  const uniqueIndexes = [...tables].flatMap(([table, indexes]) =>
-    [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `unique ${table} ${fields}`),
-  );
-  const lines = [
-    ...Array.from(commands.keys(), (name) => `command ${name}`),
-    ...Array.from(timers.keys(), (name) => `timer ${name}`),
-    ...Object.entries(limits).map(([name, limit]) => `limit ${name}=${limit}`),
-    ...uniqueIndexes,
-  ];
-  return (mixText(0, lines.sort().join('\n')) >>> 0).toString(16).padStart(8, '0');
+export function outlineOf(rules: Rules): string {
+  const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
+  return Object.values(OUTLINE_PARTS)
+    .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
+    .join('-');
+}
+
+/** Names the parts in which the rules differ from an outline, with the declarations that the rules have there. */
+export function outlineDifferences(rules: Rules, outline: string): string[] {
+  const [own, found] = [outlineOf(rules).split('-'), outline.split('-')];
+  return Object.entries(OUTLINE_PARTS)
+    .filter((_, index) => own[index] !== found[index])
+    .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
 }
 
 function checkSchema(name: string, schema: unknown): void {
