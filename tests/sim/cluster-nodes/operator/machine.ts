@@ -10,7 +10,7 @@ import type { SimulatedPlatform } from '@aeron/core/testing';
 import { PROPERTIES } from '../backup/backup-stage.ts';
 import type { WriteList } from './writes.ts';
 
-export const CLUSTER_DIRECTORY = '/data/cluster';
+const CLUSTER_DIRECTORY = '/data/cluster';
 /** Makes a duty cycle of a tool as long as one of a member. */
 const TOOL_TURN_MS = 8;
 

@@ -37,7 +37,9 @@ export const memberRequest = message(
     leadershipTermId: LEADERSHIP_TERM_ID.at(8),
     clusterSessionId: i64.at(16).about('-1 unless a client sends it.'),
     memberId: i32.at(24).about('The member that passes it on to the leader, or -1.'),
-    action: i32.at(28).about('0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove, 6: find, 7: withdraw.'),
+    action: i32
+      .at(28)
+      .about('0: list, 1: add, 2: add as a standby, 3: promote, 4: move, 5: remove, 6: find, 7: withdraw.'),
     target: ascii.about('Id or address of a member.'),
     address: ascii.about('The new address, for a move.'),
   },
