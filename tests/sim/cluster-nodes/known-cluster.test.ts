@@ -21,8 +21,10 @@ async function fork(cluster: SimulatedCluster, node: SimulatedNode): Promise<voi
   cluster.permitLoss();
   const options = { platform: cluster.world.platform(node.host.name), print: () => undefined };
   expect(await new ClusterTool('/data/cluster', options).run('force-new-cluster')).toBe(0);
+  cluster.partition(node); // it would refuse to start if it heard them
   node.start();
   await cluster.until(() => node.isReady && node.role === 'LEADER');
+  cluster.heal();
 }
 
 it.each(['leader', 'follower'])('a client that was given only the %s goes on without it after a blackout', (kind) =>

@@ -53,7 +53,7 @@ const REFUSALS = {
     remedies: ['JOIN', 'RESTORE', 'FORCE'],
   },
   NOT_LISTED: {
-    problem: 'this member has no data, and the cluster does not list it under the id that its place in peers gives',
+    problem: 'this directory is new, and the cluster does not list this address under the id that peers gives it',
     remedies: ['JOIN'],
   },
   MOVED: { problem: 'this member has another address in the cluster', remedies: ['OWN_ADDRESS', 'JOIN'] },

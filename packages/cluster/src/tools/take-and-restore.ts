@@ -86,6 +86,7 @@ function untilDone({ print, settings, signal }: ClusterToolCall, backup: Cluster
 export async function restore(call: ClusterToolCall, args: readonly string[]): Promise<number> {
   const { files } = call.platform;
   const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
+  findArchive(call); // a wrong directory must not look like a backup without members
   const configuration = membersToRestore(call, args.slice(2));
   const targetFiles = (): string[] => [clusterDirectory, archiveDirectory].flatMap((path) => contentsOf(files, path));
   const [existing] = targetFiles();
@@ -170,16 +171,22 @@ function contentsOf(files: Files, directory: string): string[] {
 
 const CATALOG = 'archive.catalog';
 
-/** Copies catalog, segments and their commit files. @returns the entries of the recording log that belong to them. */
-export function copyBackup(call: ClusterToolCall, target: string): Promise<readonly RecordingLogEntry[]> {
-  const { files, scheduler } = call.platform;
+/** @returns the archive directory of the backup. */
+function findArchive(call: ClusterToolCall): string {
   const source = backupArchiveDirectory(call);
-  if (files.kind(`${source}/${CATALOG}`) !== 'file') {
+  if (call.platform.files.kind(`${source}/${CATALOG}`) !== 'file') {
     throw new AeronError(
       'FILE_ACCESS',
       `the archive of the backup is not here: path=${source}; name its directory with --archive-dir`,
     );
   }
+  return source;
+}
+
+/** Copies catalog, segments and their commit files. @returns the entries of the recording log that belong to them. */
+export function copyBackup(call: ClusterToolCall, target: string): Promise<readonly RecordingLogEntry[]> {
+  const { files, scheduler } = call.platform;
+  const source = findArchive(call);
   return whileStopped(call, async () => {
     const entries = readRecordingLog(files, call.directory);
     files.createDirectories(target);

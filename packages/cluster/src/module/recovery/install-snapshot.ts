@@ -226,8 +226,10 @@ export class Installer {
    * query. A restored member answers without that id, so that one with a higher member id leaves the founding to it.
    */
   #answer(query: DiskQuery): void {
-    const { record } = this.#disk.memberFiles;
-    const isListening = this.#listenNs > 0 && record.historyId === undefined;
+    const { memberFiles, roster } = this.#disk;
+    const { record } = memberFiles;
+    // A learner would conclude from the answer of the only voter that there is nothing to copy.
+    const isListening = this.#listenNs > 0 && (record.historyId === undefined || roster.voters.otherIds.length === 0);
     if (!isListening || awaitsHistory(record)) {
       const diskId = !isListening && mayFound(record) ? record.diskId : 0;
       this.#peers.survey.answer(query, { ...this.#ownFacts, diskId });
