@@ -30,11 +30,11 @@ import {
 } from '../../protocol/member-request.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { MemberProgresses } from '../log/service-requests.ts';
-import type { ChangeMessage } from '../peers/member-inbox.ts';
+import type { ChangeMessage, Origin } from '../peers/member-inbox.ts';
 import { settingsDifference } from '../peers/peer-gate.ts';
 import type { Peers } from '../recovery/install-snapshot.ts';
 import type { Maintenance } from './maintenance.ts';
-import { type ChangePlan, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
+import { type ChangePlan, findMember, MAX_MEMBER_COUNT, planChange } from './plan-change.ts';
 
 const RETRY_INTERVAL_NS = 100_000_000;
 /** Shorter than the time that a tool waits, so that it learns the reason. */
@@ -152,7 +152,7 @@ export class MemberChanges {
     if (plan.type === 'done') {
       return { ...plan, code: 'DONE', ...(request.action === 'list' && { states: this.#states() }) };
     }
-    const obstacle = this.#obstacle();
+    const obstacle = this.#obstacle() ?? this.#keyObstacle(request);
     if (obstacle !== undefined || plan.type === 'invalid') {
       return { code: 'REFUSED', text: obstacle ?? plan.text };
     }
@@ -167,7 +167,7 @@ export class MemberChanges {
   }
 
   /** @throws AeronError INVALID_MESSAGE. */
-  onMessage(message: ChangeMessage): void {
+  onMessage(message: ChangeMessage, { identity }: Origin): void {
     const { correlationId, memberId } = message;
     if (message.type === 'MemberResponse') {
       const { code, states, targetId, text } = message;
@@ -178,7 +178,11 @@ export class MemberChanges {
       const facts = { text, memberId: targetId, ...(states.length > 0 && { states }) };
       this.#onAnswer(Number(correlationId), { ...facts, code: ANSWER_CODES[code] ?? 'REFUSED' });
     } else {
-      this.#peers.links.send(memberId, this.#response(correlationId, this.decide(requestOf(message))));
+      const request = requestOf(message);
+      const text = `the key of a replica can't change the members: sender=${identity}. Run the command on a voter`;
+      const isRefused = identity.startsWith('replica:') && request.action !== 'list' && request.action !== 'find';
+      const answer: MemberAnswer = isRefused ? { code: 'REFUSED', text } : this.decide(request);
+      this.#peers.links.send(memberId, this.#response(correlationId, answer));
     }
   }
 
@@ -187,14 +191,14 @@ export class MemberChanges {
     const { endpoints, isStandby } = message;
     const { configurations, links } = this.#peers;
     if (identity.startsWith('client:')) {
-      throw new AeronError('SECURITY', `only the key of a member may join the cluster: sender=${identity}`);
+      throw new AeronError('SECURITY', `the key of a client can't join the cluster: sender=${identity}`);
     }
     checkLength(endpoints);
     const joining = memberWith({ id: 0, endpoints });
     const known = memberLike(this.#dependencies.roster.configuration.members, joining);
     const onEnd = (answer: MemberAnswer): void => {
       if (answer.code === 'REFUSED') {
-        links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer));
+        links.sendToStranger(joining.consensusEndpoint, this.#response(NULL_VALUE, answer), identity);
       }
     };
     const text =
@@ -390,6 +394,13 @@ export class MemberChanges {
     return config.appointedLeaderId === NULL_VALUE
       ? undefined
       : "a cluster with an appointed leader can't change its members: unset aeron.cluster.appointed.leader.id";
+  }
+
+  #keyObstacle({ action, target }: MemberRequest): string | undefined {
+    const member = action === 'promote' ? findMember(this.#dependencies.roster.configuration, target) : undefined;
+    return member !== undefined && this.#peers.inbox.replicas.has(member.id)
+      ? `the standby has the key of a replica, which can't vote: memberId=${member.id}. Make that key a member in the peers files, and restart the standby`
+      : undefined;
   }
 
   #difference(message: MemberJoinRequestFields): string | undefined {
