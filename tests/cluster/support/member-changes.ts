@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Changes the members of a typed service, while clients count all the time. */
+import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -81,8 +82,9 @@ export class MemberChanges implements AsyncDisposable {
     await this.#client.cluster.members({ timeoutMs: LIMIT_MS });
     await Promise.all(nodes.runningIds.map((memberId) => nodes.kill(memberId)));
     expect(await this.#runTool(newest, 'force-new-cluster')).toContain('may be lost');
+    const changed = once(this.#client.cluster, 'historyChanged');
     this.#serve(newest);
-    await this.#client.cluster.members({ timeoutMs: LIMIT_MS }); // the tool needs a member that has started
+    await changed; // the tool needs a member that has started
     this.#isOver = false;
     this.#loops = this.#count();
     this.#loops.catch(() => undefined); // `check` reports it
