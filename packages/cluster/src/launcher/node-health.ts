@@ -17,7 +17,7 @@ import { ELECTION_STATES, MODULE_STATES, type ModuleState, ROLES } from '../cons
 import { enumNames } from '../protocol/enum-names.ts';
 import { CLUSTER_ROLES } from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
-import type { ClusterCounterName } from '../status/cluster-counters.ts';
+import { CLUSTER_COUNTERS, type ClusterCounterName } from '../status/cluster-counters.ts';
 import { readProblems } from '../status/readiness.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../typed/service/observer.ts';
 import type { NodeSources } from './node-defaults.ts';
@@ -55,7 +55,10 @@ export async function answerNodeProbes(endpoint: string | undefined, sources: No
 export function memberSubject(clusterId: number): HealthSubject<NodeHealth> {
   return {
     healthOf: (counters) => healthOf(counters, clusterId),
-    metricLines: (health, counters) => [...memberLines(health), ...(counters ? serviceLines(counters) : [])],
+    metricLines: (health, counters) => [
+      ...memberLines(health),
+      ...(counters ? [...admissionLines(counters, clusterId), ...serviceLines(counters)] : []),
+    ],
   };
 }
 
@@ -97,6 +100,21 @@ function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPositio
     gauge('leadership_term_id', 'The current leadership term.', leadershipTermId),
     gauge('commit_position_bytes', 'The log position that a majority has confirmed.', commitPosition),
   ].flat();
+}
+
+/** The names of the callers are left out, because anybody may read the metrics. */
+const ADMISSION_METRICS = [
+  { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
+  { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
+  { name: 'screened_out_messages_total', counter: 'SCREENED_OUT_MESSAGES', type: 'counter', divisor: 1 },
+] as const;
+
+function admissionLines(counters: CountersReader, clusterId: number): string[] {
+  return ADMISSION_METRICS.flatMap(({ name, counter, type, divisor }) => {
+    const id = findClusterCounter(counters, counter, clusterId);
+    const samples = id === NULL_COUNTER_ID ? [] : [`${MEMBER_PREFIX}${name} ${counters.getCounterValue(id) / divisor}`];
+    return familyLines(MEMBER_PREFIX + name, type, CLUSTER_COUNTERS[counter].doc.replace(/\. .*/, '.'), samples);
+  });
 }
 
 function serviceLines(counters: CountersReader): string[] {

@@ -7,7 +7,7 @@ const CAUSE_DEPTH_LIMIT = 8;
 
 /**
  * The message of an error. The stack of its first cause follows if that is unexpected, ends the node, or comes from a
- * service.
+ * service. A refusal of the settings needs none.
  */
 export function consoleText(error: Error): string {
   let origin = error;
@@ -17,6 +17,7 @@ export function consoleText(error: Error): string {
   const showsStack =
     origin !== error &&
     !isRestartRequest(error) &&
+    !(isAeronError(origin, 'CONFIGURATION') && !isAeronError(error, 'CLUSTER_SERVICE')) &&
     (!('code' in origin) || isAeronError(error, 'TERMINATED') || isAeronError(error, 'CLUSTER_SERVICE'));
   return showsStack ? `${error.message}\ncaused by ${origin.stack}` : error.message;
 }

@@ -43,7 +43,7 @@ export interface MemberState {
   readonly isReachable: boolean;
   /** Whether it is reachable, and has caught up. */
   readonly isInStep: boolean;
-  /** The time since the leader last heard it; -1 if it never has. */
+  /** The time since the leader last heard it; -1 if it has not since it leads. */
   readonly silentMs: number;
   /** The bytes of the committed log that it lacked when it was last heard; -1 if the leader does not know. */
   readonly behindLength: number;

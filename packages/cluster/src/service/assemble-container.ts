@@ -175,7 +175,11 @@ async function assemble(
     config,
     archiveConfig: archiveConfigOf(plan, aeron, errors),
     service,
-    cluster: new Cluster(aeron, { ...plan.sources, config, onError }, { state, callbacks, link, sessions, tap, meter }),
+    cluster: new Cluster(
+      aeron,
+      { ...plan.sources, config, onError, notice: plan.notice },
+      { state, callbacks, link, sessions, tap, meter },
+    ),
     callbacks,
     tap,
     state,

@@ -29,6 +29,8 @@ export interface ServiceContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Logs and counts an error of this member. */
   readonly onError: ErrorHandler;
+  /** Prints a line for the operator of this member. */
+  readonly notice: (text: string) => void;
 }
 
 /** The cluster as a service sees it: time, timers, sessions and the log. @source aeron-cluster/Cluster */

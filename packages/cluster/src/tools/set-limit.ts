@@ -4,6 +4,7 @@ import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { ClusterClient } from '../client/cluster-client.ts';
 import { Calls } from '../typed/client/calls.ts';
 import { setLimit } from '../typed/client/service-client.ts';
+import { neededHeap } from '../typed/definition/memory-limits.ts';
 import { CallError } from '../typed/wire/call-error.ts';
 import { withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
@@ -37,6 +38,7 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
         signal,
       });
       call.print(`the limits are now: ${fieldsText({ ...memoryLimits, tableMemoryUsed }, ' ')}`);
+      call.print(`each member needs a heap of at least ${neededHeap(memoryLimits).option} for them`);
       return SUCCESS;
     } catch (error) {
       if (error instanceof CallError) {

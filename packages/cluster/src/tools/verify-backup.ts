@@ -70,7 +70,8 @@ async function runServices(
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
           isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        notice: call.print,
+        // The service replays a whole log, so it is behind on purpose.
+        notice: (text) => (text.includes('behind the committed log') ? undefined : call.print(text)),
       });
       container.closed.catch((error) => failure.abort(error));
       containers.push(container);

@@ -282,15 +282,19 @@ export class MemberChanges {
       const isSelf = id === roster.memberId;
       const isLeader = id === leaderMemberId;
       const silentMs = isSelf ? 0 : Math.max(0, Math.round(nowMs - view.lastHeardMs(id)));
+      const isReachable = followerIdsInStep.includes(id) || silentMs <= maxSilentMs;
+      // What this member has heard in an election may be far older than what the last leader has.
+      const isCurrent = isReachable || (role === 'LEADER' && silentMs <= view.settledMs + maxSilentMs);
       const position = isSelf || isLeader ? commitPosition : this.#progresses.get(id).logPosition;
       const isInStep = isLeader || followerIdsInStep.includes(id);
       return {
         id,
         isLeader,
-        isReachable: followerIdsInStep.includes(id) || silentMs <= maxSilentMs,
+        isReachable,
         isInStep,
-        silentMs: Number.isFinite(silentMs) ? silentMs : NULL_VALUE,
-        behindLength: role === 'LEADER' && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
+        silentMs: isCurrent ? silentMs : NULL_VALUE,
+        behindLength:
+          role === 'LEADER' && isCurrent && position >= 0 ? Math.max(0, commitPosition - position) : NULL_VALUE,
       };
     });
     const follows = role !== 'LEADER' && leaderMemberId !== NULL_VALUE;

@@ -53,18 +53,23 @@ export function limitProblem(name: string, length: number | null): string | unde
   }
   return length === null || (isCount(length) && length >= MIN_LIMIT_LENGTH)
     ? undefined
-    : `a limit must be a whole number of bytes: ${name}=${length} min=${MIN_LIMIT_LENGTH}`;
+    : `a limit must be a whole number of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
+}
+
+/** The option of Node for the least heap that holds these limits, and that heap in bytes. */
+export function neededHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
+  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_SHARE;
+  return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
 }
 
 /** @returns the warning for a member whose heap is too small for these limits. */
 export function heapProblem(rules: Rules, heapLength: number): string | undefined {
   const limits = memoryLimitsOf(rules);
-  const neededLength = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_SHARE;
-  if (neededLength <= heapLength) {
+  const { length, option } = neededHeap(limits);
+  if (length <= heapLength) {
     return undefined;
   }
   const facts = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
-  const option = `--max-old-space-size=${Math.ceil(neededLength / 1024 ** 2)}`;
   const advice = `Start it with ${option} and enough memory for that, or lower the limits with cluster-tool set-limit`;
   return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${facts}. ${advice}`;
 }

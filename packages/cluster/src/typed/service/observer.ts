@@ -33,6 +33,7 @@ const SPAN = { server: 1, error: 2 } as const;
 /** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
 const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
+const HEAP_WARNING = 'heap';
 const CONSEQUENCES: Readonly<Record<Resource, string>> = {
   tableMemoryLength:
     'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool set-limit',
@@ -140,10 +141,16 @@ export class Observer {
   #checkHeap(): void {
     const { aeron, context } = this.#cluster;
     const rules = this.#rules();
-    const problem = rules === this.#checkedRules ? undefined : heapProblem(rules, aeron.platform.host.heapLength);
+    if (rules === this.#checkedRules) {
+      return;
+    }
     this.#checkedRules = rules;
+    const problem = heapProblem(rules, aeron.platform.host.heapLength);
     if (problem !== undefined) {
+      this.#warned.add(HEAP_WARNING);
       context.onError(new AeronError('CLUSTER', problem, { category: 'WARN' }));
+    } else if (this.#warned.delete(HEAP_WARNING)) {
+      context.notice('the limits of the service have been lowered, and now fit the heap of this member');
     }
   }
 
@@ -175,7 +182,11 @@ export class Observer {
       yield [labelOf('used', { name }), used];
       yield [labelOf('limit', { name }), limit];
       if (used < RELIEF_SHARE * limit) {
-        this.#warned.delete(name);
+        if (this.#warned.delete(name)) {
+          this.#cluster.context.notice(
+            `a limit of the service is no longer near: name=${name} used=${used} limit=${limit}`,
+          );
+        }
       } else if (used >= WARNING_SHARE * limit && !this.#warned.has(name)) {
         const consumer = name === 'eventDiskLength' ? ` consumer=${consumers[0]?.name}` : '';
         const facts = `name=${name} used=${used} limit=${limit}${identity === undefined ? '' : ` caller=${identity}`}${consumer}`;
