@@ -82,6 +82,8 @@ describe('what member 1 with the disk id 10 does', () => {
     memberId,
     diskId: 100 * (memberId + 1),
     historyId: 0,
+    candidateTermId: 3,
+    hasLostData: false,
     isFounding: false,
     sourceId: 0,
     founders: [],
@@ -94,6 +96,12 @@ describe('what member 1 with the disk id 10 does', () => {
   const EMPTY = { lack: 'EMPTY' } as const;
   const RESTORED = { origin: ORIGIN };
   const STRANGER = { stranger: 'x:1' };
+  const ONE_IN_REPAIR = { ...EMPTY, disks: [disk(0, { historyId: 9 }), disk(2, { historyId: 9, hasLostData: true })] };
+  const asStandby = (hosts: string) => {
+    const configuration = changed(hosts);
+    const members = configuration.members.map((each) => (each.id === 1 ? { ...each, role: 'standby' as const } : each));
+    return { configuration: { ...configuration, members } };
+  };
 
   it.each<[StartRow, Partial<StartFacts>, string]>([
     ['ALONE', { ...ALONE, historyId: 9, hasListened: false }, 'wait'],
@@ -101,6 +109,10 @@ describe('what member 1 with the disk id 10 does', () => {
     ['OWN_HISTORY', { historyId: 9, hasListened: false }, 'goOn 9'],
     ['OWN_HISTORY', { historyId: 9, lack: 'DAMAGED' }, 'repair 9'],
     ['MAJORITY_LOST', { ...EMPTY, disks: [disk(0, { historyId: 9 }), disk(2)] }, 'wait'],
+    ['MAJORITY_LOST', ONE_IN_REPAIR, 'wait'],
+    ['MAJORITY_LOST', { ...ONE_IN_REPAIR, leadershipTermId: 2 }, 'wait'],
+    ['OTHERS_HAVE_HISTORY', { ...ONE_IN_REPAIR, leadershipTermId: 3 }, 'repair 9'],
+    ['OTHERS_HAVE_HISTORY', { ...EMPTY, ...asStandby('abc'), disks: [disk(0, { historyId: 9 }), disk(2)] }, 'repair 9'],
     ['OTHERS_HAVE_HISTORY', { ...EMPTY, disks: [disk(0, { historyId: 410 }), disk(2)] }, 'repair 410'],
     ['OTHERS_HAVE_HISTORY', { ...EMPTY, hasListened: false, disks: [disk(0, { historyId: 9 })] }, 'repair 9'],
     ['OTHERS_HAVE_HISTORY', { disks: [disk(0, { historyId: 9 })] }, 'join 9'],
@@ -126,6 +138,7 @@ describe('what member 1 with the disk id 10 does', () => {
     ['LATE', { ...RESTORED, disks: [begun(0, 100, 300), disk(2, { historyId: 8 })] }, 'repair 8'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 300), restored(2)] }, 'wait'],
     ['EARLIER_RESTORE', { ...RESTORED, disks: [begun(0, 100, 5), restored(2)] }, 'CLUSTER_RUNS'],
+    ['EARLIER_RESTORE', { ...RESTORED, ...asStandby('abcd'), disks: [begun(0, 100, 300), restored(3)] }, 'wait'],
     ['MAJORITY', { ...RESTORED, ...ALONE }, 'found 42'],
     ['MAJORITY', { ...RESTORED, disks: [restored(2)] }, 'found 42'],
     ['MAJORITY', { ...RESTORED, hasWaited: false, disks: [restored(2)] }, 'wait'],
@@ -143,6 +156,7 @@ describe('what member 1 with the disk id 10 does', () => {
       hasWaited: true,
       disks: [],
       hasReferenceMember: false,
+      leadershipTermId: -1,
       ...facts,
     });
     const text = 'code' in plan ? plan.code : 'historyId' in plan ? `${plan.action} ${plan.historyId}` : plan.action;

@@ -156,7 +156,10 @@ function startAs(memberId: number, configuration: MemberConfiguration): Identity
 
 // What that member does.
 
-export type HeardDisk = Pick<DiskReport, 'diskId' | 'founders' | 'historyId' | 'isFounding' | 'memberId' | 'sourceId'>;
+export type HeardDisk = Pick<
+  DiskReport,
+  'candidateTermId' | 'diskId' | 'founders' | 'hasLostData' | 'historyId' | 'isFounding' | 'memberId' | 'sourceId'
+>;
 
 export interface StartFacts extends StartRecord, StoredMembership {
   readonly memberId: number;
@@ -174,6 +177,8 @@ export interface StartFacts extends StartRecord, StoredMembership {
   /** The answers of the other voters. */
   readonly disks: readonly HeardDisk[];
   readonly hasReferenceMember: boolean;
+  /** The latest term whose leader was heard, or -1. */
+  readonly leadershipTermId: number;
 }
 
 export type StartPlan =
@@ -230,7 +235,7 @@ const NEW_HISTORY_ROWS = {
     const founderDiskIds = readyDiskIds(facts);
     const isFirst = !disks.some((disk) => disk.sourceId === origin?.sourceId && disk.memberId < memberId);
     const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(facts) : ids.length);
-    const begins = ids.includes(memberId) && facts.lack === undefined && isFirst && isEnough;
+    const begins = isVoter(facts) && facts.lack === undefined && isFirst && isEnough;
     return begins ? { action: 'found', historyId: randomId, founderDiskIds } : WAIT;
   },
 } satisfies Record<string, Row>;
@@ -272,18 +277,23 @@ export function mayFound(record: StartRecord): boolean {
   return record.historyId !== undefined || (record.stranger === undefined && !knowsChange);
 }
 
-/** Whether this disk and others are new, and so many that they may have been a quorum of the history that the rest has. */
+/**
+ * Whether this disk and others are new, and so many that they may have been a quorum of the history that the rest has.
+ * A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has all entries.
+ */
 function hasLostMajority(facts: StartFacts): boolean {
-  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, memberId } = facts;
+  const { configuration, diskId, disks, hasReferenceMember, historyId, lack, leadershipTermId, memberId } = facts;
   const memberCount = votersOf(configuration, memberId).otherIds.length + 1;
   const keptIds = disks.map((disk) => disk.historyId).filter((id) => id !== NO_HISTORY);
-  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0) {
+  if (lack !== 'EMPTY' || historyId !== undefined || hasReferenceMember || keptIds.length === 0 || !isVoter(facts)) {
     return false;
   }
   // The founders store the id that they have computed at different times.
   const founding = { disks: disks.map((disk) => ({ ...disk, historyId: NO_HISTORY })), hasReferenceMember };
   const isFounder = keptIds[0] === chooseHistory({ diskId }, memberCount, founding);
-  return !isFounder && disks.length + 1 - keptIds.length >= quorumSize(memberCount);
+  const hasLeader = leadershipTermId >= Math.max(0, ...disks.map((disk) => disk.candidateTermId));
+  const lost = disks.filter((disk) => disk.historyId === NO_HISTORY || (disk.hasLostData && !hasLeader));
+  return !isFounder && lost.length + 1 >= quorumSize(memberCount);
 }
 
 function withHistory(facts: StartFacts, action: 'found' | 'join', diskId: number): StartPlan {
@@ -302,6 +312,10 @@ function isAlone({ configuration, memberId }: StartFacts): boolean {
   return votersOf(configuration, memberId).otherIds.length === 0;
 }
 
+function isVoter({ configuration, memberId }: StartFacts): boolean {
+  return votersOf(configuration, memberId).includesSelf;
+}
+
 function quorumOf({ configuration, memberId }: StartFacts): number {
   return votersOf(configuration, memberId).quorum;
 }
@@ -311,10 +325,11 @@ function begunFromSource({ disks, origin }: StartFacts): HeardDisk[] {
   return disks.filter(({ historyId, sourceId }) => historyId !== NO_HISTORY && sourceId === origin?.sourceId);
 }
 
-/** This disk, and those of the other voters that are ready to begin a history from the same source. */
-function readyDiskIds({ diskId, disks, origin }: StartFacts): number[] {
+/** The disks of the voters that are ready to begin a history from the same source as this member. */
+function readyDiskIds(facts: StartFacts): number[] {
+  const { diskId, disks, origin } = facts;
   const ready = disks.filter((disk) => disk.isFounding && disk.sourceId === origin?.sourceId && disk.diskId !== 0);
-  return [diskId, ...ready.map((disk) => disk.diskId)];
+  return [...(isVoter(facts) ? [diskId] : []), ...ready.map((disk) => disk.diskId)];
 }
 
 function counts({ founders }: HeardDisk, diskId: number): boolean {

@@ -9,6 +9,8 @@ import { createWriteList } from './writes.ts';
 
 type Three = [Machine, Machine, Machine];
 
+const MAX_SESSIONS = 'aeron.cluster.max.sessions';
+
 function run(nodes: number, script: (operator: Operator) => Promise<void>): Promise<unknown> {
   const options = { service: createWriteList, nodes, stepMs: 16, allowsNodeFailures: true, checksDeterminism: false };
   return simulate(options, async (cluster) => {
@@ -149,4 +151,41 @@ it('a majority with empty disks does not go on with what a lagging member has', 
       () => cluster.leader !== undefined || wiped.every(({ node }) => hasReported(node, REMEDIES.FORCE)),
     );
     expect(cluster.leader).toBeUndefined();
+  }));
+
+it('a second empty disk does not go on with what a lagging member has while the first is still catching up', () =>
+  run(3, async (operator) => {
+    const { cluster, members } = operator;
+    const [lagging, first, second] = members as Three;
+    await lagging.node.stop();
+    await cluster.poll(() => operator.write());
+    await second.node.stop();
+    first.node.wipeDisk();
+    first.node.crashOnElectionState('CANVASS', 'kill');
+    members.map((machine) => machine.start());
+    await cluster.until(() => !first.node.isRunning);
+    second.node.wipeDisk();
+    members.map((machine) => machine.start());
+    await cluster.until(() => cluster.leader !== undefined || hasReported(second.node, REMEDIES.FORCE));
+    await operator.write();
+    expect(cluster.leader).toBeUndefined();
+  }));
+
+it('restored members start as soon as their settings agree', () =>
+  run(3, async (operator) => {
+    const { cluster, members } = operator;
+    const [a, b] = members as Three;
+    await operator.backUp();
+    operator.abandon(members);
+    for (const machine of [a, b]) {
+      await operator.restore(machine, operator.backups[0] as Backup, []);
+    }
+    b.node.properties[MAX_SESSIONS] = '2000';
+    [a, b].map((machine) => machine.start());
+    await cluster.until(() => [a, b].every(({ node }) => hasReported(node, 'another session limit')));
+    await Promise.all([a, b].map(({ node }) => node.stop()));
+    a.node.properties[MAX_SESSIONS] = '2000';
+    [a, b].map((machine) => machine.start());
+    await cluster.until(() => [a, b].every(({ node }) => node.isReady || !node.isRunning));
+    expect([a.node.failure?.message, await operator.write()]).toEqual([undefined, true]);
   }));

@@ -47,7 +47,7 @@ interface CheckedFields {
 export class PeerGate {
   /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
   hasOtherConfiguration = false;
-  /** The address of the last sender that has a history or is about to begin one, but has other members or settings than this one. */
+  /** The address of the last sender that has a history and other members or settings than this one, or is about to begin one with other members. */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: TrailerSettings;
@@ -89,7 +89,7 @@ export class PeerGate {
     const difference =
       this.#policyRefusal(buffer, offset, length, header) ?? this.#trailer.difference(buffer, offset, length);
     this.hasOtherConfiguration = difference === OTHER_CONFIGURATION;
-    if (difference !== undefined && historyFieldOf(buffer, offset, length) !== NO_HISTORY) {
+    if (difference !== undefined && this.#isFromStranger(buffer, offset, length)) {
       this.stranger = (header.context as Image).sourceIdentity;
     }
     return (
@@ -110,6 +110,17 @@ export class PeerGate {
         ? 'no trailer, like a Java member, but this cluster has changed its members'
         : this.#difference(message, senderId);
     return this.#judge(difference, header);
+  }
+
+  /**
+   * Call it for a sender that differs. A restored one that has the same members is no stranger: it has no history that
+   * could be newer, and the two can begin theirs as soon as the operator has corrected the settings.
+   */
+  #isFromStranger(buffer: AtomicBuffer, offset: number, length: number): boolean {
+    const historyField = historyFieldOf(buffer, offset, length);
+    return historyField === AWAITED_HISTORY
+      ? this.#trailer.membersDifference(buffer, offset + length - TRAILER_LENGTH) !== undefined
+      : historyField !== NO_HISTORY;
   }
 
   /** Only a new member is refused. Others may differ for a while, or no setting could change by one restart after the other. */
@@ -301,11 +312,16 @@ export class ClusterTrailer {
 
   #compare(buffer: AtomicBuffer, start: number): string | undefined {
     const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
-    const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
     const settings = { clusterId: found('clusterId'), appVersion: found('appVersion'), timeUnit: found('timeUnit') };
-    const difference = settingsDifference(this.#config, settings);
-    if (difference !== undefined || (found('ids') === own('ids') && found('endpoints') === own('endpoints'))) {
-      return difference;
+    return settingsDifference(this.#config, settings) ?? this.membersDifference(buffer, start);
+  }
+
+  /** @param start of a trailer. @returns how the members of its sender differ, or undefined. */
+  membersDifference(buffer: AtomicBuffer, start: number): string | undefined {
+    const found = (field: keyof typeof OFFSETS): number => buffer.getInt32(start + OFFSETS[field]);
+    const own = (field: keyof typeof OFFSETS): number => this.buffer.getInt32(OFFSETS[field]);
+    if (found('ids') === own('ids') && found('endpoints') === own('endpoints')) {
+      return undefined;
     }
     if (found('ids') >= 0 || own('ids') >= 0) {
       return OTHER_CONFIGURATION;

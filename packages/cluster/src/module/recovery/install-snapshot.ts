@@ -232,7 +232,8 @@ export class Installer {
     const isListening = this.#listenNs > 0 && (record.historyId === undefined || roster.voters.otherIds.length === 0);
     if (!isListening || awaitsHistory(record)) {
       const diskId = !isListening && mayFound(record) ? record.diskId : 0;
-      this.#peers.survey.answer(query, { ...this.#ownFacts, diskId });
+      const hasLostData = this.#ownFacts.hasLostData === true || record.isRejoining;
+      this.#peers.survey.answer(query, { ...this.#ownFacts, diskId, hasLostData });
     }
   }
 
@@ -243,7 +244,7 @@ export class Installer {
   *install(repairCause: RepairCause, logEnd: LogEnd | undefined): Task<boolean> {
     const { memberFiles } = this.#disk;
     const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
-    this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' || memberFiles.record.isRejoining };
+    this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' };
     const nextSurvey = this.#surveys(repairCause);
     for (;;) {
       this.#checkDirectory(repairCause);
@@ -322,11 +323,11 @@ export class Installer {
     }
     this.#lastText = state;
     if (this.#row === 'MAJORITY_LOST') {
-      const emptyIds = [
+      const lostIds = [
         roster.memberId,
-        ...disks.flatMap((disk) => (disk.historyId === NO_HISTORY ? disk.memberId : [])),
+        ...disks.flatMap((disk) => (disk.historyId === NO_HISTORY || disk.hasLostData ? disk.memberId : [])),
       ];
-      const problem = `a majority of the voters has empty directories, so the others may lack answered calls: emptyIds=${emptyIds}`;
+      const problem = `a majority of the voters has empty directories or an unfinished repair, so the others may lack answered calls: lostIds=${lostIds}`;
       onError(new AeronError('CLUSTER', `${problem}. ${REMEDIES.FORCE}. ${REMEDIES.RESTORE}`));
     } else if (awaitsHistory(memberFiles.record)) {
       const facts = `voterIds=${roster.voters.ids} silentIds=${silentIds} withoutThisBackupIds=${restoredIds}`;
