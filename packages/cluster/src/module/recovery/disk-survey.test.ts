@@ -1,17 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-import { AeronError } from '@aeron/core';
 import { DiskSurvey } from './disk-survey.ts';
 
-it.each([
-  ['CLOSED', 0],
-  ['TIMEOUT', 1],
-] as const)('a report whose request to the archive ends with %s logs %d errors', (code, count) => {
-  const onError = jest.fn();
-  const error = new AeronError(code, 'no start position');
-  const archive = {
-    request: (_name: string, _fields: object, { onDone }: { onDone(result: object): void }) => onDone({ error }),
+it('a standby, which may have only the key of a replica, cannot answer a survey in place of a voter', () => {
+  const dependencies = {
+    config: { clusterMemberId: 0, electionStatusIntervalNs: 1e8, electionTimeoutNs: 1e9 },
+    memberFiles: { record: {} },
+    platform: { host: { randomInt32: () => 7 }, clock: { nanoTime: () => 0 } },
+    roster: { configuration: { changeTermId: 0 }, voters: { otherIds: [1, 2] } },
   };
-  const survey = new DiskSurvey({ config: {}, onError } as never, {} as never);
-  survey.report({ type: 'DiskQuery', correlationId: 1, memberId: 1 }, { archive, recording: {} } as never, false);
-  expect(onError).toHaveBeenCalledTimes(count);
+  const survey = new DiskSurvey(dependencies as never, { send: () => undefined } as never);
+  // The message of a reference member needs no correlation id.
+  const canvass = (followerMemberId: number): void =>
+    survey.onMessage({
+      type: 'CanvassPosition',
+      followerMemberId,
+      leadershipTermId: 0,
+      logLeadershipTermId: 0,
+      logPosition: 0,
+      protocolVersion: 0,
+    });
+  const task = survey.ask();
+  task.next();
+  canvass(3);
+  canvass(1);
+  expect(task.next().done).toBe(false);
+  canvass(2);
+  expect(task.next().value).toMatchObject([{ memberId: 1 }, { memberId: 2 }]);
 });

@@ -41,8 +41,8 @@ export function ofHistory(disks: readonly DiskReport[], historyId = NO_HISTORY):
 export class DiskSurvey {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
-  /** The answers by member, for each survey that runs. */
-  readonly #surveys = new Map<number, Map<number, DiskReport>>();
+  /** For each survey that runs, the members that it asks and their answers. No other member may answer in their place. */
+  readonly #surveys = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
   /** The latest surveys that have ended without all answers, and how long they have waited. */
   #expired: { correlationId: number; reports: ReadonlyMap<number, DiskReport>; waitNs: number }[] = [];
   #waitNs: number;
@@ -79,7 +79,7 @@ export class DiskSurvey {
     let sendAtNs = platform.clock.nanoTime();
     const waitNs = this.#waitNs;
     const deadlineNs = sendAtNs + waitNs;
-    this.#surveys.set(correlationId, reports);
+    this.#surveys.set(correlationId, { askedIds: others, reports });
     try {
       while (
         reports.size < others.length &&
@@ -105,7 +105,7 @@ export class DiskSurvey {
 
   onMessage(message: DiskReport | MemberMessage): void {
     if (message.type === 'DiskReport') {
-      this.#surveys.get(message.correlationId)?.set(message.memberId, message);
+      this.#take(message);
       const expired = this.#expired.find(({ correlationId }) => correlationId === message.correlationId);
       if (expired?.reports.has(message.memberId) === false) {
         const longestNs = LONGEST_WAIT * this.#dependencies.config.electionTimeoutNs;
@@ -114,9 +114,16 @@ export class DiskSurvey {
     } else if (message.type === 'CanvassPosition' && message.protocolVersion < MEMBER_PROTOCOL_VERSION) {
       // A reference member reports nothing more.
       const { followerMemberId: memberId, leadershipTermId: candidateTermId, logPosition } = message;
-      for (const [correlationId, reports] of this.#surveys) {
-        reports.set(memberId, { ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
+      for (const correlationId of this.#surveys.keys()) {
+        this.#take({ ...EMPTY_DISK, correlationId, memberId, candidateTermId, logPosition });
       }
+    }
+  }
+
+  #take(report: DiskReport): void {
+    const survey = this.#surveys.get(report.correlationId);
+    if (survey?.askedIds.includes(report.memberId)) {
+      survey.reports.set(report.memberId, report);
     }
   }
 
