@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Each archive goes on with what the other one has recorded: after an end in order, and after kill -9. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { freePort } from '../../support/ports.ts';
+import { REFERENCE_VERSIONS } from '../support/reference-versions.ts';
+import { Setting } from '../support/setting.ts';
 import { eventually } from '../support/wait.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
-import { type ArchiveUser, localAddress } from './support/archive-users.ts';
+import { type ArchiveUser, localAddress, remoteAddress } from './support/archive-users.ts';
 import type { ArchiveKind, InteropArchive } from './support/archives.ts';
 import {
   CHANNEL,
@@ -12,8 +19,10 @@ import {
   recordStream,
   SEGMENT_LENGTH,
   SEGMENT_OF_MESSAGES,
+  TERM_LENGTH,
 } from './support/recorded-stream.ts';
 
+const AERON_KEY = join(__dirname, '../../../packages/driver/dist/bin/aeron-key.js');
 const SECONDS = 1000;
 const STREAM_ID = 1001;
 const REPLAY_STREAM_ID = 2000;
@@ -44,6 +53,8 @@ interface Recorded {
 }
 
 const setting = new ArchiveSetting();
+const drivers = new Setting(REFERENCE_VERSIONS[0] as string);
+const folder = mkdtempSync(join(tmpdir(), 'aeron-keys-'));
 const recorded = new Map<Way, Recorded>();
 
 beforeAll(async () => {
@@ -51,7 +62,10 @@ beforeAll(async () => {
     recorded.set(way, await record(way));
   }
 }, 60 * SECONDS);
-afterAll(() => setting.close(), 60 * SECONDS);
+afterAll(async () => {
+  await setting.close().finally(() => drivers.close());
+  rmSync(folder, { recursive: true });
+}, 60 * SECONDS);
 
 it.each([...WAYS].reverse())('an archive of kind $to goes on after the $end of one of kind $from', async (way) => {
   const { archiveDirectory, stopped, purgedId, unfinished } = recorded.get(way) as Recorded;
@@ -112,6 +126,59 @@ it('protected recordings are read, truncated, extended and purged by the referen
   await replay(extended, 220);
 });
 
+it('the reference reads and extends a recording that has an owner, and the owner still holds afterwards', async () => {
+  const keysOf = (name: string) => ({
+    'aeron.security.key.file': join(folder, `${name}.key`),
+    'aeron.security.peers.file': join(folder, 'peers.txt'),
+  });
+  const startKeyed = async (archiveDirectory?: string): Promise<InteropArchive> => {
+    const controlChannel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|security=clients`;
+    const settings = { ...keysOf('archive'), 'aeron.archive.control.channel': controlChannel };
+    return { ...(await takeOver('node', archiveDirectory, settings)), controlChannel };
+  };
+  const replay = async ({ client, archive }: ArchiveUser, count: number): Promise<void> => {
+    await archive.replay('replay', 0, 'aeron:ipc', REPLAY_STREAM_ID);
+    await client.consume('replay', { ...UNFINISHED_RUN, count });
+    await client.closeSubscription('replay');
+  };
+  for (const [name, role] of Object.entries({ archive: 'member', shop: 'client', guest: 'client' })) {
+    const args = ['new', `${name}.key`, '--role', role, '--peers', 'peers.txt'];
+    execFileSync(process.execPath, [AERON_KEY, ...args], { cwd: folder });
+  }
+  const [first, shopDriver, guestDriver] = await Promise.all([
+    startKeyed(),
+    drivers.driver('aeronmd', keysOf('shop')),
+    drivers.driver('aeronmd', keysOf('guest')),
+  ]);
+  const connect = (archive: InteropArchive, { directory }: typeof shopDriver) =>
+    setting.user('reference', remoteAddress(archive, directory));
+  const shop = await connect(first, shopDriver);
+  const channel = `aeron:udp?endpoint=127.0.0.1:${await freePort()}|term-length=${TERM_LENGTH}|mtu=1408`;
+  await shop.archive.startRecording(channel, STREAM_ID, 'REMOTE');
+  await shop.client.addExclusivePublication('owned', channel, STREAM_ID);
+  await shop.client.awaitConnected('owned');
+  await shop.client.publish('owned', UNFINISHED_RUN);
+  const { position } = await shop.client.describe('owned');
+  await eventually('listed', async () => (await shop.archive.listRecording(0)).length === 1);
+  await eventually('recorded', async () => (await shop.archive.getRecordingPosition(0)) === position);
+  await first.close();
+
+  const second = await takeOver('reference', first.archiveDirectory);
+  const local = await setting.user('reference', localAddress(second));
+  const owned = [{ sourceIdentity: expect.stringMatching(/ owner=shop$/) }];
+  expect(await local.archive.listRecording(0)).toMatchObject(owned);
+  await replay(local, UNFINISHED_RUN.count);
+  const stopPosition = await extendStream(local, 0, { ...UNFINISHED_RUN, first: UNFINISHED_RUN.count, count: 10 });
+  await replay(local, UNFINISHED_RUN.count + 10);
+  await second.close();
+
+  const third = await startKeyed(first.archiveDirectory);
+  const [owner, guest] = await Promise.all([connect(third, shopDriver), connect(third, guestDriver)]);
+  expect(await owner.archive.getStopPosition(0)).toBe(stopPosition);
+  await expect(guest.archive.purgeRecording(0)).rejects.toThrow('unauthorised action');
+  expect(await owner.archive.listRecording(0)).toMatchObject(owned);
+});
+
 async function record({ from, end }: Way): Promise<Recorded> {
   const ended = await setting.archive(from, { hasOwnProcess: end === 'kill' });
   const user: ArchiveUser = await setting.user('reference', localAddress(ended));
@@ -131,15 +198,21 @@ async function record({ from, end }: Way): Promise<Recorded> {
   return { archiveDirectory: ended.archiveDirectory, stopped, purgedId, unfinished: { recordingId, position } };
 }
 
-async function takeOver(kind: ArchiveKind, archiveDirectory: string): Promise<InteropArchive> {
+async function takeOver(
+  kind: ArchiveKind,
+  archiveDirectory: string | undefined,
+  settings = {},
+): Promise<InteropArchive> {
   let archive: InteropArchive | undefined;
   await eventually('the end of the other archive is noticed', async () => {
-    archive = await setting.archive(kind, { archiveDirectory }).catch((error: Error) => {
-      if (error.message.includes('active mark file detected')) {
-        return undefined;
-      }
-      throw error;
-    });
+    archive = await setting
+      .archive(kind, { settings, ...(archiveDirectory && { archiveDirectory }) })
+      .catch((error: Error) => {
+        if (error.message.includes('active mark file detected')) {
+          return undefined;
+        }
+        throw error;
+      });
     return archive !== undefined;
   });
   return archive as InteropArchive;
