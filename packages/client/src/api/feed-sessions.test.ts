@@ -47,7 +47,7 @@ describe('a subscriber of a feed', () => {
   it('holds a bounded number of updates while it waits', () => {
     const { got, sessions, image } = fixture();
     for (let position = 200; position <= 2000; position += 100) {
-      sessions.onUpdate(image, messageAt(position, 1024 * 1024));
+      sessions.onUpdate(image, messageAt(position, 2 * 1024 * 1024));
     }
     sessions.onSnapshot(image, messageAt(1), 1000); // some updates behind it were dropped
     expect(got).toEqual([]);

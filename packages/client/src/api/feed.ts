@@ -97,24 +97,32 @@ export async function* readFeed(
   const ready: FeedMessage[] = [];
   const sessions = new FeedSessions((message) => ready.push(message));
   const waiter = new Waiter(conductor.waits.anything);
+  const updateAssembler = assemblerOf((message) => sessions.onUpdate(message.image, message));
   const updates = await aeron.addSubscription(channel, updateStreamId, {
     ...options,
-    unavailableImageHandler: (image) => sessions.remove(image),
+    unavailableImageHandler: (image) => {
+      sessions.remove(image);
+      updateAssembler.freeSessionBuffer(image.sessionId);
+    },
   });
   let snapshots: Subscription | undefined;
   const removeListener = onAbort(signal, () => waiter.wake());
   try {
-    snapshots = await aeron.addSubscription(channel, snapshotStreamId, options);
-    const pollSnapshots = pollOf(snapshots, (message) => {
+    const snapshotAssembler = assemblerOf((message) => {
       const image = updates.imageBySessionId(message.sessionId);
       if (image !== undefined) {
         sessions.onSnapshot(image, message, Number(message.reservedValue));
       }
     });
-    const pollUpdates = pollOf(updates, (message) => sessions.onUpdate(message.image, message));
+    snapshots = await aeron.addSubscription(channel, snapshotStreamId, {
+      ...options,
+      unavailableImageHandler: (image) => void snapshotAssembler.freeSessionBuffer(image.sessionId),
+    });
     while (!updates.isClosed) {
       signal?.throwIfAborted();
-      const workCount = pollSnapshots() + pollUpdates();
+      const workCount =
+        snapshots.poll(snapshotAssembler.onFragment, FRAGMENT_LIMIT) +
+        updates.poll(updateAssembler.onFragment, FRAGMENT_LIMIT);
       yield* ready.splice(0);
       await waiter.untilNextPoll(workCount);
     }
@@ -129,12 +137,11 @@ export async function* readFeed(
   }
 }
 
-/** Polls complete messages as copies. */
-function pollOf(subscription: Subscription, onMessage: (message: Message) => void): () => number {
-  const assembler = new FragmentAssembler((buffer: AtomicBuffer, offset: number, length: number, header: Header) =>
+/** Passes on complete messages as copies. */
+function assemblerOf(onMessage: (message: Message) => void): FragmentAssembler {
+  return new FragmentAssembler((buffer: AtomicBuffer, offset: number, length: number, header: Header) =>
     onMessage(copyMessage(buffer, offset, length, header)),
   );
-  return () => subscription.poll(assembler.onFragment, FRAGMENT_LIMIT);
 }
 
 // Decides which messages of a feed a subscriber gets, and in which order.
@@ -142,8 +149,11 @@ function pollOf(subscription: Subscription, onMessage: (message: Message) => voi
 //     waiting ──snapshot that contains all missed updates──▶ synchronised ──new image──▶ waiting
 //     holds updates                                          passes updates on
 
-/** Held updates of one session, in bytes. Beyond that they are dropped, and the next snapshot contains them. */
-const MAX_HELD_LENGTH = 16 * 1024 * 1024;
+/** Memory for the held updates of all sessions. Beyond it, the session that holds most drops them, and its next snapshot contains them. */
+export const MAX_HELD_LENGTH = 32 * 1024 * 1024;
+/** What a held update takes besides its bytes, and what a buffer does. */
+const MESSAGE_LENGTH = 320;
+const BUFFER_LENGTH = 256;
 
 /** A message of a feed. A snapshot replaces everything that was received before from the same session. */
 export interface FeedMessage {
@@ -162,13 +172,14 @@ interface FeedSession {
   isSynchronised: boolean;
   /** All updates behind this position are held, or passed on after the snapshot. */
   startPosition: number;
-  held: Message[];
+  readonly held: Message[];
   heldLength: number;
 }
 
 export class FeedSessions {
   readonly #sessions = new Map<number, FeedSession>();
   readonly #onMessage: (message: FeedMessage) => void;
+  #heldLength = 0;
 
   /** @param onMessage receives the messages for the application. */
   constructor(onMessage: (message: FeedMessage) => void) {
@@ -184,12 +195,16 @@ export class FeedSessions {
       }
       return;
     }
+    // Short messages share a buffer, and each of them keeps all of it alive.
+    const { buffer } = message.data;
+    const length =
+      MESSAGE_LENGTH + (buffer === session.held.at(-1)?.data.buffer ? 0 : BUFFER_LENGTH + buffer.byteLength);
     session.held.push(message);
-    session.heldLength += message.data.length;
-    if (session.heldLength > MAX_HELD_LENGTH) {
-      session.startPosition = message.position;
-      session.held = [];
-      session.heldLength = 0;
+    session.heldLength += length;
+    this.#heldLength += length;
+    while (this.#heldLength > MAX_HELD_LENGTH) {
+      const largest = [...this.#sessions.values()].reduce((a, b) => (b.heldLength > a.heldLength ? b : a));
+      largest.startPosition = (this.#takeHeld(largest).at(-1) as Message).position;
     }
   }
 
@@ -205,17 +220,24 @@ export class FeedSessions {
     session.isSynchronised = true;
     session.startPosition = position;
     this.#onMessage({ kind: 'snapshot', message });
-    for (const update of session.held) {
+    for (const update of this.#takeHeld(session)) {
       this.onUpdate(image, update);
     }
-    session.held = [];
   }
 
   /** Forgets the session, unless a new image has taken its place. */
   remove(image: FeedImage): void {
-    if (this.#sessions.get(image.sessionId)?.image === image) {
+    const session = this.#sessions.get(image.sessionId);
+    if (session?.image === image) {
+      this.#takeHeld(session);
       this.#sessions.delete(image.sessionId);
     }
+  }
+
+  #takeHeld(session: FeedSession): Message[] {
+    this.#heldLength -= session.heldLength;
+    session.heldLength = 0;
+    return session.held.splice(0);
   }
 
   /** A new image of a known session starts anew, because updates were missed. */
@@ -223,6 +245,9 @@ export class FeedSessions {
     const existing = this.#sessions.get(image.sessionId);
     if (existing?.image === image) {
       return existing;
+    }
+    if (existing !== undefined) {
+      this.#takeHeld(existing);
     }
     const startPosition = image.joinPosition;
     const session = { image, isSynchronised: false, startPosition, held: [], heldLength: 0 };

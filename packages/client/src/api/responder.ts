@@ -14,11 +14,10 @@ import { delay } from '../waiting/delay.ts';
 import type { WaitOptions } from '../waiting/ports.ts';
 import { checkRequestChannels, offerNow, type RequestChannels, withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';
+import { memoryOfResponse, WaitingResponses } from './waiting-responses.ts';
 
 const DEFAULT_MAX_CONCURRENT_REQUESTS = 1000;
 const DEFAULT_SEND_TIMEOUT_MS = 5000;
-/** With this many responses that wait for flow control, further requests of their requester stay in its log. */
-const MAX_WAITING_RESPONSES = 256;
 const RETRY_DELAY_MS = 100;
 const MAX_RETRIES = 100;
 
@@ -57,8 +56,7 @@ export class Responder {
   /** Those of them that the driver has confirmed. */
   readonly #openPublications = new WeakMap<Image, ExclusivePublication>();
   /** The responses that wait for flow control, by requester. They do not count as requests that are being handled. */
-  readonly #waitingCounts = new Map<Image, number>();
-  readonly #stalled = new Set<Image>();
+  readonly #waiting = new WaitingResponses<Image>();
   /** The number of handlers that have not ended. */
   #activeCount = 0;
   #isDraining = false;
@@ -127,11 +125,11 @@ export class Responder {
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;
-    const isAnswered = (): boolean => this.isClosed || (this.#activeCount === 0 && this.#waitingCounts.size === 0);
+    const isAnswered = (): boolean => this.isClosed || (this.#activeCount === 0 && this.#waiting.requesterCount === 0);
     this.#isDraining = true;
     await deliveries.until(isAnswered);
     if (!isAnswered()) {
-      const facts = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waitingCounts.size}`;
+      const facts = `activeCount=${this.#activeCount} waitingRequesterCount=${this.#waiting.requesterCount}`;
       callbacks.reportError(
         new AeronError('NOT_DELIVERED', `the responder closes before all responses were sent: ${facts}`),
       );
@@ -157,7 +155,7 @@ export class Responder {
     if (this.#isDraining) {
       return [];
     }
-    return this.#stalled.size === 0 ? images : images.filter((image) => !this.#stalled.has(image));
+    return this.#waiting.readable(images);
   }
 
   async #run(): Promise<void> {
@@ -214,7 +212,8 @@ export class Responder {
   }
 
   async #sendLater(request: Message, response: AwaitableMessage, reservedValue: bigint): Promise<void> {
-    this.#countWaiting(request.image, 1);
+    const length = memoryOfResponse(request, response);
+    this.#waiting.add(request.image, length);
     try {
       const publication = this.#openPublications.get(request.image) ?? (await this.#publicationFor(request.image));
       this.#openPublications.set(request.image, publication);
@@ -227,21 +226,9 @@ export class Responder {
         this.#conductor.callbacks.reportError(error);
       }
     } finally {
-      this.#countWaiting(request.image, -1);
-    }
-  }
-
-  #countWaiting(image: Image, change: 1 | -1): void {
-    const count = (this.#waitingCounts.get(image) ?? 0) + change;
-    if (count === 0) {
-      this.#waitingCounts.delete(image);
-    } else {
-      this.#waitingCounts.set(image, count);
-    }
-    if (count >= MAX_WAITING_RESPONSES) {
-      this.#stalled.add(image);
-    } else if (this.#stalled.delete(image)) {
-      this.#subscription.wakeSource.notify();
+      if (this.#waiting.remove(request.image, length)) {
+        this.#subscription.wakeSource.notify();
+      }
     }
   }
 

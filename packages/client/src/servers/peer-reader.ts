@@ -6,7 +6,13 @@
  *
  * @hot
  */
-import { computeMaxMessageLength, DATA_HEADER_BEGIN_FLAG, type Ledger, UNFRAGMENTED } from '@aeron/codecs/internal';
+import {
+  computeMaxMessageLength,
+  DATA_HEADER_BEGIN_FLAG,
+  isTrusted,
+  type Ledger,
+  UNFRAGMENTED,
+} from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core';
 import { type ErrorHandler, Int64Cell, type Job } from '@aeron/core/internal';
 import { beginMessage, continueMessage } from '../subscription/assembly.ts';
@@ -156,7 +162,7 @@ export class PeerReader {
   /** @cold */
   #regroup(images: readonly Image[]): void {
     for (const image of this.#images.filter(({ isClosed }) => isClosed)) {
-      this.#assembler.free(image);
+      this.#assembler.remove(image);
     }
     const peers = new Map<string, Peer>();
     const unread = new Set(this.#peers.flatMap((peer) => peer.images));
@@ -213,6 +219,7 @@ export class PeerReader {
 
 // Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity reach their limit,
 // its messages are completed one after the other, and its other images wait. So an honest client is only slowed down.
+// At the limit for all identities together, waiting would let a few peers that never finish stop all long messages. So an image ends then.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;
@@ -221,6 +228,8 @@ class PeerAssembler {
   readonly #builders = new Map<Image, BufferBuilder>();
   /** By identity: the one image that may complete its message beyond the limit. */
   readonly #overdrawn = new Map<string, Image>();
+  /** The images that have lost a message. Nothing that follows it may be delivered. */
+  readonly #broken = new Set<Image>();
 
   /**
    * @param ledger counts the capacity of the buffers.
@@ -232,13 +241,23 @@ class PeerAssembler {
   }
 
   /** Pass this function to `controlledPoll`. */
-  readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) =>
-    (header.flags & UNFRAGMENTED) === UNFRAGMENTED
+  readonly onFragment: ControlledFragmentHandler = (buffer, offset, length, header) => {
+    if (this.#broken.size > 0 && this.#broken.has(header.context as Image)) {
+      return ControlledAction.CONTINUE;
+    }
+    return (header.flags & UNFRAGMENTED) === UNFRAGMENTED
       ? this.#delegate(buffer, offset, length, header)
       : this.#onPart(buffer, offset, length, header);
+  };
 
-  /** Frees the buffer of an image. Call it when the image has ended. @cold */
-  free(image: Image): void {
+  /** Call it when the image has ended. @cold */
+  remove(image: Image): void {
+    this.#free(image);
+    this.#broken.delete(image);
+  }
+
+  /** @cold */
+  #free(image: Image): void {
     this.#ledger.release(image.identity, this.#builders.get(image)?.capacity ?? 0);
     this.#builders.delete(image);
     if (this.#overdrawn.get(image.identity) === image) {
@@ -256,7 +275,7 @@ class PeerAssembler {
     const { limit, capacity } = builder;
     const required = (isFirst ? 0 : limit) + length;
     if (required > computeMaxMessageLength(image.termBufferLength)) {
-      this.#refuse(image);
+      this.#refuseLong(image);
       return ControlledAction.CONTINUE;
     }
     if (required > capacity && !this.#mayGrow(image, required - capacity)) {
@@ -269,7 +288,11 @@ class PeerAssembler {
     if (builder.capacity !== capacity) {
       this.#ledger.take(image.identity, builder.capacity - capacity);
     }
-    return isComplete ? this.#deliver(builder, limit, header) : ControlledAction.CONTINUE;
+    const action = isComplete ? this.#deliver(builder, limit, header) : ControlledAction.CONTINUE;
+    if (builder.capacity !== capacity && this.#ledger.total > this.#ledger.all) {
+      this.#makeRoom();
+    }
+    return action;
   }
 
   /** @param limit of the builder before the last fragment. */
@@ -282,7 +305,7 @@ class PeerAssembler {
       this.#overdrawn.get(image.identity) === image ||
       this.#ledger.heldBy(image.identity) > this.#ledger.each / 2
     ) {
-      this.free(image);
+      this.#free(image);
     } else {
       builder.reset();
     }
@@ -312,10 +335,35 @@ class PeerAssembler {
   }
 
   /** No publication can send such a message. @cold */
-  #refuse(image: Image): void {
-    this.free(image);
+  #refuseLong(image: Image): void {
+    const maxLength = computeMaxMessageLength(image.termBufferLength);
+    this.#refuse(image, `a message is longer than its term length allows: maxMessageLength=${maxLength}`);
+  }
+
+  /** Frees the buffers that hold no message, and then the longest ones of the peers that hold most. @cold */
+  #makeRoom(): void {
+    const ledger = this.#ledger;
+    for (const [image, { limit, nextTermOffset }] of this.#builders) {
+      if (limit === 0 && nextTermOffset < 0) {
+        this.#free(image);
+      }
+    }
+    let held = [...this.#builders].filter(([{ identity }]) => !isTrusted(identity));
+    while (held.reduce((sum, [, { capacity }]) => sum + capacity, 0) > ledger.all) {
+      const [image] = held.reduce((most, each) => {
+        const lead = ledger.heldBy(each[0].identity) - ledger.heldBy(most[0].identity);
+        return (lead || each[1].capacity - most[1].capacity) > 0 ? each : most;
+      });
+      this.#refuse(image, `the incomplete messages of all peers take too much memory: limit=${ledger.all}`);
+      held = held.filter(([other]) => other !== image);
+    }
+  }
+
+  /** @cold */
+  #refuse(image: Image, problem: string): void {
+    this.#free(image);
+    this.#broken.add(image);
     this.#ledger.count();
-    const facts = `maxMessageLength=${computeMaxMessageLength(image.termBufferLength)} identity=${image.identity}`;
-    image.reject(`a message is longer than its term length allows: ${facts}`).catch(this.#onError);
+    image.reject(`${problem} identity=${image.identity}`).catch(this.#onError);
   }
 }

@@ -30,6 +30,9 @@ export type LimitValue = number | { readonly setting: string; readonly fallback?
 /** See `shareOf`. */
 const SHARE = 'nine tenths of all, but all for 127.0.0.1 and ::1';
 
+/** Archive and cluster keep the `clientInfo` of a connect request. The clients of both implementations send at most about 300 characters. */
+export const MAX_CLIENT_INFO_LENGTH = 1024;
+
 export const LIMITS = {
   TERM_LENGTH: {
     owner: 'driver',
@@ -135,7 +138,15 @@ export const LIMITS = {
     owner: 'archive',
     what: 'bytes of incomplete requests',
     each: 1024 * 1024,
-    doc: 'The requests of that peer are assembled one after the other. One that is longer than its term allows ends its image.',
+    all: 32 * 1024 * 1024,
+    doc: 'The requests of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',
+  },
+  DURABLE_WAITS: {
+    owner: 'archive',
+    what: 'waits for durability',
+    each: 10_000,
+    all: 30_000,
+    doc: 'Further requests are answered at once, and their clients ask again. A wait counts until its client has room for the answer.',
   },
   ARCHIVE_WARNINGS: {
     owner: 'archive',
@@ -169,12 +180,17 @@ export const LIMITS = {
     owner: 'module',
     what: 'bytes of incomplete messages',
     each: { setting: 'aeron.cluster.peer.max.assembly.length' },
-    doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image.',
+    all: {
+      setting: 'aeron.cluster.peer.max.assembly.length',
+      fallback: 'a quarter of the heap, and at least 32m more than this setting',
+    },
+    doc: 'The messages of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',
   },
   CONSENSUS_ASSEMBLY: {
     owner: 'module',
     what: 'bytes of incomplete consensus messages',
     each: 1024 * 1024,
+    all: 32 * 1024 * 1024,
     doc: 'The same for the consensus channel, which anybody can reach if the members have no keys.',
   },
   MODULE_WARNINGS: {

@@ -17,8 +17,10 @@ import type { Session } from './sessions.ts';
 
 /** Room for three texts as long as a channel URI may be. */
 const BUFFER_LENGTH = 16 * 1024;
-/** A subscriber that reads nothing at all loses events beyond these. */
-const MAX_WAITING = 10_000;
+/** A subscriber that reads nothing at all loses the events that do not fit this memory. That is about 10,000 ordinary ones. */
+const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
+/** What an event takes besides its bytes. */
+const EVENT_LENGTH = 256;
 
 const buffer = AtomicBuffer.allocate(BUFFER_LENGTH);
 const startedEvent = new RecordingStartedFlyweight();
@@ -30,6 +32,7 @@ export class RecordingEvents implements Session {
   readonly isDormant = true;
   readonly #publication: ExclusivePublication;
   readonly #waiting: Uint8Array[] = [];
+  #waitingLength = 0;
 
   constructor(publication: ExclusivePublication) {
     this.#publication = publication;
@@ -58,6 +61,7 @@ export class RecordingEvents implements Session {
     let count = 0;
     for (let next = this.#waiting[0]; next !== undefined && this.#offer(next, next.length); next = this.#waiting[0]) {
       this.#waiting.shift();
+      this.#waitingLength -= EVENT_LENGTH + next.length;
       count++;
     }
     return count;
@@ -69,7 +73,8 @@ export class RecordingEvents implements Session {
 
   #send(length: number): void {
     const isSent = this.#waiting.length === 0 && this.#offer(buffer, length);
-    if (!isSent && this.#waiting.length < MAX_WAITING) {
+    if (!isSent && this.#waitingLength < MAX_WAITING_LENGTH) {
+      this.#waitingLength += EVENT_LENGTH + length;
       this.#waiting.push(buffer.subarray(0, length).slice());
     }
   }

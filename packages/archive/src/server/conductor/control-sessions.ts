@@ -14,7 +14,14 @@ import {
   type CloseSessionRequestFlyweight,
   type ConnectRequestFlyweight,
 } from '@aeron/codecs/archive';
-import { type archiveEvents, ChannelUri, hasTransportSecurity, Ledger, uriParameter } from '@aeron/codecs/internal';
+import {
+  type archiveEvents,
+  ChannelUri,
+  hasTransportSecurity,
+  Ledger,
+  MAX_CLIENT_INFO_LENGTH,
+  uriParameter,
+} from '@aeron/codecs/internal';
 import { type SbeFlyweight, type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
 import { type Job, toError } from '@aeron/core/internal';
@@ -42,6 +49,8 @@ const MAX_SESSIONS_PER_IMAGE = 10;
 /** So many sessions beyond a limit may exist to tell their clients about it. */
 const REFUSED_SESSIONS_MAX = 16;
 
+/** Listings and replications keep the texts of their requests. This length fits the four longest channels, and credentials. */
+const MAX_REQUEST_LENGTH = 32 * 1024;
 const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**
  * A policy that was written for the reference does not know our requests. They must not bypass it, and it must not stop
@@ -188,6 +197,12 @@ export class ControlSessions {
     }
     const request = new ControlRequest(session, message.correlationId, image);
     try {
+      if (message.encodedLength > MAX_REQUEST_LENGTH) {
+        throw new ArchiveError(
+          'GENERIC',
+          `the request is too long: length=${message.encodedLength} max=${MAX_REQUEST_LENGTH}`,
+        );
+      }
       this.#authorise(session, message, templateId);
       session.activate();
       checkRights(NEEDS[name], message, request.rights, this.#archive.dependencies.catalog);
@@ -258,6 +273,10 @@ export class ControlSessions {
     }
     const fields = { encodedCredentials: new Uint8Array(0), clientInfo: '', ...message.toObject() };
     const { correlationId, responseStreamId, version, encodedCredentials, clientInfo } = fields;
+    if (clientInfo.length > MAX_CLIENT_INFO_LENGTH) {
+      this.#warn(`the clientInfo of a connect request has more than ${MAX_CLIENT_INFO_LENGTH} characters`, image);
+      return ControlledAction.CONTINUE;
+    }
     const rights = new Rights(identity, this.#hasKeys, dependencies.config.grants);
     const controlSessionId = dependencies.nextSessionId();
     const session = new ControlSession(

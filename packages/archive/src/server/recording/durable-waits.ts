@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
 import { CounterWatch } from '@aeron/client/internal';
+import { Ledger } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
+import type { ControlSession } from '../control/control-session.ts';
 import { knownRecording } from '../rules/recording-rules.ts';
 import type { Recordings } from './recordings.ts';
 
@@ -13,7 +15,7 @@ import type { Recordings } from './recordings.ts';
  * again.
  */
 const HOLD_NS = 1_000_000_000;
-/** The limit for one recording. Further requests are answered at once. */
+/** The limit for one recording, which also holds for members and local clients. Further requests are answered at once. */
 const MAX_WAIT_COUNT = 10_000;
 
 interface Wait {
@@ -25,10 +27,12 @@ export class DurableWaits {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #byRecordingId = new Map<number, RecordingWaits>();
+  readonly #places: Places;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
+    this.#places = new Places(new Ledger('DURABLE_WAITS', dependencies.counters.limits.DURABLE_WAITS));
   }
 
   /** Answers with the durable position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
@@ -37,12 +41,44 @@ export class DurableWaits {
     let waits = this.#byRecordingId.get(recordingId);
     if (waits === undefined) {
       const onClosed = (): void => void this.#byRecordingId.delete(recordingId);
-      waits = new RecordingWaits(this.#dependencies, this.#recordings, recordingId, onClosed);
+      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#places, recordingId, onClosed);
       this.#byRecordingId.set(recordingId, waits);
       this.#dependencies.sessions.add(waits);
     }
-    if (!waits.tryAdd({ request, position })) {
+    if (!waits.isFull && this.#places.tryTake(request)) {
+      waits.add({ request, position });
+    } else {
       request.ok(this.#recordings.durablePosition(recordingId));
+    }
+  }
+}
+
+/** An answer that waits for a client takes as much memory as its wait did, so it keeps the place of that wait. */
+class Places {
+  readonly #ledger: Ledger;
+  /** The number of waits that were answered while their session had no room. */
+  readonly #unsentCounts = new Map<ControlSession, number>();
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
+
+  tryTake({ identity }: ControlRequest): boolean {
+    for (const [session, count] of this.#unsentCounts) {
+      if (session.isDone || !session.isBlocked) {
+        this.#ledger.release(session.facts.image.identity, count);
+        this.#unsentCounts.delete(session);
+      }
+    }
+    return this.#ledger.tryTake(identity) === undefined;
+  }
+
+  /** Call it after the answer. */
+  release({ identity, session }: ControlRequest): void {
+    if (session.isBlocked) {
+      this.#unsentCounts.set(session, (this.#unsentCounts.get(session) ?? 0) + 1);
+    } else {
+      this.#ledger.release(identity);
     }
   }
 }
@@ -52,6 +88,7 @@ class RecordingWaits implements Session {
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
+  readonly #places: Places;
   readonly #recordingId: number;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
@@ -62,7 +99,14 @@ class RecordingWaits implements Session {
   /** A sync has been requested up to here. */
   #requestedPosition = -1;
 
-  constructor(dependencies: ConductorDependencies, recordings: Recordings, recordingId: number, onClosed: () => void) {
+  constructor(
+    dependencies: ConductorDependencies,
+    recordings: Recordings,
+    places: Places,
+    recordingId: number,
+    onClosed: () => void,
+  ) {
+    this.#places = places;
     this.#dependencies = dependencies;
     this.#recordings = recordings;
     this.#recordingId = recordingId;
@@ -76,13 +120,13 @@ class RecordingWaits implements Session {
     return this.#waits.length === 0;
   }
 
-  tryAdd(wait: Wait): boolean {
-    if (this.#waits.length >= MAX_WAIT_COUNT) {
-      return false;
-    }
+  get isFull(): boolean {
+    return this.#waits.length >= MAX_WAIT_COUNT;
+  }
+
+  add(wait: Wait): void {
     this.#waits.push(wait);
     this.#lowestPosition = Math.min(this.#lowestPosition, wait.position);
-    return true;
   }
 
   doWork(nowNs: number): number {
@@ -119,6 +163,7 @@ class RecordingWaits implements Session {
       if (!request.session.isDone) {
         request.fail(error);
       }
+      this.#places.release(request);
     }
   }
 
@@ -135,9 +180,12 @@ class RecordingWaits implements Session {
     this.#lowestPosition = Number.POSITIVE_INFINITY;
     for (const wait of waits) {
       if (wait.position > durablePosition && wait.position <= endPosition) {
-        this.tryAdd(wait);
-      } else if (!wait.request.session.isDone) {
-        wait.request.ok(durablePosition);
+        this.add(wait);
+      } else {
+        if (!wait.request.session.isDone) {
+          wait.request.ok(durablePosition);
+        }
+        this.#places.release(wait.request);
       }
     }
     return waits.length - this.#waits.length;

@@ -13,11 +13,13 @@ import {
   formatVersion,
   type Identity,
   Ledger,
+  MAX_CLIENT_INFO_LENGTH,
+  MAX_URI_LENGTH,
   majorVersion,
   streamWeight,
   uriParameter,
 } from '@aeron/codecs/internal';
-import { NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, NS_PER_MS, toError } from '@aeron/core/internal';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
 import { historyIdOf, isReaderInfo, replacedSession, sessionOwner } from '../../state/session-owner.ts';
 import { logEvent, logSessionState, type SessionState } from '../base/member-events.ts';
@@ -73,6 +75,13 @@ export class ConnectingClients {
     nowMs: number,
   ): void {
     const { config, state, view } = this.#dependencies;
+    // A client keeps its request while it connects.
+    if (request.clientInfo.length > MAX_CLIENT_INFO_LENGTH || request.responseChannel.length > MAX_URI_LENGTH) {
+      const facts = `maxClientInfoLength=${MAX_CLIENT_INFO_LENGTH} maxChannelLength=${MAX_URI_LENGTH} identity=${request.identity}`;
+      const text = `a connect request is ignored, because one of its texts is too long: ${facts}`;
+      this.#dependencies.warn(request.identity, () => new AeronError('CLUSTER', text, { category: 'WARN' }));
+      return;
+    }
     const deadlineMs = nowMs + config.sessionTimeoutNs / NS_PER_MS;
     const known = this.#clients.find((client) => client.isRepeatedBy(request));
     if (known !== undefined) {

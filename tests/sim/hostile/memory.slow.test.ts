@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Fills the queues that peers control, in the way that costs most, and compares their limits with what V8 really holds. See ADR 230. */
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { ArchiveClient } from '@aeron/archive';
+import { Aeron, ControlledAction, type Image } from '@aeron/client';
+import { PeerReader } from '@aeron/client/internal';
+import { AuthConnectRequestFlyweight } from '@aeron/codecs/archive';
+import { DATA_HEADER_BEGIN_FLAG, Ledger, LIMITS, MAX_CLIENT_INFO_LENGTH } from '@aeron/codecs/internal';
+import { AtomicBuffer } from '@aeron/core';
+import { ControlRequest } from '../../../packages/archive/src/server/control/control-request.ts';
+import { DurableWaits } from '../../../packages/archive/src/server/recording/durable-waits.ts';
+import { AERON_DIRECTORY, ArchiveStage } from '../../../packages/archive/src/testing/archive-stage.ts';
+import { FeedSessions, MAX_HELD_LENGTH } from '../../../packages/client/src/api/feed.ts';
+import { memoryOfResponse } from '../../../packages/client/src/api/waiting-responses.ts';
+import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
+import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
+
+const MIB = 1024 ** 2;
+/** For what the test runner allocates meanwhile. */
+const NOISE_LENGTH = 4 * MIB;
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
+
+function usage(): NodeJS.MemoryUsage {
+  collect();
+  collect(); // the first one only marks buffers for release
+  return process.memoryUsage();
+}
+
+/** The caller must use what it has filled afterwards, so that it stays alive. */
+async function growthOf(fill: () => unknown): Promise<{ heap: number; all: number }> {
+  const before = usage();
+  await fill();
+  const after = usage();
+  const heap = after.heapUsed - before.heapUsed;
+  return { heap, all: heap + Math.max(0, after.arrayBuffers - before.arrayBuffers) };
+}
+
+function connect(stage: ArchiveStage): Promise<Aeron> {
+  const options = { platform: stage.platform(), aeronDirectoryName: AERON_DIRECTORY, errorHandler: () => undefined };
+  return stage.settle(Aeron.connect(options));
+}
+
+it.each([
+  ['empty updates', 0, 1, 400_000],
+  ['short updates of many sessions', 500, 100, 100_000],
+])('a feed holds %s within its limit', async (_, length, sessionCount, count) => {
+  const { image, log } = new SubscriptionFixture().addImage();
+  const sessions = new FeedSessions(() => undefined);
+  log.append({ payload: new Uint8Array(length) });
+  const { all } = await growthOf(() =>
+    image.poll((buffer, offset, length, header) => {
+      const images = Array.from({ length: sessionCount }, (_, sessionId) => ({ sessionId, joinPosition: 0 }));
+      for (let i = 0; i < count; i++) {
+        const message = copyMessage(buffer, offset, length, header);
+        void message.data;
+        sessions.onUpdate(images[i % sessionCount] as Image, message);
+      }
+    }, 1),
+  );
+  expect(all).toBeLessThan(MAX_HELD_LENGTH + NOISE_LENGTH);
+  sessions.remove(image);
+});
+
+it('peers that never finish their messages lose their images, and a modest one goes on', async () => {
+  const rejected: string[] = [];
+  const delivered: string[] = [];
+  const ledger = new Ledger('ARCHIVE_ASSEMBLY', { increment: () => undefined });
+  const peers = Array.from({ length: 40 }, (_, index) => {
+    const { image, log } = new SubscriptionFixture().addImage({ termLength: index === 0 ? 65_536 : 4 * MIB });
+    const identity = `client:${index}`;
+    Object.assign(image, { identity, termBufferLength: 64 * MIB, reject: async () => void rejected.push(identity) });
+    log.append({ payload: new Uint8Array(1000), flags: DATA_HEADER_BEGIN_FLAG });
+    log.append({ payload: new Uint8Array(index === 0 ? 1000 : 2 * MIB), flags: 0 });
+    return { image, log, identity };
+  });
+  const reader = new PeerReader(
+    (_buffer, _offset, _length, header) => {
+      delivered.push((header.context as Image).identity);
+      return ControlledAction.CONTINUE;
+    },
+    ledger,
+    () => undefined,
+  );
+  const subscription = { images: peers.map(({ image }) => image) };
+  const { all } = await growthOf(() => reader.poll(subscription, 1000));
+  expect(all).toBeLessThan(LIMITS.ARCHIVE_ASSEMBLY.all + NOISE_LENGTH);
+  expect(rejected).not.toContain('client:0');
+  // A message that follows a lost one would leave a gap in its session.
+  for (const { log } of peers) {
+    log.append({ payload: new Uint8Array(1) });
+  }
+  reader.poll(subscription, 1000);
+  expect(new Set(delivered)).toEqual(
+    new Set(peers.map(({ identity }) => identity).filter((each) => !rejected.includes(each))),
+  );
+});
+
+it('a responder stops reading a peer that takes no responses on many streams, and answers another one', async () => {
+  const stage = await ArchiveStage.open();
+  const [server, hostile, honest] = [await connect(stage), await connect(stage), await connect(stage)];
+  const channels = { requestChannel: 'aeron:ipc?term-length=64k', requestStreamId: 1, responseStreamId: 2 };
+  let count = 0;
+  await stage.settle(server.addResponder(channels, () => `${count++}`, { sendTimeoutMs: 60_000 }));
+  const publications = await stage.settle(
+    Promise.all(Array.from({ length: 20 }, () => hostile.addExclusivePublication(channels.requestChannel, 1))),
+  );
+  await stage.until(() => publications.every(({ isConnected }) => isConnected));
+  const { heap } = await growthOf(async () => {
+    for (const publication of publications) {
+      for (let i = 0; i < 300; i++) {
+        publication.offer('?');
+      }
+    }
+    await stage.until(() => count > 1000);
+    await stage.throughout(300, () => expect(count).toBeLessThan(2000));
+  });
+  expect(heap).toBeLessThan(count * memoryOfResponse({ length: 1 }, ''));
+  const requester = await stage.settle(honest.addRequester(channels));
+  await stage.settle(requester.request('?'));
+});
+
+describe('an archive', () => {
+  it('keeps no long texts of its clients', async () => {
+    const stage = await ArchiveStage.open();
+    const aeron = await connect(stage);
+    const requests = await stage.settle(aeron.addExclusivePublication('aeron:ipc', 10));
+    const buffer = AtomicBuffer.allocate(4096);
+    const { encodedLength } = new AuthConnectRequestFlyweight().wrapAndApplyHeader(buffer, 0).set({
+      correlationId: 1,
+      responseStreamId: 77,
+      version: 1 << 16,
+      responseChannel: 'aeron:ipc',
+      encodedCredentials: new Uint8Array(0),
+      clientInfo: 'x'.repeat(MAX_CLIENT_INFO_LENGTH + 1),
+    });
+    await stage.settle(requests.offerAsync(buffer.bytes.subarray(0, encodedLength)));
+    await stage.until(() =>
+      stage.errors.some(({ message }) => message.includes('the clientInfo of a connect request')),
+    );
+
+    const options = { aeron, platform: stage.platform(), controlTermBufferLength: '1m' };
+    const client = await stage.settle(ArchiveClient.connect(options));
+    const fields = { fromRecordingId: 0, recordCount: 1, streamId: 1, channel: 'x'.repeat(40_000) };
+    await expect(stage.settle(client.request('ListRecordingsForUriRequest', fields))).rejects.toThrow('too long');
+  });
+
+  it('counts the answers to waits that a client does not read', async () => {
+    const ledgers = { DURABLE_WAITS: { increment: () => undefined } };
+    const added: { doWork(nowNs: number): number }[] = [];
+    const dependencies = {
+      counters: { limits: ledgers },
+      catalog: { find: () => ({ stopPosition: -1 }) },
+      sessions: { add: (session: (typeof added)[number]) => added.push(session) },
+      platform: { clock: { nanoTime: () => 0 }, files: { onSyncEnd: () => () => undefined } },
+      aeron: {},
+    };
+    const waits = new DurableWaits(
+      dependencies as never,
+      { find: () => ({ position: 0 }), durablePosition: () => 0 } as never,
+    );
+    let answerCount = 0;
+    const sessionOf = (identity: string) => ({
+      facts: { image: { identity } },
+      isBlocked: true,
+      responses: { ok: () => answerCount++ },
+    });
+    const sessions = Array.from({ length: 20 }, (_, index) => sessionOf(`client:${index}`));
+    const ask = (session: object, recordingId: number) =>
+      waits.add(new ControlRequest(session as never, 1), recordingId, 1);
+    const { heap } = await growthOf(() =>
+      sessions.forEach((session, recordingId) => {
+        for (let i = 0; i < 5000; i++) {
+          ask(session, recordingId);
+        }
+      }),
+    );
+    expect([20 * 5000 - answerCount, heap < 8 * MIB]).toEqual([LIMITS.DURABLE_WAITS.all, true]);
+    for (const each of added) {
+      each.doWork(2e9);
+    }
+    const isHeld = (): boolean => {
+      const before = answerCount;
+      ask(sessionOf('client:new'), 0);
+      return answerCount === before;
+    };
+    expect([answerCount, isHeld()]).toEqual([20 * 5000, false]);
+    (sessions[0] as { isBlocked: boolean }).isBlocked = false;
+    expect(isHeld()).toBe(true);
+  });
+});
