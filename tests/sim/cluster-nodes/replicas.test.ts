@@ -7,7 +7,6 @@ import { count, createCounter, hasReported } from './counter-service.ts';
 
 const service = () =>
   Object.assign(createCounter(), {
-    onQuery: () => undefined,
     onStandbyQuery: (session: ClientSession) => void session.send('read at the standby'),
   });
 

@@ -111,9 +111,12 @@ export class ServiceLife {
     }
     link.postPosition(logPosition);
     const { service } = this.#dependencies;
-    if (service.onQuery !== undefined) {
-      const servesReaders = service.onStandbyQuery !== undefined;
-      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, servesReaders });
+    const served = {
+      servesClients: service.onQuery !== undefined,
+      servesReaders: service.onStandbyQuery !== undefined,
+    };
+    if (served.servesClients || served.servesReaders) {
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...served });
     }
     link.acknowledge(logPosition, timestamp, failure === undefined ? aeron.clientId : -1);
     if (failure !== undefined) {

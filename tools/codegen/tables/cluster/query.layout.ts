@@ -21,7 +21,11 @@ export const acceptQueries = message(
   cluster,
   1142,
   'AcceptQueries',
-  { serviceId: i32.at(0), servesReaders: boolean32.at(4).about('It can answer the readers of a standby, too.') },
+  {
+    serviceId: i32.at(0),
+    servesReaders: boolean32.at(4).about('It can answer the readers of a standby.'),
+    servesClients: boolean32.at(8).about('It can answer the clients of a leader.'),
+  },
   { doc: 'A service can answer queries outside the log. It says so before its first acknowledgement.' },
 );
 

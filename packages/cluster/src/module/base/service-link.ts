@@ -87,8 +87,10 @@ export class ServiceLink {
       {
         ...asControlled({
           ...handlers,
-          AcceptQueries: ({ serviceId, servesReaders }) => {
-            this.#queryServiceIds.add(serviceId);
+          AcceptQueries: ({ serviceId, servesClients, servesReaders }) => {
+            if (servesClients) {
+              this.#queryServiceIds.add(serviceId);
+            }
             if (servesReaders) {
               this.#readerServiceIds.add(serviceId);
             }

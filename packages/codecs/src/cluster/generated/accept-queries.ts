@@ -4,7 +4,7 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1142;
-const BLOCK_LENGTH = 8;
+const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -12,6 +12,7 @@ const SCHEMA_VERSION = 17;
 export interface AcceptQueriesFields {
   readonly serviceId: number;
   readonly servesReaders: boolean;
+  readonly servesClients: boolean;
 }
 
 /**
@@ -62,7 +63,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset, value);
   }
 
-  /** It can answer the readers of a standby, too. */
+  /** It can answer the readers of a standby. */
   get servesReaders(): boolean {
     return this.buffer.getInt32(this.offset + 4) === 1;
   }
@@ -71,9 +72,18 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 4, value ? 1 : 0);
   }
 
+  /** It can answer the clients of a leader. */
+  get servesClients(): boolean {
+    return this.buffer.getInt32(this.offset + 8) === 1;
+  }
+
+  set servesClients(value: boolean) {
+    this.buffer.putInt32(this.offset + 8, value ? 1 : 0);
+  }
+
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 16;
+    return 20;
   }
 
   get encodedLength(): number {
@@ -82,7 +92,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 8;
+    const required = 12;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -95,6 +105,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
     return {
       serviceId: this.serviceId,
       servesReaders: this.servesReaders,
+      servesClients: this.servesClients,
     };
   }
 
@@ -102,6 +113,7 @@ export class AcceptQueriesFlyweight implements SbeFlyweight {
   set(values: AcceptQueriesFields): this {
     this.serviceId = values.serviceId;
     this.servesReaders = values.servesReaders;
+    this.servesClients = values.servesClients;
     return this;
   }
 
