@@ -27,3 +27,11 @@ export const accounts = defineService({ version: 1, state: { accounts: table<{ b
     const { balance, held } = state.accounts.get(id) ?? { balance: 0n, held: 0n };
     state.accounts.set(id, { balance: balance + 1n, held });
   });
+
+export const COSTLY_CALL_MS = 20;
+const NEVER_SET = new Int32Array(new SharedArrayBuffer(4));
+
+/** Its handler blocks the thread without using a core. That time dominates all other costs, and is the same on each machine. */
+export const costly = defineService({ version: 1 })
+  .command('ping', v.void(), () => undefined)
+  .command('work', v.void(), () => void Atomics.wait(NEVER_SET, 0, 0, COSTLY_CALL_MS));

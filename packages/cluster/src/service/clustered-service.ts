@@ -65,6 +65,11 @@ export interface StandbyQuery {
  */
 export interface ClusteredService {
   /**
+   * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and prices
+   * each call by its name, as `cluster.noteCall` tells it.
+   */
+  readonly hasTypedCalls?: boolean;
+  /**
    * The node starts. It may wait here, and nowhere else.
    *
    * @param snapshot what `onTakeSnapshot` has written; undefined if there is no snapshot.
@@ -101,6 +106,15 @@ export interface ClusteredService {
    * @param buffer as for `onSessionMessage`. A client can send any bytes as a query.
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
+  /**
+   * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the state
+   * and answer. It is called only for callers whose messages the service has lately marked with `cluster.markRefused`, and
+   * only if the member has one service and the cluster no member of the reference. So `onSessionMessage` must still check
+   * each message.
+   *
+   * @returns false to drop the message.
+   */
+  onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
   /**
    * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
    * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.

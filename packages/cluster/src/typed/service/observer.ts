@@ -5,10 +5,11 @@ import { AeronError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { heapProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
-import type { Execution } from '../state/budgets.ts';
+import type { Execution, Usage } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
 import { currentTracer, hasContext, parentOf } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
+import { isJunk } from './screening.ts';
 
 /** The label of such a counter is a sample in the text format of Prometheus, without the prefix and the value. */
 export const SERVICE_METRIC_TYPE_ID = 10_030;
@@ -76,6 +77,9 @@ export class Observer {
     tally.sumNs += durationNs;
     (tally.buckets[BUCKET_ENDS_S.findIndex((endS) => durationNs <= endS * 1e9)] as number)++;
     const { code } = execution.outcome;
+    if (name !== '?' && !isJunk(execution.outcome) && code !== 'NOT_STARTED' && execution.isRepeated !== true) {
+      this.#cluster.noteCall(name, durationNs);
+    }
     if (code !== null) {
       tally.errors.set(code, (tally.errors.get(code) ?? 0) + 1);
     }
@@ -165,7 +169,9 @@ export class Observer {
     for (const { identity, name, position } of consumers.slice(0, SHOWN_CONSUMERS)) {
       yield [labelOf('consumer_lag_events', { name, caller: identity }), events.nextPosition - position];
     }
-    for (const [name, { identity, used, limit }] of Object.entries(this.#state.usage(rules.limits))) {
+    // The limits are known only when the first version has begun.
+    const usage = scalars.version === 0 ? {} : this.#state.usage(rules.limits);
+    for (const [name, { identity, used, limit }] of Object.entries<Usage>(usage)) {
       yield [labelOf('used', { name }), used];
       yield [labelOf('limit', { name }), limit];
       if (used < RELIEF_SHARE * limit) {

@@ -3,7 +3,8 @@
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
  * `docs/guides/cluster-envelope.md` describes them for other languages.
  *
- * Only this file knows the positions of the fields. All other code has objects with named fields, and converts them here:
+ * Only this file knows the positions of the fields, apart from that of a call's name in `protocol/typed-calls.ts`.
+ * All other code has objects with named fields, and converts them here:
  * `decodeX` takes the array, and `xFields` makes it.
  */
 import { isTraceparent } from './tracing.ts';
@@ -20,6 +21,8 @@ export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** No list of `MAX_LIST_LENGTH` bytes has more commands. */
 export const MAX_LIST_COUNT = 1000;
 export const MAX_FILTER_COUNT = 64;
+/** The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may still run. */
+export const NOT_LOGGED = 'not-logged';
 const MAX_NAME_LENGTH = 255;
 
 export const HELLO = 0;
