@@ -19,6 +19,8 @@ const LOW_RANGE = 2 ** 32;
 /** Leaves 20 bits of the high word, so that a secret is below 2^53. */
 const HIGH_SHIFT = 12;
 export const OWNER_PARAMETER = 'owner';
+/** Drivers ignore it. */
+const KEYLESS_PARAMETER = 'keyless';
 
 /** A correlation id with 52 random bits. */
 export function newSessionSecret(host: { randomInt32(): number }): number {
@@ -34,6 +36,20 @@ export function withOwner(responseChannel: string, owner: Identity): string {
   const uri = ChannelUri.parse(responseChannel);
   uri.put(OWNER_PARAMETER, owner);
   return uri.toString();
+}
+
+/** A leader with keys marks the sessions of clients that have none. A replay must not depend on whether its member has keys. */
+export function asKeyless(responseChannel: string): string {
+  const uri = ChannelUri.parse(responseChannel);
+  uri.put(KEYLESS_PARAMETER, 'true');
+  return uri.toString();
+}
+
+/** Whether the client had no key, although the cluster had keys when the session opened. */
+export function isKeyless({ responseChannel }: { readonly responseChannel: string }): boolean {
+  return (
+    responseChannel.includes(KEYLESS_PARAMETER) && ChannelUri.parse(responseChannel).containsKey(KEYLESS_PARAMETER)
+  );
 }
 
 /** @returns undefined if a leader of the reference has opened the session, or a local client without keys. */

@@ -15,7 +15,7 @@ import type { ConsensusModuleConfig } from '../../config/consensus-module-config
 import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { addConcurrentPublication } from '../../protocol/concurrent-publication.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../../protocol/message-writer.ts';
-import { OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
+import { asKeyless, OWNER_PARAMETER, ownerOf, withOwner } from '../../state/session-owner.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 /**
@@ -73,6 +73,7 @@ export class ResponseStream {
       const hasSession = requester === 'client' || requester === 'inherited';
       const owner = hasSession ? ownerOf(channel) : isRestricted || isRemote ? identity : undefined;
       this.channel = owner === undefined ? this.channel : withOwner(this.channel, owner);
+      this.channel = isRestricted && identity?.startsWith('address:') ? asKeyless(this.channel) : this.channel;
       // The channel of a backup is for members, and its key may receive from them.
       const isForBackup = requester === 'member' || (typeof requester === 'object' && requester.isBackup === true);
       const secured = isForBackup ? this.channel : withSecurity(aeron, this.channel, 'clients');

@@ -27,7 +27,12 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
         compared.push(answers.at(-1));
       }
     };
-    sessions.set(id, { id, encodedPrincipal: Buffer.from(principal), send } as unknown as ClientSession);
+    sessions.set(id, {
+      id,
+      responseChannel: 'aeron:ipc',
+      encodedPrincipal: Buffer.from(principal),
+      send,
+    } as unknown as ClientSession);
     return sessions.get(id) as ClientSession;
   };
   const cluster = {

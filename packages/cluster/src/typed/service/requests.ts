@@ -47,7 +47,7 @@ import {
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
 import { EventRequests, type RequestDependencies } from './event-requests.ts';
 import { checkpointOf, Executor } from './executor.ts';
-import { identityOf, isMember, Replies, type Reply } from './replies.ts';
+import { identityOf, isMember, mayBeMember, Replies, type Reply } from './replies.ts';
 import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
@@ -367,7 +367,7 @@ export class Requests {
       return; // a standby announces too, but an upgrade does not wait for it
     }
     // A forged version would stop all members, again at each replay.
-    if (secret !== scalars.memberSecret || !isMember(session)) {
+    if (secret !== scalars.memberSecret || !mayBeMember(session)) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
       this.#cluster.markRefused();

@@ -21,7 +21,7 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import type { RequestDependencies } from './event-requests.ts';
-import { identityOf, isMember } from './replies.ts';
+import { identityOf, mayBeMember } from './replies.ts';
 
 /** A caller that may call nothing can still connect and wait for events, because it may get a permission later. */
 const OUTSIDER_INTERVAL_NS = 1e9;
@@ -54,7 +54,7 @@ export class Screening {
 
   /** Whether the session is no member's, and its caller may call nothing and see no event. Only for the leader. */
   isOutsider(session: ClientSession): boolean {
-    return !isMember(session) && this.#dependencies.executor.forbidsAll(identityOf(session));
+    return !mayBeMember(session) && this.#dependencies.executor.forbidsAll(identityOf(session));
   }
 
   /** Answers the message, unless it has a request that needs the log. @returns whether it has one. */
@@ -88,7 +88,7 @@ export class Screening {
       return this.#answerQuery(session, request);
     }
     if (request.type === ANNOUNCE) {
-      return isMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
+      return mayBeMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
         ? undefined
         : NO_ANSWER;
     }
