@@ -49,6 +49,12 @@ const TYPED_ROWS = [
     'The others end without events, and their clients ask again.',
   ],
   [
+    'bytes of the filters with which one session waits for events',
+    '1/512 of `answerMemoryLength`, at least 16 KiB',
+    '',
+    'The read fails.',
+  ],
+  [
     'bytes of rows and timers',
     'a quarter of the heap (`tableMemoryLength`), for all together',
     usage('tableMemoryLength'),

@@ -135,6 +135,23 @@ it('a client cannot have the leader write to a member, or answer without securit
     expect(await count(client)).toBe(1);
   }));
 
+it('a connect request with a long text is not kept', () =>
+  simulate({ service: createCounter, nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async (cluster) => {
+    const leader = await cluster.awaitLeader();
+    const endpoint = leader.properties['aeron.cluster.members']?.split(',')[1];
+    const ingress = await (await plainClient(cluster)).addExclusivePublication(`aeron:udp?endpoint=${endpoint}`, 101);
+    await cluster.until(() => ingress.isConnected);
+    new MessageWriter().send(ingress, 'SessionConnectRequest', {
+      correlationId: 1,
+      responseStreamId: 108,
+      version: CLUSTER_PROTOCOL_VERSION,
+      responseChannel: 'aeron:udp?endpoint=clients:7000',
+      encodedCredentials: new Uint8Array(0),
+      clientInfo: 'x'.repeat(2000),
+    });
+    await cluster.until(() => hasReported(leader, 'one of its texts is too long'));
+  }));
+
 it('a client can run with the key of a member', () =>
   simulate(
     { service: createCounter, properties: KEY_PROPERTIES, prepare: (cluster) => giveKeys(cluster, 'member') },

@@ -15,6 +15,12 @@ import { FeedSessions, MAX_HELD_LENGTH } from '../../../packages/client/src/api/
 import { memoryOfResponse } from '../../../packages/client/src/api/waiting-responses.ts';
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
+import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
+import { withMemoryLimits } from '../../../packages/cluster/src/typed/definition/memory-limits.ts';
+import { NO_RULES } from '../../../packages/cluster/src/typed/definition/rules.ts';
+import { EventRequests } from '../../../packages/cluster/src/typed/service/event-requests.ts';
+import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
+import { decode, encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
 
 const MIB = 1024 ** 2;
 /** For what the test runner allocates meanwhile. */
@@ -119,6 +125,42 @@ it('a responder stops reading a peer that takes no responses on many streams, an
   expect(heap).toBeLessThan(count * memoryOfResponse({ length: 1 }, ''));
   const requester = await stage.settle(honest.addRequester(channels));
   await stage.settle(requester.request('?'));
+});
+
+describe('a service', () => {
+  const session = (id: number) => ({ id, encodedPrincipal: new Uint8Array(0) });
+
+  it('keeps little of the longest filters of its sessions', async () => {
+    const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+    const executor = { rules: withMemoryLimits(NO_RULES, { heapLength: 256 * MIB, operatorLimits: {} }) };
+    const requests = new EventRequests({ state, executor, replies: { answer() {} } } as never);
+    const { heap } = await growthOf(() => {
+      for (let id = 0; id < 120 * 64; id++) {
+        const names = decode(encode(Array.from({ length: 8 }, (_, i) => `${id} ${i}`.padEnd(255, '\u4e16'))));
+        requests.onRead(session(id >> 6) as never, { id, position: 0, maxLength: 1, names } as never);
+      }
+    });
+    expect([state.waitingReads.size, heap < 2 * MIB + NOISE_LENGTH]).toEqual([120, true]);
+  });
+
+  it('at a standby keeps little of the queries of 1,200 readers', async () => {
+    const readers = new StandbyReaders({
+      sessions: { add: ({ clusterSessionId }: { clusterSessionId: number }) => session(clusterSessionId) },
+      callbacks: { attempt: () => 'wait' },
+      meter: { onQuery() {} },
+      state: {},
+    } as never);
+    const payload = new Uint8Array(16_000);
+    const { all } = await growthOf(() => {
+      for (let clusterSessionId = 0; clusterSessionId < 1200; clusterSessionId++) {
+        readers.onOpen({ toObject: () => ({ clusterSessionId }) } as never);
+        for (let queryId = 0; queryId < 6; queryId++) {
+          readers.onQuery({ clusterSessionId, timeMs: 0, queryId, isLast: true, payload } as never);
+        }
+      }
+    });
+    expect([readers.hasReaders, all < 36 * MIB + NOISE_LENGTH]).toEqual([true, true]);
+  });
 });
 
 describe('an archive', () => {

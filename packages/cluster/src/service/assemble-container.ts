@@ -157,7 +157,8 @@ async function assemble(
   const skipPositions = config.skipPositions.map(Number);
   const progress = new EntryProgress({ ...counters, markFile: markFile.buffer, past, skipPositions });
   const callbacks = new ServiceCallbacks({ tap, failures, progress, state, holdAnswers });
-  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueLength, onError };
+  const maxTotalLength = Math.max(aeron.platform.host.heapLength / 8, 2 * config.egressQueueLength);
+  const egress = { aeron, state, tap, maxWaitingLength: config.egressQueueLength, maxTotalLength, onError };
   const sessions = new ClientSessions(link, egress);
   const readers = new StandbyReaders({
     service,

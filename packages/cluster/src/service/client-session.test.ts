@@ -13,25 +13,52 @@ function usedLength(): number {
   return heapUsed + arrayBuffers;
 }
 
-it.each([1, 100])('counts at least the memory that a waiting answer of %d bytes takes', (length) => {
-  const waitingByOwner = new Map<string, number>();
-  const dependencies = {
+function dependenciesOf(more: Partial<EgressDependencies>): EgressDependencies {
+  return {
     state: { leadershipTermId: 0, time: Date.now() },
     claims: { checkNotWriting() {} },
     tap: { onOutput() {} },
     hold: { failedPosition: -1 },
     maxWaitingLength: Number.POSITIVE_INFINITY,
-    waitingByOwner,
+    maxTotalLength: Number.POSITIVE_INFINITY,
+    waitingByOwner: new Map(),
+    waitingTotal: { length: 0 },
     busy: new Set(),
     adding: { size: Number.POSITIVE_INFINITY, delete() {} }, // so it never gets its publication
-  };
+    onError() {},
+    ...more,
+  } as unknown as EgressDependencies;
+}
+
+it('many callers that do not read stay within the limit for all, and one with few answers keeps its session', () => {
+  const closedIds: number[] = [];
+  const maxTotalLength = 8 * 1024 ** 2;
+  const dependencies = dependenciesOf({ maxTotalLength, postClose: (id) => void closedIds.push(id) });
+  const sessions = Array.from({ length: 100 }, (_, clusterSessionId) => {
+    const responseChannel = `aeron:udp?endpoint=host:1|owner=client:${clusterSessionId}`;
+    const facts = { clusterSessionId, responseStreamId: 1, responseChannel, encodedPrincipal: new Uint8Array(0) };
+    return new SessionEgress(dependencies, facts);
+  });
+  const before = usedLength();
+  for (const [id, egress] of sessions.entries()) {
+    egress.connect(true);
+    for (let i = 0; i < (id === 0 ? 10 : 1000); i++) {
+      egress.send(new Uint8Array(1));
+    }
+  }
+  expect(usedLength() - before).toBeLessThan(1.5 * maxTotalLength);
+  expect([closedIds.includes(0), closedIds.length + dependencies.busy.size]).toEqual([false, sessions.length]);
+});
+
+it.each([1, 100])('counts at least the memory that a waiting answer of %d bytes takes', (length) => {
+  const waitingByOwner = new Map<string, number>();
   const facts = {
     clusterSessionId: 1,
     responseStreamId: 1,
     responseChannel: 'aeron:ipc',
     encodedPrincipal: new Uint8Array(0),
   };
-  const egress = new SessionEgress(dependencies as unknown as EgressDependencies, facts);
+  const egress = new SessionEgress(dependenciesOf({ waitingByOwner }), facts);
   const message = new Uint8Array(length);
   egress.connect(true);
   const before = usedLength();

@@ -109,8 +109,11 @@ export interface EgressDependencies {
   readonly tap: ServiceTap;
   /** Memory for the messages that wait for one client, in bytes. */
   readonly maxWaitingLength: number;
+  /** The same for all clients together. */
+  readonly maxTotalLength: number;
   /** The same memory as it is used, by the owners of the sessions. */
   readonly waitingByOwner: Map<string, number>;
+  readonly waitingTotal: { length: number };
   readonly onError: ErrorHandler;
   /** The sessions to poll. */
   readonly busy: Set<SessionEgress>;
@@ -206,16 +209,24 @@ export class SessionEgress {
       }
     }
     const bytes = copyOf(message, offset, length);
-    const { busy, hold, maxWaitingLength } = this.#dependencies;
+    const { busy, hold, maxTotalLength, maxWaitingLength, waitingByOwner, waitingTotal } = this.#dependencies;
     this.#waiting.push({ bytes, leadershipTermId, timestamp, failedPosition: hold.failedPosition });
     busy.add(this);
     const ownersLength = this.#count(WAITING_OVERHEAD_LENGTH + bytes.length);
     if (this.#waitingLength > maxWaitingLength || ownersLength > SESSIONS_PER_CALLER * maxWaitingLength) {
-      const slowest = [...busy]
-        .filter((each) => each.#owner === this.#owner)
-        .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
-      slowest.#giveUp('a client does not read what the service sends', `waiting=${slowest.#waitingLength} bytes`);
+      this.#closeSlowestOf(this.#owner);
     }
+    while (waitingTotal.length > maxTotalLength) {
+      const [owner] = [...waitingByOwner].reduce((a, b) => (b[1] > a[1] ? b : a));
+      this.#closeSlowestOf(owner);
+    }
+  }
+
+  #closeSlowestOf(owner: string): void {
+    const slowest = [...this.#dependencies.busy]
+      .filter((each) => each.#owner === owner)
+      .reduce((a, b) => (b.#waitingLength > a.#waitingLength ? b : a));
+    slowest.#giveUp('a client does not read what the service sends', `waiting=${slowest.#waitingLength} bytes`);
   }
 
   get #owner(): string {
@@ -224,10 +235,11 @@ export class SessionEgress {
 
   /** @returns the memory that all sessions of the owner hold afterwards. */
   #count(changeLength: number): number {
-    const { waitingByOwner } = this.#dependencies;
+    const { waitingByOwner, waitingTotal } = this.#dependencies;
     const owner = this.#owner;
     const length = (waitingByOwner.get(owner) ?? 0) + changeLength;
     this.#waitingLength += changeLength;
+    waitingTotal.length += changeLength;
     if (length === 0) {
       waitingByOwner.delete(owner);
     } else {

@@ -21,13 +21,17 @@ export class ClientSessions {
 
   constructor(
     link: ModuleLink,
-    dependencies: Omit<EgressDependencies, 'postClose' | 'busy' | 'adding' | 'waitingByOwner' | 'claims' | 'hold'>,
+    dependencies: Omit<
+      EgressDependencies,
+      'postClose' | 'busy' | 'adding' | 'waitingByOwner' | 'waitingTotal' | 'claims' | 'hold'
+    >,
   ) {
     this.#egressDependencies = {
       ...dependencies,
       busy: this.#busy,
       adding: new Set(),
       waitingByOwner: new Map(),
+      waitingTotal: { length: 0 },
       claims: link.claims,
       hold: link.hold,
       postClose: (clusterSessionId) => link.post(new CloseSessionFlyweight(), { clusterSessionId }),

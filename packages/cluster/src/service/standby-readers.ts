@@ -15,6 +15,9 @@ const MAX_MARK_COUNT = 256;
 /** For the queries of one reader that wait. It allows 64 short ones. */
 const MAX_WAITING_LENGTH = 256 * 1024;
 const MIN_QUERY_LENGTH = 4096;
+/** When the queries of all readers take this much, a reader that asks keeps only four short ones. */
+const CROWDED_LENGTH = 16 * 1024 * 1024;
+const CROWDED_WAITING_LENGTH = 4 * MIN_QUERY_LENGTH;
 
 /** All that was committed at the time is before the position. */
 interface Mark {
@@ -50,6 +53,7 @@ export class StandbyReaders {
   /** The time of the last mark that it has reached. All times are those of the module's clock. */
   #currentAtMs = Number.NEGATIVE_INFINITY;
   #pieces: Uint8Array[] = [];
+  #waitingLength = 0;
   /** Asks the waiting queries again, one in each step. */
   #sweep: Iterator<void> | undefined;
   #sweptPosition = 0;
@@ -71,6 +75,7 @@ export class StandbyReaders {
 
   onClose(clusterSessionId: number): void {
     this.#dependencies.sessions.remove(clusterSessionId);
+    this.#waitingLength -= this.#readers.get(clusterSessionId)?.waitingLength ?? 0;
     this.#readers.get(clusterSessionId)?.waiting.clear();
     this.#readers.delete(clusterSessionId);
     this.hasReaders = this.#readers.size > 0;
@@ -100,9 +105,11 @@ export class StandbyReaders {
     if (reader !== undefined) {
       reader.waiting.add(query);
       reader.waitingLength += lengthOf(query);
+      this.#waitingLength += lengthOf(query);
       this.#ask(reader, query, true);
-      for (const oldest of reader.waitingLength > MAX_WAITING_LENGTH ? reader.waiting : []) {
-        if (reader.waitingLength > MAX_WAITING_LENGTH) {
+      const limit = this.#waitingLength > CROWDED_LENGTH ? CROWDED_WAITING_LENGTH : MAX_WAITING_LENGTH;
+      for (const oldest of reader.waitingLength > limit ? reader.waiting : []) {
+        if (reader.waitingLength > limit) {
           this.#ask(reader, oldest, false);
         }
       }
@@ -168,6 +175,7 @@ export class StandbyReaders {
     if (!isEarly && (callbacks.attempt('onStandbyQuery', call) !== 'wait' || !mayWait)) {
       reader.waiting.delete(query);
       reader.waitingLength -= lengthOf(query);
+      this.#waitingLength -= lengthOf(query);
     }
   }
 }

@@ -27,7 +27,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import type { AtomicBuffer } from '@aeron/core';
 import { AeronError, type Job, NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
-import { withSecurity } from '../../protocol/client-security.ts';
+import { isSecure, withSecurity } from '../../protocol/client-security.ts';
 import { type MemberReport, requestOf } from '../../protocol/member-request.ts';
 import { routeRequest } from '../../protocol/route-request.ts';
 import { QUERY_MARK, SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
@@ -42,6 +42,8 @@ import type { OpenClients } from './open-clients.ts';
 import type { Queries } from './queries.ts';
 import type { Readers } from './readers.ts';
 
+/** A peer may complete one message beyond its own limit. That alone must not reach the limit for all. */
+const LONGEST_BUFFER_LENGTH = 32 * 1024 * 1024;
 const RETRY_DELAY_NS = 1_000_000_000;
 const MULTICAST_ENDPOINT = /^(2(2[4-9]|3\d)(\.\d+){3}:|\[ff)/i;
 const TEMPLATE_ID_OFFSET = 2;
@@ -76,10 +78,12 @@ export class Ingress {
   open(isLeader: boolean): void {
     this.close();
     const { aeron, config, counters, onError } = this.#dependencies;
+    const each = config.peerMaxAssemblyLength;
+    const all = Math.max(aeron.platform.host.heapLength / 4, each + LONGEST_BUFFER_LENGTH);
     for (const channel of ingressChannels(config, isLeader)) {
       const reader = new PeerReader(
         (buffer, offset, length, header) => this.#requests.onMessage(buffer, offset, length, header),
-        new Ledger('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each: config.peerMaxAssemblyLength }),
+        new Ledger('INGRESS_ASSEMBLY', counters.limits.INGRESS_ASSEMBLY, { each, all }),
         onError,
       );
       const unavailableImageHandler = (image: Image): void => this.#requests.onIngressLost(image.correlationId);
@@ -406,12 +410,14 @@ export class ClientRequests {
     });
   }
 
-  /** ALLOW_ALL names nobody, so it does not give every key the right of a member. */
+  /** ALLOW_ALL names nobody, so it does not give the right of a member to every key, or to clients that lack one. */
   #changeDenial(principal: Uint8Array | undefined, header: Header): string | undefined {
     const { identity } = header.context as Image;
     const role = keyRoleOf(identity);
-    if (role === 'replica' || (role === 'client' && this.#dependencies.authorisationService === ALLOW_ALL)) {
-      return `Execution of the CHANGE_MEMBERS request was not authorised for this key: sender=${identity}`;
+    const { aeron, authorisationService } = this.#dependencies;
+    const isClient = role === 'client' || (identity.startsWith('address:') && isSecure(aeron));
+    if (role === 'replica' || (isClient && authorisationService === ALLOW_ALL)) {
+      return `Execution of the CHANGE_MEMBERS request was not authorised for this sender: sender=${identity}`;
     }
     return role === 'member' ? undefined : this.#denial(CHANGE_MEMBERS, 'CHANGE_MEMBERS', principal, header);
   }

@@ -24,6 +24,11 @@ import { identityOf, isMember } from './replies.ts';
 /** The work of one entry for the waiting reads of an identity: 4 MiB of events, or 256 reads. */
 const WAITING_WORK = 256 * 1024;
 const READ_WORK = 1024;
+/** The filters of one session's waiting reads get this share of `answerMemoryLength`, so those of 1,200 sessions get a little over twice that. */
+const FILTER_SHARE = 1 / 512;
+const MIN_FILTER_LENGTH = 16 * 1024;
+/** What a name takes in the heap besides its characters. */
+const NAME_LENGTH = 32;
 
 export interface RequestDependencies extends ExecutorDependencies {
   /** That of the current version. */
@@ -74,6 +79,13 @@ export class EventRequests {
     const earlier = waitingReads.get(session.id) ?? [];
     const replaced = earlier.find((read) => isSameFilter(read.names, names));
     const reads = [...earlier.filter((read) => read !== replaced), { id, start: end, position, maxLength, names }];
+    const { answerMemoryLength } = this.#dependencies.executor.rules.limits;
+    const limit = Math.max(MIN_FILTER_LENGTH, Math.floor(FILTER_SHARE * answerMemoryLength));
+    if (reads.reduce((sum, read) => sum + memoryOfFilter(read.names), 0) > limit) {
+      const problem = `the filters of the loops of one client take too much memory: limit=${limit}`;
+      replies.answer(session, id, failure('LIMIT_REACHED', `${problem}. Use fewer names, or raise answerMemoryLength`));
+      return;
+    }
     if (replaced !== undefined && replaced.id !== id) {
       replies.answer(session, replaced.id, noEvents(replaced.start, end));
     }
@@ -180,6 +192,10 @@ export class EventRequests {
     replies.answer(session, id, executor.read(identityOf(session), change));
     state.events.trim(executor.rules.limits);
   }
+}
+
+function memoryOfFilter(names: WaitingRead['names']): number {
+  return names?.reduce((sum, name) => sum + NAME_LENGTH + 2 * name.length, 0) ?? 0;
 }
 
 function isSameFilter(a: WaitingRead['names'], b: WaitingRead['names']): boolean {
