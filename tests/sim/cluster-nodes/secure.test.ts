@@ -137,6 +137,7 @@ it('a client cannot have the leader write to a member, or answer without securit
 
 it('a connect request with a long text is not kept', () =>
   simulate({ service: createCounter, nodes: 1, properties: KEY_PROPERTIES, prepare: giveKeys }, async (cluster) => {
+    await cluster.connect(); // it starts the driver of the clients
     const leader = await cluster.awaitLeader();
     const endpoint = leader.properties['aeron.cluster.members']?.split(',')[1];
     const ingress = await (await plainClient(cluster)).addExclusivePublication(`aeron:udp?endpoint=${endpoint}`, 101);
