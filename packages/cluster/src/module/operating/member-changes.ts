@@ -13,10 +13,10 @@ import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
 import { policyDifference } from '../../config/member-policy.ts';
+import { memberLike } from '../../consensus/addresses.ts';
 import { MISSED_HEARTBEATS_MAX } from '../../consensus/leadership-transfer.ts';
 import { NULL_VALUE } from '../../consensus/messages.ts';
 import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
-import { memberLike } from '../../files/member-configuration.ts';
 import { isSecure } from '../../protocol/client-security.ts';
 import {
   ANSWER_CODES,
