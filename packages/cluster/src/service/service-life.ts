@@ -111,9 +111,12 @@ export class ServiceLife {
     }
     link.postPosition(logPosition);
     const { service } = this.#dependencies;
-    if (service.onQuery !== undefined) {
-      const servesReaders = service.onStandbyQuery !== undefined;
-      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, servesReaders });
+    const served = {
+      servesClients: service.onQuery !== undefined,
+      servesReaders: service.onStandbyQuery !== undefined,
+    };
+    if (served.servesClients || served.servesReaders) {
+      link.post(new AcceptQueriesFlyweight(), { serviceId: config.serviceId, ...served });
     }
     const traits = { screens: service.onScreen !== undefined, hasTypedCalls: service.hasTypedCalls === true };
     link.post(new AcceptAdmissionFlyweight(), { serviceId: config.serviceId, ...traits });

@@ -112,8 +112,10 @@ export class ServiceLink {
       {
         ...asControlled({
           ...handlers,
-          AcceptQueries: ({ serviceId, servesReaders }) => {
-            this.#queryServiceIds.add(serviceId);
+          AcceptQueries: ({ serviceId, servesClients, servesReaders }) => {
+            if (servesClients) {
+              this.#queryServiceIds.add(serviceId);
+            }
             if (servesReaders) {
               this.#readerServiceIds.add(serviceId);
             }
