@@ -7,10 +7,16 @@ import * as os from 'node:os';
 const SHARED_MEMORY_SHARE = 2 / 5;
 const ROOT = '/sys/fs/cgroup';
 
+/** It is read once, because that takes several files, and members check their free space many times a second. */
+let memoryLength: number | undefined;
+
 /** @returns Infinity if this process may use all memory of the machine. */
 export function cgroupMemoryLength(): number {
-  const limit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
-  return limit < os.totalmem() ? limit : Number.POSITIVE_INFINITY;
+  if (memoryLength === undefined) {
+    const limit = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
+    memoryLength = limit < os.totalmem() ? limit : Number.POSITIVE_INFINITY;
+  }
+  return memoryLength;
 }
 
 /** The bytes that the processes of this cgroup may keep in file systems that lie in memory. */
