@@ -150,13 +150,14 @@ it('a distant or stopped standby does not slow the answers', () =>
   run({ stepMs: 2 }, async (cluster, client) => {
     const p99Ms = async (): Promise<number> => {
       const waits: number[] = [];
-      for (let i = 0; i < 200; i++) {
+      // With 200 answers, the percentile varied by more than the tolerance while the mean did not.
+      for (let i = 0; i < 600; i++) {
         const startMs = cluster.nowMs;
         await client.request('x'.repeat(5000), () => true);
         waits.push(cluster.nowMs - startMs);
       }
       expect(Math.max(...waits)).toBeLessThan(150);
-      return waits.sort((a, b) => a - b)[197] as number;
+      return waits.sort((a, b) => a - b)[593] as number;
     };
     const limitMs = 1.1 * (await p99Ms());
     const standby = await join(cluster, client, true);
