@@ -18,7 +18,7 @@ import { addConcurrentPublication, EGRESS_ADDS_AT_ONCE } from '../protocol/concu
 import { copyOf, viewOf } from '../protocol/copy-of.ts';
 import { newSessionHeader, offerWithHeader } from '../protocol/session-header.ts';
 import type { LogState } from '../state/service-log-state.ts';
-import { ownerOf, sessionOwner } from '../state/session-owner.ts';
+import { isKeyless, ownerOf, sessionOwner } from '../state/session-owner.ts';
 import type { Claims, ClaimWriter } from './claims.ts';
 import type { ServiceTap } from './service-tap.ts';
 
@@ -55,6 +55,11 @@ export class ClientSession {
   get keyRole(): 'member' | 'replica' | 'client' | undefined {
     const owner = ownerOf(this.responseChannel);
     return owner && keyRoleOf(owner);
+  }
+
+  /** Whether the client has no key, although the cluster had keys when the session opened. */
+  get isKeyless(): boolean {
+    return isKeyless(this);
   }
 
   /**

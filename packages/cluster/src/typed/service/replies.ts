@@ -6,7 +6,6 @@
 import { AeronError } from '@aeron/core';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { isKeyless } from '../../state/session-owner.ts';
 import type { Execution } from '../state/budgets.ts';
 import { encode } from '../wire/encoding.ts';
 import { answerFields, isName, type Outcome } from '../wire/envelope.ts';
@@ -108,7 +107,7 @@ const MEMBER_PRINCIPAL = 'member';
 
 /** Whether the session has the rights of a member. In a cluster with keys, a client without one needs the principal for that. */
 export function isMember(session: ClientSession): boolean {
-  return isKeyless(session) ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
+  return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
 }
 
 /** Whether the session may be that of a member. Through an ingress that tells no clients apart, each may. */
