@@ -10,6 +10,10 @@ const tracer = trace.getTracer('shop');
 const Order = v.object({ item: v.string(), count: v.number(), note: v.optional(v.string()) });
 
 export function shopWith(stock) {
+  return openShopWith(stock).allow('consumers', () => true);
+}
+
+export function openShopWith(stock) {
   return defineService({
     version: 1,
     state: { sold: table(), tickets: table() },
