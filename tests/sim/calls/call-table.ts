@@ -289,6 +289,11 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         typed.dropConsumer('gone'),
   ),
+  'ClientBase.setLimit': call(
+    ({ typed }) =>
+      () =>
+        typed.setLimit('tableMemoryLength', null),
+  ),
   'ClientBase.events': call(
     ({ typed }) =>
       () =>

@@ -94,6 +94,8 @@ it('a commit takes one sync on each member, and the other syncs go by time', () 
     const [commitCount, startMs] = [100, cluster.nowMs];
     for (let index = 0; index < commitCount; index++) {
       await client.request('x'.repeat(index % 2 === 0 ? 10 : 500), () => true);
+      // An answer needs only a majority. A third member that lags would sync two entries at once.
+      await cluster.until(() => syncs.every((paths) => paths.filter((path) => path === SEGMENT).length > index));
     }
     // The confirmation is synced every 100 ms, and the member's record every second.
     const maxOtherCount = Math.ceil((cluster.nowMs - startMs) / 100) + Math.ceil((cluster.nowMs - startMs) / 1000);
