@@ -24,7 +24,7 @@ let health: string;
 function moduleOf(name: string, expression: string): string {
   const path = join(root, `${name}.mjs`);
   const shop = pathToFileURL(join(__dirname, 'programs', 'shop.mjs'));
-  writeFileSync(path, `import { openShopWith, shopWith } from '${shop}';\nexport const shop = ${expression};\n`);
+  writeFileSync(path, `import { shopWith } from '${shop}';\nexport const shop = ${expression};\n`);
   return path;
 }
 
@@ -184,7 +184,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.
-  const closed = moduleOf('closed', `openShopWith(10);\nexport const whole = shop.allow('consumers', () => false)`);
+  const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = shop.allow('consumers', () => false)`);
   expect(await tool(backup, 'compare', closed, deployed)).toEqual([255, expect.stringContaining('in a permission')]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=6 /)]);
 

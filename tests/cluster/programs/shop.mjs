@@ -9,11 +9,12 @@ const log = pino({ level: process.env.SHOP_LOG ?? 'silent' });
 const tracer = trace.getTracer('shop');
 const Order = v.object({ item: v.string(), count: v.number(), note: v.optional(v.string()) });
 
-export function shopWith(stock) {
-  return openShopWith(stock).allow('consumers', () => true);
+export function shopWith(stock, hasPermission = true) {
+  const shop = openShopWith(stock);
+  return hasPermission ? shop.allow('consumers', () => true) : shop;
 }
 
-export function openShopWith(stock) {
+function openShopWith(stock) {
   return defineService({
     version: 1,
     state: { sold: table(), tickets: table() },
