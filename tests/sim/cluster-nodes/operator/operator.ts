@@ -274,8 +274,10 @@ export class Operator {
   }
 
   /** @returns false if the message offers nothing that serves the goal. */
-  async #follow(machine: Machine, message: string): Promise<boolean> {
-    if (!Object.values(REMEDIES).some((text) => message.includes(text))) {
+  async #follow(machine: Machine, text: string): Promise<boolean> {
+    // The cluster's refusal of a new member names the command of that remedy with its address.
+    const message = text.replace(/On a member, first run: cluster-tool \S+ add-member .*/, REMEDIES.JOIN);
+    if (!Object.values(REMEDIES).some((remedy) => message.includes(remedy))) {
       return false;
     }
     const remedies = Object.entries(this.#remedies(machine, message)).filter(

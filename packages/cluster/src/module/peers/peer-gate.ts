@@ -162,7 +162,11 @@ export class PeerGate {
 
   #difference(message: CheckedFields, senderId: number | undefined): string | undefined {
     if (senderId !== undefined && !this.#otherIds.has(senderId)) {
-      return `an id that no other member has (aeron.cluster.member.id): found=${senderId}`;
+      const advice =
+        this.#memberFiles.record.historyId === undefined
+          ? `. If this member has lost its disk, it has only guessed its id. ${REMEDIES.JOIN}`
+          : '';
+      return `an id that no other member has (aeron.cluster.member.id): found=${senderId}${advice}`;
     }
     if (!hasValidNumbers(message)) {
       return `sent a term or position out of range: message=${message.type}`;
