@@ -173,7 +173,6 @@ it('goes on after a change of the leader during an overload, and fails no query 
   run(
     {
       nodes: 3,
-      properties: { 'aeron.cluster.leader.heartbeat.timeout': '2s', 'aeron.cluster.startup.canvass.timeout': '4s' },
     },
     async (cluster, light, connect) => {
       const heavy = await connect();

@@ -31,7 +31,7 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/[a-z]+\/src\/(bin|launcher)\//,
   /^packages\/client\/src\/api\/node-streams\.ts$/,
   /^packages\/core\/src\/(program|testing)\//,
-  // Speak HTTP, and validate what arrives by it.
+  // These files serve HTTP, so they need Node's network modules and a validator for what arrives.
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.

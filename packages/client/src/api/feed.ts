@@ -195,7 +195,7 @@ export class FeedSessions {
       }
       return;
     }
-    // Short messages share a buffer, and each of them keeps all of it alive.
+    // Short messages share a buffer, and one of them keeps the whole buffer alive. So each buffer counts once, in full.
     const { buffer } = message.data;
     const length =
       MESSAGE_LENGTH + (buffer === session.held.at(-1)?.data.buffer ? 0 : BUFFER_LENGTH + buffer.byteLength);

@@ -219,7 +219,8 @@ export class PeerReader {
 
 // Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity reach their limit,
 // its messages are completed one after the other, and its other images wait. So an honest client is only slowed down.
-// At the limit for all identities together, waiting would let a few peers that never finish stop all long messages. So an image ends then.
+// At the limit for all identities together, the identity that holds most loses an image. If images waited there too, a few
+// peers that never finish their messages could stop all long messages.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;

@@ -148,7 +148,7 @@ export class BackupRound {
   #storeMembers(configuration: MemberConfiguration): void {
     const { memberFiles } = this.#dependencies;
     const stored = memberFiles.record.backedUpConfiguration;
-    // The source may be a follower that is cut off, and has missed a change.
+    // An older configuration must not replace the stored one. The source may be a follower that has missed a change.
     if (
       configuration.changeTermId >= (stored?.changeTermId ?? -1) &&
       JSON.stringify(configuration) !== JSON.stringify(stored)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What each request of the table needs, and what the authorisation service is told about it. The types refuse a request without a row.
+ * This table names the right that each archive request needs, and the facts that the authorisation service gets about it.
+ * A new request does not compile until it has a row here.
  * See ADR 224.
  */
 import type { AuthorisationSubject } from '@aeron/client';
@@ -43,7 +44,7 @@ export const NEEDS = {
   StopAllReplaysRequest: 'selects',
   ReplayTokenRequest: 'read',
 
-  // The archive would show its own key to the other archive.
+  // A client may not replicate: the source would see this archive's key, and so give the client this archive's rights.
   ReplicateRequest: 'unlimited',
   TaggedReplicateRequest: 'unlimited',
   ReplicateRequest2: 'unlimited',

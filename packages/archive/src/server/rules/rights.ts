@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a client of an archive may do, by its key. An authorisation service can narrow this, and only a grant widens it. Pure.
+ * Decides, without I/O, what the key of a client allows it in an archive. An authorisation service can only take rights away,
+ * and only a grant adds any.
  * See ADR 224.
  */
 import type { AuthorisationSubject } from '@aeron/client';
@@ -94,7 +95,7 @@ export class Rights {
     if (security !== undefined && (security === 'off') !== isKeyless) {
       refuse(isKeyless ? "it can't use the key of the archive" : "it can't have the archive use plain text");
     }
-    // A replica receives like a member, so its subscriptions refuse a publication for clients.
+    // The subscriptions of a replica have the security `members`, and would refuse a publication with `clients`.
     uri.put('security', isKeyless ? 'off' : this.#isReplica ? 'members' : 'clients');
   }
 

@@ -84,7 +84,6 @@ export class MemberLinks {
     if (this.#strangers.has(key) || this.#strangers.size < MAX_STRANGER_COUNT) {
       const link = this.#strangers.get(key)?.link ?? this.#open(endpoint, owner);
       this.#strangers.set(key, { link, endNs: this.#clock.nanoTime() + STRANGER_LIFE_NS });
-      this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
       this.#trailer.setWallMs(this.#clock.epochMs());
       this.#trailer.setHistory(this.#memberFiles.record);
       link.send(message);
@@ -98,7 +97,6 @@ export class MemberLinks {
       return;
     }
     const nowNs = this.#clock.nanoTime();
-    this.#trailer.setIsNew(this.#memberFiles.record.historyId === undefined);
     this.#trailer.setWallMs(this.#clock.epochMs());
     this.#trailer.setHistory(this.#memberFiles.record);
     if (message.type === 'CommitPosition') {

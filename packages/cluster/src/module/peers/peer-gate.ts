@@ -272,16 +272,13 @@ export class ClusterTrailer {
     this.buffer.putInt64Unaligned(OFFSETS.wallMs, Math.floor(wallMs));
   }
 
+  /** A member counts as new until it has learnt the history of its cluster. */
   setHistory(record: StartRecord): void {
+    this.buffer.view.setInt32(OFFSETS.isNew, record.historyId === undefined ? 1 : 0, true);
     this.buffer.putInt64Unaligned(
       OFFSETS.historyId,
       awaitsHistory(record) ? AWAITED_HISTORY : (record.historyId ?? NO_HISTORY),
     );
-  }
-
-  /** A new member has not learnt the history of its cluster yet. */
-  setIsNew(isNew: boolean): void {
-    this.buffer.view.setInt32(OFFSETS.isNew, isNew ? 1 : 0, true);
   }
 
   /** @returns how the sender's policy differs. Undefined if it does not, or if the message has no trailer. */
