@@ -71,6 +71,7 @@ export type {
 export { type ContainerSettings, containerSettings } from './service/container-settings.ts';
 export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
+export { ServiceFiles } from './service/service-files.ts';
 export type { ClusterTimeUnitName, SessionCloseReason } from './state/service-log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './state/service-log-state.ts';
 export { ClusterTool, type ClusterToolDependencies, type ClusterToolOptions } from './tools/cluster-tool.ts';

@@ -40,6 +40,7 @@ import type { MemberProgresses } from './log/service-requests.ts';
 import { LeaderWork } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
+import { FileRetention } from './operating/file-retention.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { NodeControl } from './operating/node-control.ts';
@@ -372,10 +373,12 @@ class Housekeeping {
   readonly #parts: HousekeepingDependencies;
   readonly #snapshotSchedule: SnapshotSchedule;
   readonly #snapshotProgress: SnapshotProgress;
+  readonly #fileRetention: FileRetention;
 
   constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
     this.#dependencies = dependencies;
     this.#parts = parts;
+    this.#fileRetention = new FileRetention(dependencies, () => parts.toggle.tryRequest('SNAPSHOT'));
     this.#snapshotProgress = new SnapshotProgress(dependencies);
     this.#snapshotSchedule = new SnapshotSchedule(dependencies, parts.view, () => parts.toggle.tryRequest('SNAPSHOT'));
   }
@@ -392,6 +395,9 @@ class Housekeeping {
     parts.changes.poll(nowNs);
     parts.started.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);
+    if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
+      this.#fileRetention.poll(nowNs);
+    }
     parts.backups.poll(nowNs);
     parts.state.onCommit(parts.view.commitPosition);
     this.#checkServicesAndLog(nowNs);

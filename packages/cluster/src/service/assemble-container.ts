@@ -37,6 +37,7 @@ import {
   writeClusterMarkFile,
 } from '../files/cluster-mark-file.ts';
 import { hasRecord } from '../files/member-record.ts';
+import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import { addContainerCounters } from '../status/component-counters.ts';
 import { Readiness } from '../status/readiness.ts';
@@ -46,6 +47,8 @@ import type { ContainerPlan } from './container-options.ts';
 import type { ContainerConfig } from './container-settings.ts';
 import { CostMeter } from './cost-meter.ts';
 import { DigestBuilder } from './digest-builder.ts';
+import { FileKeeper } from './file-keeper.ts';
+import { FileStore } from './file-store.ts';
 import { LagWatch } from './lag-watch.ts';
 import { LogEntries, LogReader } from './log-entries.ts';
 import { ModuleLink } from './module-link.ts';
@@ -53,6 +56,7 @@ import { ModuleRequests } from './module-requests.ts';
 import { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
 import { EntryProgress, type PastEntries, readPastEntries, ServiceFailures } from './service-failures.ts';
+import { ServiceFiles } from './service-files.ts';
 import { ServiceLife } from './service-life.ts';
 import { ServiceTap } from './service-tap.ts';
 import { StandbyReaders } from './standby-readers.ts';
@@ -170,6 +174,10 @@ async function assemble(
     isRespondingService: config.isRespondingService,
   });
   const entries = new LogEntries({ service, link, meter, callbacks, state, tap, sessions, config, onError });
+  const readiness = new Readiness(counters.problems, plan.notice);
+  const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
+  const files = new FileKeeper({ platform, serviceId, store, link, state, tap, readiness, onError });
+  const serviceFiles = new ServiceFiles({ store, state, callbacks, onDamage: files.onDamage });
   const dependencies = {
     aeron,
     clock: platform.clock,
@@ -179,7 +187,7 @@ async function assemble(
     cluster: new Cluster(
       aeron,
       { ...plan.sources, config, onError, notice: plan.notice },
-      { state, callbacks, link, sessions, tap, meter },
+      { state, callbacks, link, sessions, tap, meter, files: serviceFiles },
     ),
     callbacks,
     tap,
@@ -188,6 +196,7 @@ async function assemble(
     readers,
     link,
     meter,
+    files,
     requests: new ModuleRequests(subscription, link, platform.clock, {
       service,
       callbacks,
@@ -195,10 +204,11 @@ async function assemble(
       sessions,
       readers,
       state,
+      files,
     }),
     entries,
-    reader: new LogReader(entries, { link, meter, callbacks }, config.logFragmentLimit, platform.clock),
-    readiness: new Readiness(counters.problems, plan.notice),
+    reader: new LogReader(entries, { link, meter, callbacks, store }, config.logFragmentLimit, platform.clock),
+    readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
     onError,
@@ -324,9 +334,12 @@ class ServiceAgent implements Agent {
   }
 
   #step(nowNs: number): number {
-    const { aeron, callbacks, link, meter, readers, sessions, tap } = this.#dependencies;
+    const { aeron, callbacks, files, link, meter, readers, sessions, tap } = this.#dependencies;
     const job = this.#job;
     try {
+      if (tap.termination !== undefined) {
+        throw tap.termination;
+      }
       this.#life.workCount = 0;
       // A thread that rests ticks when its timer has fired.
       const isTickDue = nowNs >= this.#nextTickNs && (job.deadlineNs === Number.POSITIVE_INFINITY || !this.#isResting);
@@ -336,13 +349,14 @@ class ServiceAgent implements Agent {
       let workCount = inputCount + this.#life.workCount + sessions.poll(nowNs) + this.#life.snapshots.poll();
       workCount += readers.hasReaders ? readers.poll(nowNs) : 0;
       workCount += this.#doBackgroundWork(nowNs);
+      workCount += files.store.isUsed && this.#life.hasStarted ? files.poll(nowNs) : 0;
       if (!callbacks.isWithinEntry) {
         tap.digests?.poll(nowNs);
       }
       meter.poll(nowNs);
       link.hold.poll(nowNs);
       this.#dependencies.entries.versions.poll(nowNs, this.#dependencies.readiness);
-      this.#isResting = inputCount === 0 && this.#isWaiting;
+      this.#isResting = inputCount === 0 && !files.isBusy && this.#isWaiting;
       if (this.#isResting) {
         job.wakeAt(this.#nextTickNs, TICK_SLACK_NS);
       } else if (workCount > 0) {
@@ -352,7 +366,7 @@ class ServiceAgent implements Agent {
       }
       return workCount;
     } catch (error) {
-      throw isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error));
+      throw tap.termination ?? (isAeronError(error, 'TERMINATED') ? error : terminationBy(toError(error)));
     }
   }
 
@@ -360,7 +374,8 @@ class ServiceAgent implements Agent {
     this.#task.return(undefined as never);
     this.#life.close();
     this.#life.terminate();
-    const { sessions, readers, link, requests, aeron } = this.#dependencies;
+    const { sessions, readers, link, requests, aeron, files } = this.#dependencies;
+    files.close();
     if (!aeron.isClosed) {
       sessions.disconnectAll();
       readers.close();

@@ -16,6 +16,7 @@ import type { ContainerConfig } from './container-settings.ts';
 import type { CostMeter } from './cost-meter.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
+import type { ServiceFiles } from './service-files.ts';
 import type { ServiceTap } from './service-tap.ts';
 
 /**
@@ -39,6 +40,8 @@ export class Cluster {
   readonly aeron: Aeron;
   readonly serviceId: number;
   readonly context: ServiceContext;
+  /** Append-only files that are a part of the replicated state. A snapshot names them and does not copy them. */
+  readonly files: ServiceFiles;
   readonly #state: LogState;
   readonly #callbacks: ServiceCallbacks;
   readonly #link: ModuleLink;
@@ -58,11 +61,13 @@ export class Cluster {
       readonly sessions: ClientSessions;
       readonly tap: ServiceTap;
       readonly meter: CostMeter;
+      readonly files: ServiceFiles;
     },
   ) {
     this.aeron = aeron;
     this.serviceId = context.config.serviceId;
     this.context = context;
+    this.files = dependencies.files;
     this.#state = dependencies.state;
     this.#callbacks = dependencies.callbacks;
     this.#link = dependencies.link;

@@ -34,6 +34,7 @@ import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import type { CostMeter } from './cost-meter.ts';
+import type { FileStore } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceCallbacks } from './service-callbacks.ts';
 import type { ServiceTap } from './service-tap.ts';
@@ -216,7 +217,12 @@ export class LogReader {
 
   constructor(
     entries: LogEntries,
-    { link, meter, callbacks }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks'>,
+    {
+      link,
+      meter,
+      callbacks,
+      store,
+    }: Pick<LogEntriesDependencies, 'link' | 'meter' | 'callbacks'> & { readonly store: FileStore },
     fragmentLimit: number,
     clock: Clock,
   ) {
@@ -233,7 +239,7 @@ export class LogReader {
       const nowNs = clock.nanoTime();
       meter.lap(nowNs, callbacks.isWithinEntry);
       // Requests of the service must reach the consensus module before the next entry is handled.
-      const continues = link.isFlushed && !entries.isUnfinished && nowNs < this.#endNs;
+      const continues = link.isFlushed && !entries.isUnfinished && store.failure === undefined && nowNs < this.#endNs;
       return continues ? ControlledAction.CONTINUE : ControlledAction.BREAK;
     });
   }

@@ -10,6 +10,7 @@ import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import type { CostMeter } from './cost-meter.ts';
+import type { FileKeeper } from './file-keeper.ts';
 import { LONGEST_POLL_NS } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import { type QueryDependencies, ServiceQueries } from './service-queries.ts';
@@ -39,7 +40,7 @@ export class ModuleRequests {
     subscription: Subscription,
     link: ModuleLink,
     clock: Clock,
-    dependencies: QueryDependencies & { readonly readers: StandbyReaders },
+    dependencies: QueryDependencies & { readonly readers: StandbyReaders; readonly files: FileKeeper },
   ) {
     const { meter, readers, state } = dependencies;
     const queries = new ServiceQueries({ ...dependencies, link });
@@ -80,6 +81,9 @@ export class ModuleRequests {
         link.hasExtendedProtocol = true;
       },
       ReleaseAnswers: ({ serviceId, logPosition }) => link.onReleaseAnswers(serviceId, logPosition),
+      ReleaseFiles: ({ logPosition }) => {
+        dependencies.files.releasedPosition = logPosition;
+      },
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;
       },

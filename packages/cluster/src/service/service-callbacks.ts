@@ -65,6 +65,9 @@ export class ServiceCallbacks {
     this.#current = name;
     try {
       const result = call();
+      if (this.#tap.termination !== undefined) {
+        throw this.#tap.termination;
+      }
       if (result instanceof Promise) {
         this.#onPromise(name, result);
       }

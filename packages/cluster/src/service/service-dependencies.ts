@@ -10,6 +10,7 @@ import type { Cluster } from './cluster.ts';
 import type { ClusteredService } from './clustered-service.ts';
 import type { ContainerConfig } from './container-settings.ts';
 import type { CostMeter } from './cost-meter.ts';
+import type { FileKeeper } from './file-keeper.ts';
 import type { LogEntries, LogReader } from './log-entries.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ModuleRequests } from './module-requests.ts';
@@ -31,6 +32,7 @@ export interface ServiceDependencies {
   readonly readers: StandbyReaders;
   readonly link: ModuleLink;
   readonly meter: CostMeter;
+  readonly files: FileKeeper;
   readonly requests: ModuleRequests;
   readonly entries: LogEntries;
   readonly reader: LogReader;

@@ -100,6 +100,7 @@ export class ServiceLife {
     try {
       const recordingId = snapshotRecordingIds[config.serviceId];
       if (recordingId === undefined) {
+        yield* this.#dependencies.files.load([]);
         yield* this.#start(undefined);
       } else {
         yield* withArchive(aeron, archiveConfig, (archive) =>
@@ -108,6 +109,9 @@ export class ServiceLife {
       }
     } catch (error) {
       failure = toError(error);
+    }
+    if (this.#dependencies.tap.termination !== undefined) {
+      throw this.#dependencies.tap.termination; // the module would end for good if it heard of a failure
     }
     link.postPosition(logPosition);
     const { service } = this.#dependencies;
@@ -136,6 +140,7 @@ export class ServiceLife {
       }
       state.timeUnit = snapshot.timeUnit;
       this.#dependencies.entries.versions.logVersion = snapshot.appVersion;
+      yield* this.#dependencies.files.load(snapshot.files);
       yield* this.#start(snapshot.messages);
       snapshot.checkRead();
     } finally {
@@ -301,8 +306,8 @@ export class ServiceLife {
 
   /** Applies a batch of committed entries. @returns the number of fragments read. */
   *#readSome(image: Image, endPosition: number): Task<number> {
-    const { reader, entries, link, callbacks, clock, meter } = this.#dependencies;
-    if (!link.isFlushed) {
+    const { reader, entries, files, link, callbacks, clock, meter } = this.#dependencies;
+    if (!link.isFlushed || (files.store.failure !== undefined && files.store.isFull)) {
       return 1; // there is more, but not now
     }
     const limitPosition = Math.min(this.commitPosition?.get() ?? 0, endPosition);

@@ -13,6 +13,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
+import { type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
 import type { ReplayPlace } from '../recordings/read-recording.ts';
@@ -136,14 +137,14 @@ export class ServiceSnapshots {
       logPosition: state.logPosition,
       appVersion: config.appVersion,
       timeUnit: state.timeUnit ?? 'MILLIS',
-      entries,
+      entries: [...entries, ...this.#dependencies.files.list()],
       writeBody: (writer) => this.#writeBody(writer),
     });
   }
 
-  #writeBody(writer: SnapshotWriter): Task<void> {
-    const { archiveConfig, service, tap } = this.#dependencies;
-    return new BodyWriter(writer, archiveConfig.platform.clock, {
+  *#writeBody(writer: SnapshotWriter): Task<void> {
+    const { archiveConfig, files, service, tap } = this.#dependencies;
+    yield* new BodyWriter(writer, archiveConfig.platform.clock, {
       onWritten: () => this.#writtenCount++,
       onMessage: (message) => {
         if (service.onStart === undefined) {
@@ -153,21 +154,30 @@ export class ServiceSnapshots {
         tap.onSnapshotMessage(message);
       },
     }).contents(this.#contents(writer.recording.recordingId));
+    if (files.needsSync) {
+      this.#goOnInBackground(writer.recording.recordingId);
+      yield* files.makeDurable();
+    }
   }
 
   #contents(recordingId: number): SnapshotSequence {
-    const { callbacks, link, service } = this.#dependencies;
+    const { callbacks, service } = this.#dependencies;
     const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
     if (!isBackgroundSnapshot(snapshot)) {
       return sequenceOf(snapshot);
     }
+    this.#goOnInBackground(recordingId);
+    return sequenceOf(snapshot.inBackground);
+  }
+
+  #goOnInBackground(recordingId: number): void {
+    const { link } = this.#dependencies;
     // The reference treats an acknowledged snapshot as complete.
-    if (link.hasExtendedProtocol) {
+    if (link.hasExtendedProtocol && !this.#isInBackground) {
       link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
       this.#acknowledge(recordingId);
       this.#isInBackground = true;
     }
-    return sequenceOf(snapshot.inBackground);
   }
 
   #acknowledge(recordingId: number): void {
@@ -292,6 +302,7 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 
 export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionFacts[];
+  readonly files: readonly ListedFile[];
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
   /** Read them before the snapshot is closed. */
@@ -308,7 +319,11 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
   const sessions: ClientSessionFacts[] = [];
-  const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
+  const files: ListedFile[] = [];
+  const router = new SbeRouter(CLUSTER_SCHEMA, {
+    ClientSession: (session) => sessions.push(session.toObject()),
+    ServiceFileList: ({ lines }) => files.push(...parseFileList(lines)),
+  });
   const { label, range, replay } = yield* openSnapshot(
     archive,
     { ...place, owner: 'service' },
@@ -321,6 +336,7 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
   const read = { position: replay.image.position };
   return {
     sessions,
+    files,
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
     messages: messagesOf(replay, recordingId, stopPosition, read),

@@ -12,6 +12,8 @@ const EMPTY: Uint8Array = new Uint8Array(0);
 
 export class ServiceTap {
   readonly digests: DigestBuilder | undefined;
+  /** Ends the service, even if that catches it. Nothing may leave the service from then on. */
+  termination: Error | undefined;
   readonly #state: LogState;
   readonly #observer: ServiceObserver | undefined;
   #isInEntry = false;
@@ -48,6 +50,9 @@ export class ServiceTap {
    * @throws AeronError INVALID_ARGUMENT for a bad range. It is checked here, because only the leader goes on to send.
    */
   onOutput(kind: OutputKind, id: number | bigint, bytes = EMPTY, offset = 0, length = bytes.length - offset): void {
+    if (this.termination !== undefined) {
+      throw this.termination;
+    }
     if (offset >>> 0 !== offset || length >>> 0 !== length || offset + length > bytes.length) {
       const facts = `offset=${offset} length=${length} capacity=${bytes.length}`;
       throw new AeronError('INVALID_ARGUMENT', `the range is not within the message: ${facts}`);

@@ -5,6 +5,7 @@ import { delay } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, importConfigured, resolveSettings } from '@aeron/core/internal';
+import { type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { ClientSession, type ClientSessionFacts, type SessionEgress } from '../service/client-session.ts';
@@ -22,6 +23,7 @@ import type { Execution } from '../typed/state/budgets.ts';
 import { ServiceState } from '../typed/state/service-state.ts';
 import { currentTracer, hasContext, parentOf } from '../typed/wire/tracing.ts';
 import { uniqueName } from './own-archive.ts';
+import { ReplayedFiles } from './replayed-files.ts';
 import type { HistoryStart } from './stored-history.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
@@ -75,24 +77,34 @@ export async function withServices<Result>(
 ): Promise<Result> {
   const { files, host } = call.platform;
   const scratch = `${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`;
-  let count = 0;
-  const run = () => act((rules, at) => new ReplayedService(call, `${scratch}/${count++}`).start(rules, at));
+  const services: ReplayedService[] = [];
+  const start = (rules: Rules, at: HistoryStart): Promise<ReplayedService> => {
+    const service = new ReplayedService(call, `${scratch}/${services.length}`);
+    services.push(service);
+    return service.start(rules, at);
+  };
+  const run = () => act(start);
   // The module of the service may have set up tracing, and past calls must not reach the collector again.
   const tracer = hasContext() ? currentTracer() : undefined;
   try {
     return await (tracer?.startActiveSpan('replay', {}, parentOf(undefined, false), run) ?? run());
   } finally {
+    for (const service of services) {
+      service.files.close();
+    }
     files.deleteTree(scratch);
   }
 }
 
 export class ReplayedService {
   readonly state: ServiceState;
+  readonly files: ReplayedFiles;
   /** Stands in for the container. Timers and messages that the service asks for are in the log already. */
   readonly cluster = {
     logPosition: 0,
     time: 0,
     timeUnit: undefined as Cluster['timeUnit'],
+    files: undefined as unknown as Cluster['files'],
     random: (): number => this.#random.next(this.cluster.logPosition),
     session: (id: number): ClientSession | undefined => this.#sessions.get(id),
     scheduleTimer: (): void => undefined,
@@ -109,8 +121,10 @@ export class ReplayedService {
   #requests!: Requests;
   #calls: PastCall[] = [];
   #entryCount = 0;
+  readonly #listedFiles: ListedFile[] = [];
   readonly #router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, StoredMessage>(CLUSTER_SCHEMA, {
     ClientSession: (session) => this.#open(session.toObject()),
+    ServiceFileList: ({ lines }) => void this.#listedFiles.push(...parseFileList(lines)),
     SessionOpenEvent: (event) => this.#open(event.toObject()),
     SessionCloseEvent: ({ clusterSessionId }) => {
       this.#sessions.delete(clusterSessionId);
@@ -132,6 +146,8 @@ export class ReplayedService {
     const { platform, properties, print } = call;
     const sources = { properties, environment: platform.host.environment };
     this.#call = call;
+    this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
+    this.cluster.files = this.files.api;
     this.#skipPositions = new Set(resolveSettings(containerSettings, sources).skipPositions.map(Number));
     this.state = new ServiceState({ directory, files: platform.files, onError: ({ message }) => print(message) });
   }
@@ -146,9 +162,10 @@ export class ReplayedService {
     const { cluster, state } = this;
     Object.assign(cluster, { logPosition, time });
     if (readSnapshot !== undefined) {
-      const { label, entries, body } = readSnapshot();
+      const { label, entries, body, filesDirectory } = readSnapshot();
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
+      this.files.begin(filesDirectory, this.#listedFiles);
       await state.load(body, ({ version, outline }) => requireRules(newest, version, outline, logPosition));
     }
     const nothing = (): void => undefined;

@@ -5,6 +5,7 @@ import { AeronError } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { snapshotSets } from '../files/recording-log-entry.ts';
+import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
 import { newestNote, RESULTS_FILE_NAME } from '../typed/service/result-record.ts';
 import type { ClusterToolCall } from './tool-call.ts';
@@ -14,7 +15,7 @@ export interface HistoryStart {
   readonly logPosition: number;
   readonly time: number;
   /** Undefined at the start of the first log. */
-  readonly readSnapshot: (() => StoredSnapshot) | undefined;
+  readonly readSnapshot: (() => StoredSnapshot & { readonly filesDirectory: string }) | undefined;
 }
 
 export class StoredHistory {
@@ -58,7 +59,10 @@ export class StoredHistory {
     const snapshots = snapshotSets(entries, 1).flatMap(([{ logPosition, timestamp }, service]) => {
       const recording = recordings.get(service?.recordingId ?? -1);
       const isUsable = recording !== undefined && logPosition >= log.startPosition && logPosition <= stopPosition;
-      return isUsable ? [{ logPosition, time: timestamp, readSnapshot: () => readStoredSnapshot(recording) }] : [];
+      const filesDirectory = serviceFilesDirectory(directory, 0);
+      return isUsable
+        ? [{ logPosition, time: timestamp, readSnapshot: () => ({ ...readStoredSnapshot(recording), filesDirectory }) }]
+        : [];
     });
     const hasFirstEntry = log.startPosition === 0 && snapshots[0]?.logPosition !== 0;
     this.starts = hasFirstEntry ? [{ logPosition: 0, time: 0, readSnapshot: undefined }, ...snapshots] : snapshots;

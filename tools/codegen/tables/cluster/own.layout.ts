@@ -129,3 +129,30 @@ export const snapshotProgress = message(
   { recordingId: i64.at(0), hasEnded: boolean32.at(8), hasFailed: boolean32.at(12) },
   { doc: 'A service goes on writing a snapshot after it has acknowledged it. Sent before that, and at the end.' },
 );
+
+export const serviceFileList = message(
+  cluster,
+  1170,
+  'ServiceFileList',
+  { lines: ascii.about('One line for each file: its name, its length and its CRC-32, separated by spaces.') },
+  { doc: 'An entry in the snapshot of a service. It names some of the files that belong to that snapshot.' },
+);
+
+export const deletedFiles = message(
+  cluster,
+  1171,
+  'DeletedFiles',
+  {
+    logPosition: i64.at(0).about('Of the oldest deletion whose file is still on the disk. -1: there is none.'),
+    serviceId: SENDER.at(8),
+  },
+  { doc: 'A service has deleted files that older snapshots name. It is repeated when the position changes.' },
+);
+
+export const releaseFiles = message(
+  cluster,
+  1172,
+  'ReleaseFiles',
+  { logPosition: i64.at(0).about('Of the oldest snapshot that the member keeps.') },
+  { doc: 'The files that the services have deleted up to this position may leave the disk.' },
+);

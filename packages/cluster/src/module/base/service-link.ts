@@ -71,6 +71,8 @@ export class ServiceLink {
   traits = { screens: false, hasTypedCalls: false };
   /** What each kind of typed call has cost lately, in ns. */
   readonly prices = new Map<number, number>();
+  /** By service id, the position of the oldest deletion whose file waits for `ReleaseFiles`. */
+  readonly deletedFilePositions = new Map<number, number>();
   /** A service has given up a reader of this standby. */
   onCloseReader: ((clusterSessionId: number) => void) | undefined;
   readonly #publication: ExclusivePublication;
@@ -123,6 +125,13 @@ export class ServiceLink {
           AcceptAdmission: ({ serviceId, screens, hasTypedCalls }) => {
             this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
             this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
+          },
+          DeletedFiles: ({ serviceId, logPosition }) => {
+            if (logPosition < 0) {
+              this.deletedFilePositions.delete(serviceId);
+            } else {
+              this.deletedFilePositions.set(serviceId, logPosition);
+            }
           },
           ServiceCosts: (costs) => this.costListener?.onCosts(costs.toObject()),
           CallPrice: ({ kind, durationNs }) => void this.prices.set(kind, Math.max(durationNs, 0)),

@@ -28,6 +28,7 @@ import { ClusterSessionFlyweight } from './cluster-session.ts';
 import { CommitPositionFlyweight } from './commit-position.ts';
 import { ConsensusModuleFlyweight } from './consensus-module.ts';
 import { CostsRequestFlyweight } from './costs-request.ts';
+import { DeletedFilesFlyweight } from './deleted-files.ts';
 import { DiskQueryFlyweight } from './disk-query.ts';
 import { DiskReportFlyweight } from './disk-report.ts';
 import { HeartbeatRequestFlyweight } from './heartbeat-request.ts';
@@ -54,6 +55,7 @@ import { ReadPositionRequestFlyweight } from './read-position-request.ts';
 import { ReadPositionFlyweight } from './read-position.ts';
 import { ReaderQueryFlyweight } from './reader-query.ts';
 import { ReleaseAnswersFlyweight } from './release-answers.ts';
+import { ReleaseFilesFlyweight } from './release-files.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
@@ -64,6 +66,7 @@ import { ScreeningResultFlyweight } from './screening-result.ts';
 import { ServiceAckFlyweight } from './service-ack.ts';
 import { ServiceCostsFlyweight } from './service-costs.ts';
 import { ServiceDigestFlyweight } from './service-digest.ts';
+import { ServiceFileListFlyweight } from './service-file-list.ts';
 import { ServicePositionFlyweight } from './service-position.ts';
 import { ServiceTerminationPositionFlyweight } from './service-termination-position.ts';
 import { SessionCloseEventFlyweight } from './session-close-event.ts';
@@ -187,5 +190,8 @@ export const CLUSTER_SCHEMA = {
     ScreeningRequest: { templateId: 1153, sinceVersion: 0, Flyweight: ScreeningRequestFlyweight },
     ScreeningResult: { templateId: 1154, sinceVersion: 0, Flyweight: ScreeningResultFlyweight },
     CostsRequest: { templateId: 1155, sinceVersion: 0, Flyweight: CostsRequestFlyweight },
+    ServiceFileList: { templateId: 1170, sinceVersion: 0, Flyweight: ServiceFileListFlyweight },
+    DeletedFiles: { templateId: 1171, sinceVersion: 0, Flyweight: DeletedFilesFlyweight },
+    ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },
   },
 } as const satisfies SbeSchema;

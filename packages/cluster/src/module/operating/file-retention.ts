@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides when the files that the services have deleted leave the disk: when no kept snapshot names them. The leader
+ * takes the snapshots that this needs, also in a quiet cluster. See ADR 237.
+ */
+import type { LogDependencies } from '../log/log-dependencies.ts';
+
+const CHECK_INTERVAL_NS = 250e6;
+/** While deleted files wait, the leader takes a snapshot after this time without one. */
+const SNAPSHOT_INTERVAL_NS = 300e9;
+
+export class FileRetention {
+  readonly #dependencies: LogDependencies;
+  readonly #trySnapshot: () => boolean;
+  #checkAtNs = Number.NEGATIVE_INFINITY;
+  /** The position of the newest snapshot, and when this member first saw files wait after it, or asked for another one. */
+  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number } | undefined;
+
+  /** @param trySnapshot returns false if the member does not lead, or is busy. */
+  constructor(dependencies: LogDependencies, trySnapshot: () => boolean) {
+    this.#dependencies = dependencies;
+    this.#trySnapshot = trySnapshot;
+  }
+
+  /** Call it while a service has deleted files on the disk. */
+  poll(nowNs: number): void {
+    const { config, recordingLog, serviceLink } = this.#dependencies;
+    if (nowNs < this.#checkAtNs) {
+      return;
+    }
+    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    const deletedPosition = Math.min(...serviceLink.deletedFilePositions.values());
+    const positions = [...new Set(recordingLog.snapshots.map(({ logPosition }) => logPosition))];
+    const oldestPosition = Math.min(...positions);
+    if (positions.length > 0 && oldestPosition >= deletedPosition) {
+      serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // the next check repeats it if it is needed
+    } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
+      this.#askForSnapshot(nowNs, Math.max(0, ...positions));
+    }
+  }
+
+  #askForSnapshot(nowNs: number, snapshotPosition: number): void {
+    if (this.#waiting?.snapshotPosition !== snapshotPosition) {
+      this.#waiting = { snapshotPosition, sinceNs: nowNs };
+    }
+    if (nowNs - this.#waiting.sinceNs >= SNAPSHOT_INTERVAL_NS && this.#trySnapshot()) {
+      this.#waiting = { snapshotPosition, sinceNs: nowNs };
+    }
+  }
+}

@@ -1,0 +1,397 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * All that happens to the files of a service outside its calls: the cut at a start, the list for a snapshot, writes and
+ * syncs in the background, the removal of deleted files, and the scrub. See ADR 237.
+ */
+import { DeletedFilesFlyweight } from '@aeron/codecs/cluster';
+import {
+  AeronError,
+  directoryOf,
+  type ErrorHandler,
+  type FileSync,
+  type Platform,
+  type Task,
+  toError,
+  until,
+  withOpenFile,
+} from '@aeron/core/internal';
+import { parseClusterMembers } from '../config/cluster-members.ts';
+import {
+  deleteIfPresent,
+  extendChecksum,
+  FILE_REMEDY,
+  fileDamageText,
+  filePath,
+  findLacking,
+  formatFileList,
+  type ListedFile,
+  lackText,
+  markSuspect,
+  namesOnDisk,
+  verifyFile,
+} from '../files/service-file-list.ts';
+import { restartRequest } from '../protocol/restart-request.ts';
+import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import type { Readiness } from '../status/readiness.ts';
+import { type FileStore, LostContents, type StoredFile } from './file-store.ts';
+import type { ModuleLink } from './module-link.ts';
+import type { ServiceTap } from './service-tap.ts';
+
+const SUBJECT = 'files';
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+const CHECK_INTERVAL_NS = 50e6;
+/** A buffer is written after about this time, so that a file that is no longer appended to holds no memory. */
+const FLUSH_INTERVAL_NS = 2e9;
+const RETRY_INTERVAL_NS = 250e6;
+/** The work of one duty cycle, so that entries do not wait for it. */
+const FLUSHES_PER_STEP = 8;
+const FILES_PER_STEP = 200;
+/** Node has four threads for syncs, and the archive needs some of them for the log. */
+const MAX_SYNC_COUNT = 2;
+/** Syncs begin before a snapshot at these lengths. One long sync would hold up those of the log on the same disk. */
+const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
+const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
+/** A step of the scrub reads 256 KiB, so it reads 1 MiB in a second. */
+const SCRUB_STEP_NS = 250e6;
+const SCRUB_PAUSE_NS = 60e9;
+
+interface FileKeeperDependencies {
+  readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
+  readonly serviceId: number;
+  readonly store: FileStore;
+  readonly link: ModuleLink;
+  readonly state: LogState;
+  readonly tap: ServiceTap;
+  readonly readiness: Readiness;
+  readonly onError: ErrorHandler;
+}
+
+export class FileKeeper {
+  readonly store: FileStore;
+  /** Files that were deleted up to this log position may leave the disk. The consensus module says so. */
+  releasedPosition = -1;
+  /** Whether the next duty cycle has work. */
+  isBusy = false;
+  readonly #dependencies: FileKeeperDependencies;
+  readonly #syncs = new Set<{ readonly file: StoredFile; readonly length: number; readonly sync: FileSync }>();
+  /** The files of the current snapshot that were not durable when it began, and their lengths then. */
+  #changed: (readonly [StoredFile, number])[] = [];
+  #isSyncingForSnapshot = false;
+  #hasSyncedParents = false;
+  #toFlush: StoredFile[] = [];
+  #toRemove: string[] = [];
+  #postedPosition = -1;
+  #checkAtNs = Number.NEGATIVE_INFINITY;
+  #flushAtNs = Number.NEGATIVE_INFINITY;
+  #retryAtNs: number | undefined;
+  #scrubAtNs: number;
+  #scrub: Task<void> | undefined;
+  readonly #reported = new Set<string>();
+
+  constructor(dependencies: FileKeeperDependencies) {
+    this.#dependencies = dependencies;
+    this.store = dependencies.store;
+    this.#scrubAtNs = dependencies.platform.clock.nanoTime() + SCRUB_PAUSE_NS;
+  }
+
+  /** Cuts the files back to a snapshot. The log has the rest. @throws AeronError if the disk lacks a part. */
+  *load(listed: readonly ListedFile[]): Task<void> {
+    const { platform, state } = this.#dependencies;
+    const { files } = platform;
+    const { store } = this;
+    const { directory } = store;
+    // Our consensus module has repaired them by now. That of the reference knows nothing of them.
+    const lack = lackText(directory, yield* findLacking(files, directory, listed));
+    if (lack !== undefined) {
+      throw new AeronError('SNAPSHOT_UNUSABLE', `${lack}. Restore a backup. ${FILE_REMEDY}`);
+    }
+    const names = namesOnDisk(files, directory);
+    for (const [index, file] of listed.entries()) {
+      const path = filePath(directory, file.name);
+      if (names.dat.delete(file.name) && files.length(path) > file.length) {
+        withOpenFile(files, path, 'read-write', (open) => open.truncate(file.length));
+      }
+      store.add(file);
+      if ((index + 1) % FILES_PER_STEP === 0) {
+        yield 'CUT_FILES';
+      }
+    }
+    for (const kind of ['suspect', 'copy'] as const) {
+      for (const name of names[kind]) {
+        // An older snapshot may name a suspect file that this one does not.
+        if (kind === 'copy' || !names.dat.has(name)) {
+          deleteIfPresent(files, filePath(directory, name, kind));
+        }
+      }
+    }
+    // The other files belong to older snapshots, or the replay creates them again.
+    for (const name of names.dat) {
+      store.deleted.set(name, { logPosition: Math.max(0, state.logPosition) });
+      store.isUsed = true;
+    }
+  }
+
+  /** The entries by which a snapshot names the files. Call it before the next entry of the log, and then `makeDurable`. */
+  list(): SnapshotEntry[] {
+    const listed: ListedFile[] = [];
+    this.#changed = [];
+    for (const file of this.store.live.values()) {
+      const { name, length, buffer, bufferedLength, writtenChecksum } = file;
+      file.isListed = true;
+      const checksum = extendChecksum(
+        writtenChecksum,
+        bufferedLength === 0 ? NO_BYTES : buffer.subarray(0, bufferedLength),
+      );
+      listed.push({ name, length, checksum });
+      if (file.syncedLength < length) {
+        this.#changed.push([file, length]);
+      }
+    }
+    return formatFileList(listed).map((lines) => {
+      this.#dependencies.tap.onSnapshotMessage(lines);
+      return ['ServiceFileList', { lines }];
+    });
+  }
+
+  /** Whether `makeDurable` has to wait for the disk. */
+  get needsSync(): boolean {
+    return this.#changed.length > 0 || this.store.hasNewNames;
+  }
+
+  /** Ends when the disk has all that `list` has named. The log may go on meanwhile. @throws Error if the disk fails. */
+  *makeDurable(): Task<void> {
+    const { store } = this;
+    this.#isSyncingForSnapshot = true;
+    try {
+      for (const [file, length] of this.#changed.splice(0)) {
+        yield* until('SYNC_FILES', () => this.#pollSyncs() < MAX_SYNC_COUNT || undefined);
+        if (file.writtenLength < length && !store.flush(file)) {
+          throw store.failure?.error;
+        }
+        if (file.syncedLength < length && !file.isDiscarded) {
+          this.#startSync(file);
+        }
+      }
+      yield* until('SYNC_FILES', () => this.#pollSyncs() === 0 || undefined);
+      if (store.hasNewNames) {
+        yield* this.#syncNames();
+      }
+    } finally {
+      this.#isSyncingForSnapshot = false;
+    }
+  }
+
+  /** Call it in each duty cycle while the store is used. @returns the work count. @throws a `restartRequest`. */
+  poll(nowNs: number): number {
+    if (!this.isBusy && nowNs < this.#checkAtNs && this.store.failure === undefined) {
+      return 0;
+    }
+    this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
+    this.#pollSyncs();
+    const workCount = this.#flush(nowNs) + this.#removeReleased();
+    this.#syncEarly();
+    this.#pollScrub(nowNs);
+    this.isBusy = workCount > 0;
+    return workCount;
+  }
+
+  /** Ends this run of the service. The mark makes the next start verify the file. */
+  readonly onDamage = (name: string, problem: string): never => {
+    const { onError, platform, tap } = this.#dependencies;
+    const { directory } = this.store;
+    tap.termination ??= restartRequest(fileDamageText(directory, name, problem));
+    try {
+      platform.files.createDirectories(directory);
+      markSuspect(platform.files, directory, name);
+    } catch (error) {
+      onError(toError(error));
+    }
+    throw tap.termination;
+  };
+
+  close(): void {
+    this.#scrub?.return();
+    this.store.close();
+  }
+
+  #flush(nowNs: number): number {
+    const { store } = this;
+    if (store.failure !== undefined && !this.#retry(nowNs, store.failure)) {
+      return 0;
+    }
+    if (this.#toFlush.length === 0 && nowNs >= this.#flushAtNs) {
+      this.#flushAtNs = nowNs + FLUSH_INTERVAL_NS;
+      this.#toFlush = [...store.buffered].reverse();
+    }
+    let count = 0;
+    while (count < FLUSHES_PER_STEP && this.#toFlush.length > 0 && store.flush(this.#toFlush.pop() as StoredFile)) {
+      count++;
+    }
+    return count;
+  }
+
+  /** The bytes wait in their buffers meanwhile, and the log waits when those are full. @returns whether writes work again. */
+  #retry(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
+    const { onError, readiness } = this.#dependencies;
+    const { store } = this;
+    if (error instanceof LostContents && !file.isDiscarded) {
+      this.onDamage(file.name, error.message);
+    }
+    if (this.#retryAtNs === undefined) {
+      const text = `a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
+      onError(new AeronError('FILE_ACCESS', `${text}: ${error.message}`, { cause: error }));
+      readiness.report(SUBJECT, "its disk takes no writes to the service's files");
+    } else if (nowNs < this.#retryAtNs) {
+      return false;
+    }
+    this.#retryAtNs = nowNs + RETRY_INTERVAL_NS;
+    store.failure = undefined;
+    if (!store.flush(file)) {
+      return false;
+    }
+    this.#retryAtNs = undefined;
+    this.#flushAtNs = nowNs;
+    readiness.clear(SUBJECT);
+    return true;
+  }
+
+  /** Removes one file, because the file system takes a while for a long one. */
+  #removeReleased(): number {
+    const { link, platform, serviceId } = this.#dependencies;
+    const { deleted, directory } = this.store;
+    if (this.#toRemove.length === 0) {
+      let logPosition = -1;
+      for (const [name, deletion] of deleted) {
+        if (deletion.logPosition <= this.releasedPosition) {
+          this.#toRemove.push(name);
+        } else if (logPosition === -1) {
+          logPosition = deletion.logPosition;
+        }
+      }
+      if (logPosition !== this.#postedPosition && link.hasExtendedProtocol) {
+        this.#postedPosition = logPosition;
+        link.post(new DeletedFilesFlyweight(), { logPosition, serviceId });
+      }
+    }
+    const name = this.#toRemove.pop();
+    if (name === undefined || (deleted.get(name)?.logPosition ?? Number.POSITIVE_INFINITY) > this.releasedPosition) {
+      return name === undefined ? 0 : 1;
+    }
+    try {
+      this.store.remove(name);
+      deleteIfPresent(platform.files, filePath(directory, name, 'suspect'));
+      return 1;
+    } catch (error) {
+      this.#reportOnce(`a deleted file stays on the disk; the member tries again: ${toError(error).message}`);
+      return 0;
+    }
+  }
+
+  /** Runs one sync at a time, for the file with the most unsynced bytes. */
+  #syncEarly(): void {
+    if (this.#syncs.size > 0 || this.#isSyncingForSnapshot || this.store.failure !== undefined) {
+      return;
+    }
+    let [totalLength, longestLength] = [0, 0];
+    let longest: StoredFile | undefined;
+    for (const file of this.store.unsynced) {
+      const length = file.writtenLength - file.syncedLength;
+      totalLength += length;
+      if (length > longestLength) {
+        longest = file;
+        longestLength = length;
+      }
+    }
+    if (longest !== undefined && (longestLength >= UNSYNCED_FILE_LENGTH || totalLength >= UNSYNCED_TOTAL_LENGTH)) {
+      this.#startSync(longest);
+    }
+  }
+
+  #startSync(file: StoredFile): void {
+    const { store } = this;
+    try {
+      const open = store.opened(file);
+      store.checkPresent(file, open);
+      this.#syncs.add({ file, length: file.writtenLength, sync: open.startSync() });
+      store.unsynced.delete(file);
+    } catch (error) {
+      this.onDamage(file.name, toError(error).message);
+    }
+  }
+
+  /** @returns the number of syncs that still run. */
+  #pollSyncs(): number {
+    for (const running of this.#syncs) {
+      const { file, length, sync } = running;
+      if (sync.state === 'failed' && !file.isDiscarded) {
+        // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them again.
+        this.onDamage(file.name, `a sync has failed: ${sync.error?.message}`);
+      }
+      if (sync.state !== 'pending') {
+        file.syncedLength = Math.max(file.syncedLength, length);
+        this.#syncs.delete(running);
+      }
+    }
+    return this.#syncs.size;
+  }
+
+  *#syncNames(): Task<void> {
+    const { store } = this;
+    const root = directoryOf(store.directory);
+    store.hasNewNames = false;
+    try {
+      for (const path of this.#hasSyncedParents ? [store.directory] : [store.directory, root, directoryOf(root)]) {
+        const sync = this.#dependencies.platform.files.startDirectorySync(path);
+        yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
+        if (sync.error !== undefined) {
+          throw sync.error;
+        }
+      }
+    } catch (error) {
+      store.hasNewNames = true;
+      throw error;
+    }
+    this.#hasSyncedParents = true;
+  }
+
+  #pollScrub(nowNs: number): void {
+    if (nowNs >= this.#scrubAtNs) {
+      this.#scrub ??= this.#scrubAll();
+      const { done } = this.#scrub.next();
+      this.#scrub = done ? undefined : this.#scrub;
+      this.#scrubAtNs = nowNs + (done ? SCRUB_PAUSE_NS : SCRUB_STEP_NS);
+    }
+  }
+
+  /** A pass begins anywhere, so that a member that restarts often does not always read the same files. */
+  *#scrubAll(): Task<void> {
+    const { platform, state } = this.#dependencies;
+    const { directory, live } = this.store;
+    const all = [...live.values()];
+    const first = (platform.host.randomInt32() >>> 0) % Math.max(1, all.length);
+    for (const file of [...all.slice(first), ...all.slice(0, first)]) {
+      const { name, writtenLength: length, writtenChecksum: checksum } = file;
+      const isLive = (): boolean => live.get(name) === file;
+      const problem =
+        length > 0 && isLive() && (yield* verifyFile(platform.files, directory, { name, length, checksum }));
+      if (problem && isLive()) {
+        if (
+          state.members !== undefined &&
+          parseClusterMembers(state.members.voters).some(({ id }) => id !== state.memberId)
+        ) {
+          this.onDamage(name, problem);
+        }
+        // A restart could not repair it, and would end the service for all other files too.
+        this.#reportOnce(`${fileDamageText(directory, name, problem)}. No other member can repair it. ${FILE_REMEDY}`);
+      }
+    }
+  }
+
+  #reportOnce(text: string): void {
+    if (!this.#reported.has(text)) {
+      this.#reported.add(text);
+      this.#dependencies.onError(new AeronError('FILE_ACCESS', text));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A simulated cluster of the service with files, and what it should have. */
+import type { ClusterClient } from '@aeron/cluster';
+import { type SimulatedCluster, type SimulatedNode, type SimulationOptions, simulate } from '@aeron/cluster/testing';
+import { contentOf, createService, type FileService } from './file-service.ts';
+
+export type FileNode = SimulatedNode<FileService>;
+
+export const FILES_DIRECTORY = '/data/cluster/service-files/0';
+
+export function pathOf(name: string): string {
+  return `${FILES_DIRECTORY}/${name}.dat`;
+}
+
+class FileSite {
+  readonly cluster: SimulatedCluster<FileService>;
+  readonly leader: FileNode;
+  readonly followers: readonly [FileNode, FileNode];
+  readonly lengths = new Map<string, number>();
+  readonly #client: ClusterClient;
+
+  constructor(cluster: SimulatedCluster<FileService>, client: ClusterClient) {
+    this.cluster = cluster;
+    this.leader = cluster.leader as FileNode;
+    this.followers = cluster.nodes.filter((node) => node !== this.leader) as [FileNode, FileNode];
+    this.#client = client;
+  }
+
+  /** Only reads are repeated after a failover. */
+  async call(text: string): Promise<string> {
+    const options = { isRepeatable: !text.startsWith('append'), timeoutMs: 60_000 };
+    const answer = await this.#client.request(text, (message) => message.text().startsWith(`${text}: `), options);
+    return answer.text().slice(text.length + 2);
+  }
+
+  async append(name: string, length: number, count = 1): Promise<void> {
+    for (let index = 0; index < count; index++) {
+      const each = `${name}${index || ''}`;
+      this.lengths.set(each, (this.lengths.get(each) ?? 0) + length);
+    }
+    expect(await this.call(`append ${name} ${length} ${count}`)).toBe(String(this.lengths.get(name)));
+  }
+
+  async delete(name: string): Promise<void> {
+    this.lengths.delete(name);
+    expect(await this.call(`delete ${name}`)).toBe('undefined');
+  }
+
+  has(node: FileNode, name: string): boolean {
+    return node.disk.files().includes(pathOf(name));
+  }
+
+  /** Notes the calls of one kind that a node makes to the service's files from now on. @returns their file names. */
+  watch(node: FileNode, operation: string): string[] {
+    const names: string[] = [];
+    node.host.disk.faults.onCall = (each, path) => {
+      if (each === operation && path.startsWith(`${FILES_DIRECTORY}/`)) {
+        names.push(path.slice(FILES_DIRECTORY.length + 1));
+      }
+    };
+    return names;
+  }
+
+  /** Waits until the nodes are ready, and expects all bytes on each of them. */
+  async expectWhole(nodes = this.cluster.nodes): Promise<void> {
+    const expected = [...this.lengths];
+    const isCurrent = ({ isReady, service }: FileNode): boolean =>
+      isReady && expected.every(([name, length]) => service.cluster?.files.length(name) === length);
+    await this.cluster.until(() => nodes.every(isCurrent));
+    for (const { id, service } of nodes) {
+      const wrong = expected.filter(
+        ([name, length]) =>
+          Buffer.compare(service.cluster?.files.read(name, 0, length) as Uint8Array, contentOf(name, 0, length)) !== 0,
+      );
+      expect({ id, wrong }).toEqual({ id, wrong: [] });
+    }
+  }
+}
+
+export function onFileSite(
+  options: Partial<SimulationOptions<FileService>>,
+  script: (site: FileSite) => Promise<void>,
+): Promise<unknown> {
+  const seed = Number(process.env.SEED ?? 1);
+  const log = process.env.TRACE === undefined ? {} : { log: (line: string) => void process.stderr.write(`${line}\n`) };
+  return simulate({ service: createService, seed, ...log, ...options }, async (cluster) =>
+    script(new FileSite(cluster, await cluster.connect())),
+  );
+}

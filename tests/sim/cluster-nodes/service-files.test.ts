@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The files of a service on whole nodes: snapshots, starts, deletion and disks that fail. See ADR 237. */
+import { hasReported } from './counter-service.ts';
+import { contentOf } from './file-service.ts';
+import { FILES_DIRECTORY, onFileSite, pathOf } from './file-site.ts';
+
+const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
+
+it('a start reads no file, cuts them back to its snapshot, and replays the rest, also after a power cut', () =>
+  onFileSite({}, async (site) => {
+    const { cluster } = site;
+    await site.append('a', 100_000, 3);
+    await site.append('..', 50);
+    await site.append('A', 70);
+    await site.append('empty', 0);
+    await site.append('many', 60, 300);
+    await cluster.snapshot();
+    await site.append('a', 70_000, 2);
+    await site.append('late', 80_000);
+    await site.expectWhole();
+    const reads = cluster.nodes.map((node) => site.watch(node, 'read'));
+    for (const [index, node] of cluster.nodes.entries()) {
+      index === 0 ? node.kill() : node.losePower(index === 1 ? 'lost' : 'random');
+    }
+    await cluster.recover();
+    expect(reads).toEqual([[], [], []]);
+    await site.expectWhole();
+    await cluster.snapshot();
+    expect(cluster.nodes.some((node) => hasReported(node, 'damaged') || hasReported(node, 'diverged'))).toBe(false);
+  }));
+
+it('short appends share their writes, and a snapshot syncs only what has changed, while the log goes on', () =>
+  onFileSite({ nodes: 1 }, async (site) => {
+    const { cluster, leader } = site;
+    await site.append('old', 1000, 20);
+    await cluster.snapshot();
+    const writes = site.watch(leader, 'write');
+    for (let i = 0; i < 50; i++) {
+      await site.append('new', 50);
+    }
+    expect(writes.length).toBeLessThanOrEqual(1);
+    const files = leader.service.cluster?.files;
+    expect(files?.read('new', 2400, 100)).toEqual(contentOf('new', 2400, 100));
+    await site.append('new', 50, 40);
+    const syncs = site.watch(leader, 'sync');
+    leader.disk.slowSyncs(20);
+    let hasEnded = false;
+    const snapshot = cluster.snapshot().then(() => (hasEnded = true));
+    await cluster.until(() => syncs.length > 0);
+    await site.append('new', 50);
+    await site.delete('new39');
+    expect([hasEnded, syncs.length < 40]).toEqual([false, true]);
+    await snapshot;
+    expect(new Set(syncs).size).toBe(40);
+    expect(syncs.filter((name) => !name.startsWith('new'))).toEqual([]);
+    leader.losePower('lost');
+    await cluster.recover();
+    await site.expectWhole();
+  }));
+
+it('refuses bad names and ranges, and changes outside an entry', () =>
+  onFileSite({ nodes: 1, allowsServiceErrors: true }, async (site) => {
+    await site.append('a', 10);
+    const files = site.leader.service.cluster?.files;
+    expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
+    expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
+    expect(() => files?.read('a', 5, 6)).toThrow('name=a position=5 length=6 fileLength=10');
+    expect(() => files?.read('b', 0, 0)).toThrow('no such file: name=b');
+    site.call('append ../x 1').catch(() => undefined);
+    await site.cluster.until(() => hasReported(site.leader, 'name="../x"'));
+  }));
+
+it('a deleted file stays until no kept snapshot names it, also through a restart', () =>
+  onFileSite({ properties: RETAINING }, async (site) => {
+    const { cluster } = site;
+    await site.append('kept', 70_000, 2);
+    await cluster.snapshot();
+    await site.append('brief', 70_000);
+    await site.delete('brief');
+    await site.delete('kept');
+    await cluster.until(() => cluster.nodes.every((node) => !site.has(node, 'brief')));
+    await cluster.snapshot();
+    site.followers[0].kill();
+    await cluster.recover();
+    await cluster.throughout(1000, () => expect(cluster.nodes.every((node) => site.has(node, 'kept'))).toBe(true));
+    await cluster.snapshot();
+    await cluster.until(() => cluster.nodes.every((node) => !site.has(node, 'kept')));
+    await site.expectWhole();
+  }));
+
+it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
+  onFileSite(
+    { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
+    async (site) => {
+      const { cluster, leader } = site;
+      await site.append('a', 100);
+      await cluster.snapshot();
+      await site.delete('a');
+      cluster.setCalmStep(100);
+      await cluster.until(() => !site.has(leader, 'a'), 615_000);
+      expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
+    },
+  ));
+
+it('a disk that takes no writes loses nothing: the snapshot fails, and the log waits when the buffers are full', () =>
+  onFileSite({}, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await site.append('a', 70_000);
+    const { faults } = node.host.disk;
+    faults.tearNextWrite(100, pathOf('a'));
+    faults.failNext({ operation: 'write', pathIncludes: FILES_DIRECTORY, count: 1e6 }, 'ENOSPC');
+    await site.append('a', 70_000);
+    await cluster.until(() => hasReported(node, "a file of a service can't be written") && !node.isReady);
+    expect(node.service.cluster?.files.read('a', 69_000, 2000)).toEqual(contentOf('a', 69_000, 2000));
+    cluster.requestSnapshot();
+    await cluster.until(() => hasReported(node, 'taking a snapshot has failed'));
+    await site.append('long', 6_000_000, 3);
+    await site.append('after', 1);
+    await cluster.throughout(500, () => expect(node.service.cluster?.files.length('after')).toBeUndefined());
+    faults.clear();
+    await site.expectWhole();
+  }));
+
+it('after a failed sync the member restarts, and writes the bytes again', () =>
+  onFileSite({}, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await site.append('a', 1000);
+    await cluster.snapshot();
+    await site.append('a', 70_000);
+    node.disk.failSyncs(1, pathOf('a'));
+    cluster.requestSnapshot();
+    await cluster.until(() => hasReported(node, 'a sync has failed'));
+    await site.expectWhole();
+    await cluster.snapshot();
+    node.losePower('lost');
+    await cluster.recover();
+    await site.expectWhole();
+  }));
