@@ -163,7 +163,7 @@ describe('a command', () => {
 
 describe('an idempotency key', () => {
   it('gives another client the first result, also from a snapshot, until it expires', async () => {
-    const service = bankWith({ keyTtlMs: 20_000, keyMemoryLength: 600 });
+    const service = bankWith({ keyTtlMs: 20_000, keyMemoryLength: 4096 + 150 });
     await simulateService({ service, nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
       const first = await client.transfer(pay(1), { idempotencyKey: 'one' });

@@ -17,7 +17,7 @@ const SUSPECT_AFTER_NS = 7e9;
 export interface Envelope {
   /** The greatest sum of the lengths of items that share a message. */
   readonly maxListLength: number;
-  /** Makes one message of the items. */
+  /** Makes one message of the items. It is valid until the next call. */
   pack(items: unknown[]): MessageBytes;
   /** Calls `onAnswer` for each answer in a message. */
   unpack(data: Buffer, onAnswer: (key: RequestKey, answer: unknown) => void): void;

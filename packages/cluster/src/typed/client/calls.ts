@@ -5,14 +5,15 @@ import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { Envelope } from '../../client/pending-requests.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
-import { decode, encode } from '../wire/encoding.ts';
+import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
+  type Command,
   CURSOR,
   DROP_CONSUMER,
   decodeAnswer,
-  FIELDS_LENGTH,
+  decodeRequest,
   HELLO,
   isList,
   isName,
@@ -36,12 +37,20 @@ import { activeTraceparent } from '../wire/tracing.ts';
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
-const copier = new FrozenCopier();
+const copier = new FrozenCopier('request');
+const writer = new PackedWriter();
 
 /** Commands that are called together share a message, because the way through the log costs more than most handlers. */
 const ENVELOPE: Envelope = {
   maxListLength: MAX_LIST_LENGTH,
-  pack: (commands) => Buffer.from(encode(commands)),
+  pack(commands) {
+    writer.clear();
+    const start = writer.beginList();
+    for (const command of commands) {
+      writer.add(command as Uint8Array);
+    }
+    return writer.message(start, writer.length, commands.length);
+  },
   unpack(data, onAnswer) {
     const message = decode(data);
     for (const fields of isList(message) ? message : [message]) {
@@ -116,26 +125,27 @@ export class Calls {
 
   async command(name: string, schema: Schema, input: unknown, options: CommandOptions = {}): Promise<unknown> {
     const { idempotencyKey = null, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const frozen = checkedInput(name, schema, input);
+    let plain = checkedInput(name, schema, input);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
     const traceparent = activeTraceparent();
-    const fieldsLength = traceparent === undefined ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
-    const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
-    const deadlineMs = this.nowMs() + timeoutMs;
     const isPatient = options.timeoutMs === undefined;
-    const remainingMs = (): number => Math.max(0, deadlineMs - this.nowMs());
-    const wait = (): CallOptions => ({ signal, timeoutMs: isPatient ? undefined : remainingMs() });
+    const deadlineMs = isPatient ? undefined : this.nowMs() + timeoutMs;
     let forgottenCount = 0;
+    let command: Buffer | undefined;
     for (let attempt = 1; ; attempt++) {
       const isFirst = attempt === 1 && this.#caller !== undefined;
-      const caller = this.#caller ?? (await this.register(wait));
+      if (!isFirst) {
+        // The caller may change the bytes of its input while this call waits.
+        plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
+      }
+      const caller = this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
       while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
       }
-      const command = requestFields({
+      const fields = requestFields({
         type: COMMAND,
         id,
         callerId: caller.id,
@@ -144,19 +154,20 @@ export class Calls {
         idempotencyKey,
         name,
         traceparent,
-        input: frozen,
+        input: plain,
       });
+      command = Buffer.from(encode(fields));
       let sendCount = 0;
       let answer: Outcome;
       try {
         answer = await this.#client.addRequest<Outcome>(command, id, {
           signal,
-          timeoutMs: isFirst || isPatient ? timeoutMs : remainingMs(),
+          timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
           isPatient,
           isRepeatable: true,
           isQuery: false,
           onSent: () => sendCount++,
-          itemLength: length,
+          itemLength: command.length,
         });
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
@@ -179,13 +190,17 @@ export class Calls {
     }
   }
 
+  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Caller> {
+    return this.register(() => ({ signal, timeoutMs: this.#remainingMs(deadlineMs) }));
+  }
+
+  #remainingMs(deadlineMs: number | undefined): number | undefined {
+    return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - this.nowMs());
+  }
+
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
-    const frozen = checkedInput(name, schema, input);
-    return this.ask(
-      (id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: frozen }),
-      name,
-      options,
-    );
+    const plain = checkedInput(name, schema, input);
+    return this.ask((id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }), name, options);
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
@@ -225,7 +240,11 @@ export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
-/** The input is sent as given, because the server's schema transforms it itself. */
+function detached(plain: unknown): unknown {
+  return plain === undefined ? undefined : decode(Buffer.from(encode(plain)));
+}
+
+/** The input is sent as given, because the server's schema transforms it itself. The result shares its bytes. */
 function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   try {
     validate(schema, input, 'input');

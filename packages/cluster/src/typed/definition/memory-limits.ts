@@ -10,6 +10,7 @@ import type { MemoryLimits } from './shape.ts';
 /**
  * The default of each limit is at most this share of the heap. The rest is for the garbage collector, for the old rows
  * that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the limit.
+ * Those two are outside the heap, but its size stands for the memory that the process was given.
  */
 const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryLength: 1 / 4,

@@ -26,8 +26,9 @@ const EFFECTS_PER_STEP = 1000;
 const NO_ACTIONS: Effects['actions'] = [];
 /** A timer that fails is lost, so timers may go beyond the limit by this factor. */
 const TIMER_ALLOWANCE = 1.25;
-const copier = new FrozenCopier(true);
-const inputCopier = new FrozenCopier();
+const copier = new FrozenCopier('state');
+const inputCopier = new FrozenCopier('handler');
+const resultCopier = new FrozenCopier('result');
 
 /** The effects that a handler has requested. */
 interface Effects {
@@ -113,7 +114,7 @@ export class Executor {
       tables.rollBack();
       return this.#failed(thrown);
     }
-    this.#addToResultHash(copier.hash);
+    this.#addToResultHash(resultCopier.hash);
     tables.commit();
     for (const act of (this.#effects as Effects | undefined)?.actions ?? NO_ACTIONS) {
       act();
@@ -345,10 +346,7 @@ export class Executor {
   #fail(code: string, data: unknown): never {
     const frozen = checked(this.rules.errors, 'error', code, data);
     const outcome = { code, message: `the service refuses the call with ${code}`, data: frozen };
-    throw new Rejection(
-      { outcome, length: copier.length + 6 * code.length + 40, heapLength: copier.heapLength },
-      copier.hash,
-    );
+    throw new Rejection({ outcome, length: copier.length + 6 * code.length + 40 }, copier.hash);
   }
 
   #after(delayMs: number): object {
@@ -422,13 +420,13 @@ function isPromise(value: unknown): value is Promise<unknown> {
   return typeof (value as Promise<unknown> | undefined)?.then === 'function';
 }
 
-/** Leaves the hash of the result in the copier. */
+/** Leaves the hash of the result in its copier. Encode the result before another handler runs. */
 function success(result: unknown): Execution {
   if (isPromise(result)) {
     result.then(undefined, () => undefined); // copying it fails, and says why
   }
-  const frozen = copier.copy(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: { code: null, result: frozen }, length: copier.length, heapLength: copier.heapLength };
+  const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
+  return { outcome: { code: null, result: plain }, length: resultCopier.length };
 }
 
 function executionOf(thrown: unknown): Execution {

@@ -76,7 +76,11 @@ export class Observer {
       this.#tallies.set(name, tally);
     }
     tally.sumNs += durationNs;
-    (tally.buckets[BUCKET_ENDS_S.findIndex((endS) => durationNs <= endS * 1e9)] as number)++;
+    let bucket = 0;
+    while (durationNs > (BUCKET_ENDS_S[bucket] as number) * 1e9) {
+      bucket++;
+    }
+    (tally.buckets[bucket] as number)++;
     const { code } = execution.outcome;
     if (name !== '?' && !isJunk(execution.outcome) && code !== 'NOT_STARTED' && execution.isRepeated !== true) {
       this.#cluster.noteCall(name, durationNs);

@@ -6,21 +6,26 @@
 import { AeronError } from '@aeron/core';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import type { Execution } from '../state/budgets.ts';
-import { encode } from '../wire/encoding.ts';
+import type { Execution, PackedOutcome } from '../state/budgets.ts';
+import { encode, PackedWriter } from '../wire/encoding.ts';
 import { answerFields, isName, type Outcome } from '../wire/envelope.ts';
 
 /** One message to a client. */
 export interface Reply {
   readonly session: ClientSession;
-  /** The fields of one answer, or a list of answers. */
-  readonly fields: unknown[];
+  /** The fields of one answer. Without them, the message is the range from `start` to `end` in the writer. */
+  readonly fields: unknown[] | undefined;
+  readonly start: number;
+  end: number;
+  /** The number of answers, if it is a list. */
+  count: number | undefined;
   hasError: boolean;
 }
 
 export class Replies {
   readonly #cluster: Cluster;
   readonly #messages: Reply[] = [];
+  readonly #writer = new PackedWriter();
   readonly #requests: (() => void)[] = [];
   /** The first error of the entry that is not a declared one. */
   #defect: AeronError | undefined;
@@ -31,20 +36,40 @@ export class Replies {
 
   answer(session: ClientSession, id: number | null, outcome: Outcome | undefined): void {
     if (outcome !== undefined) {
-      this.#messages.push({ session, fields: answerFields(id, outcome), hasError: outcome.code !== null });
+      const fields = answerFields(id, outcome);
+      this.#messages.push({ session, fields, start: 0, end: 0, count: undefined, hasError: outcome.code !== null });
     }
   }
 
-  /** Begins a message with several answers. Fill it with `addToList`. */
+  answerCommand(session: ClientSession, id: number | null, outcome: PackedOutcome | undefined): void {
+    if (outcome !== undefined) {
+      const start = this.#writer.length;
+      this.#writer.addWithId(id, outcome.bytes);
+      const end = this.#writer.length;
+      this.#messages.push({
+        session,
+        fields: undefined,
+        start,
+        end,
+        count: undefined,
+        hasError: outcome.code !== null,
+      });
+    }
+  }
+
+  /** Begins a message with several answers. Fill it with `addToList`, before any other command is answered. */
   beginList(session: ClientSession): Reply {
-    const list = { session, fields: [], hasError: false };
+    const start = this.#writer.beginList();
+    const list = { session, fields: undefined, start, end: start, count: 0, hasError: false };
     this.#messages.push(list);
     return list;
   }
 
-  addToList(list: Reply, id: number | null, outcome: Outcome): void {
-    list.fields.push(answerFields(id, outcome));
-    list.hasError ||= outcome.code !== null;
+  addToList(list: Reply, id: number | null, { code, bytes }: PackedOutcome): void {
+    this.#writer.addWithId(id, bytes);
+    list.end = this.#writer.length;
+    list.count = (list.count ?? 0) + 1;
+    list.hasError ||= code !== null;
   }
 
   /** A request to the consensus module. */
@@ -77,14 +102,16 @@ export class Replies {
     for (const send of this.#requests.splice(0)) {
       send();
     }
-    for (const { session, fields, hasError } of this.#messages.splice(0)) {
+    for (const { session, fields, start, end, count, hasError } of this.#messages.splice(0)) {
+      const message = fields === undefined ? this.#writer.message(start, end, count) : encode(fields);
       if (hasError) {
         // The members do not compare the texts of errors. The hash of the results has their codes.
-        this.#cluster.asQuery(() => session.send(encode(fields)));
+        this.#cluster.asQuery(() => session.send(message));
       } else {
-        session.send(encode(fields));
+        session.send(message);
       }
     }
+    this.#writer.clear();
   }
 }
 

@@ -349,14 +349,14 @@ describe('the members', () => {
   it('drop only some expired keys in one entry', () => {
     const { send, callerId, state, cluster } = start(base.command('run', v.void(), () => 1));
     for (let key = 0; key < 12_000; key++) {
-      state.keys.add('', `${key}`, { outcome: { code: null, result: undefined }, length: 0, callHash: 0, timeMs: 0 });
+      state.keys.add('', `${key}`, { outcome: encode([null]), callHash: 0, timeMs: 0 });
     }
     const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, callerId, SECRET, 0, null, 'run']);
     send(list(0));
-    expect(state.keys.get('', '5000')).toBeDefined();
+    expect(state.keys.get('', '1000')).toBeDefined();
     cluster.time += 1000;
     send(list(3));
-    expect(state.keys.get('', '5000')).toBeUndefined();
+    expect(state.keys.get('', '1000')).toBeUndefined();
   });
 });
 

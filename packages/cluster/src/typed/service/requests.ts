@@ -6,10 +6,20 @@ import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
 import { limitProblem, memoryLimitsOf } from '../definition/memory-limits.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
-import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
+import {
+  type Execution,
+  type PackedOutcome,
+  packed,
+  refusal,
+  restored,
+  type StoredOutcome,
+  storable,
+  unpacked,
+  workOfBytes,
+} from '../state/budgets.ts';
 import type { ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
-import { encode } from '../wire/encoding.ts';
+import { ANSWER_HEADER_LENGTH, encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   type Activate,
@@ -24,7 +34,6 @@ import {
   DROP_CONSUMER,
   decodeFirstVersion,
   decodeRequest,
-  FIELDS_LENGTH,
   type FirstVersion,
   type HandlerCall,
   HELLO,
@@ -63,7 +72,7 @@ const SKIPPED = refusal(
 const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
 const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and events without the name of a consumer');
 const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
-const copier = new FrozenCopier();
+const copier = new FrozenCopier('result');
 
 /** A command, a query or a timer, as it was received. */
 export interface Call {
@@ -133,8 +142,8 @@ export class Requests {
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
-      const stored = request?.type === COMMAND ? this.#onCommand(session, request, SKIPPED) : SKIPPED;
-      this.#replies.answer(session, idOf(each), stored?.outcome);
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, SKIPPED) : packed(SKIPPED);
+      this.#replies.answerCommand(session, idOf(each), stored);
     }
     this.#endEntry();
   }
@@ -220,8 +229,8 @@ export class Requests {
   #onRequest(session: ClientSession, message: unknown): void {
     const request = decodeRequest(message);
     if (request === undefined || request.type === COMMAND) {
-      const outcome = request === undefined ? INVALID.outcome : this.#onCommand(session, request)?.outcome;
-      this.#replies.answer(session, idOf(message), outcome);
+      const outcome = request === undefined ? packed(INVALID) : this.#onCommand(session, request);
+      this.#replies.answerCommand(session, idOf(message), outcome);
       if (isJunk(outcome)) {
         this.#cluster.markRefused();
       }
@@ -282,17 +291,17 @@ export class Requests {
     for (const message of messages) {
       const refused = work.total < workEnd ? undefined : EXHAUSTED;
       const request = decodeRequest(message);
-      const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : INVALID;
-      isAllJunk &&= stored === EXHAUSTED || isJunk(stored?.outcome);
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : packed(INVALID);
+      isAllJunk &&= (refused !== undefined && stored?.code === refused.outcome.code) || isJunk(stored);
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
-        room -= FIELDS_LENGTH + stored.length;
+        room -= ANSWER_HEADER_LENGTH + stored.length;
         if (list === undefined || room < 0) {
           list = this.#replies.beginList(session);
-          room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
+          room = MAX_LIST_LENGTH - ANSWER_HEADER_LENGTH - stored.length;
         }
-        this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored.outcome);
+        this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored);
       }
     }
     if (isAllJunk) {
@@ -304,7 +313,7 @@ export class Requests {
    * @param refused takes the place of running the command.
    * @returns undefined for a late copy of a command that nobody waits for.
    */
-  #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): StoredOutcome | undefined {
+  #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
     const { id, callerId, secret, oldestPendingId, idempotencyKey: key, name, input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
@@ -312,14 +321,14 @@ export class Requests {
     const identity = identityOf(session);
     const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
     if (caller === undefined) {
-      return refusal('CALLER_FORGOTTEN', forgotten(callerId).message);
+      return packed(refusal('CALLER_FORGOTTEN', forgotten(callerId).message));
     }
     if (id < caller.oldestPendingId) {
       return undefined;
     }
-    const stored = caller.answers.get(id);
+    const stored = callers.answerOf(caller, id);
     if (stored !== undefined) {
-      return stored;
+      return restored(stored);
     }
     keys.expire(nowMs, rules.limits);
     const call = callOf('commands', command, identity, key);
@@ -327,10 +336,12 @@ export class Requests {
       key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
     // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
-    callers.store(caller, id, storable(execution));
+    const outcome = execution.packed ?? packed(execution);
+    callers.store(caller, id, storable(outcome));
     callers.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
-    return this.#replies.track(execution, name);
+    this.#replies.track(execution, name);
+    return outcome;
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
@@ -346,7 +357,12 @@ export class Requests {
     const first = keys.get(identity, key);
     if (first !== undefined) {
       return first.callHash === callHash
-        ? { ...first, isRepeated: true }
+        ? {
+            outcome: unpacked(first.outcome),
+            length: first.outcome.length,
+            isRepeated: true,
+            packed: restored(first.outcome),
+          }
         : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
     if (!keys.makeRoom(identity, nowMs, rules.limits)) {
@@ -354,9 +370,11 @@ export class Requests {
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    if (!PASSING_REFUSALS.includes(execution.outcome.code as string)) {
-      keys.add(identity, key, { ...storable(execution), callHash, timeMs: nowMs });
+    if (PASSING_REFUSALS.includes(execution.outcome.code as string)) {
+      return execution;
     }
+    execution.packed = packed(execution);
+    keys.add(identity, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
     return execution;
   }
 

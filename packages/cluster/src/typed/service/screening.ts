@@ -4,6 +4,7 @@
  * on the leader alone, and changes no replicated state. See ADR 221.
  */
 import type { ClientSession } from '../../service/client-session.ts';
+import { restored, unpacked } from '../state/budgets.ts';
 import { failure } from '../wire/call-error.ts';
 import {
   ANNOUNCE,
@@ -37,7 +38,7 @@ export function forgotten(callerId: number): Failure {
 }
 
 /** Whether the call was refused before its handler. @param outcome undefined for a copy that nobody waits for. */
-export function isJunk(outcome: Outcome | undefined): boolean {
+export function isJunk(outcome: Pick<Outcome, 'code'> | undefined): boolean {
   return outcome === undefined || (outcome.code !== null && JUNK_CODES.includes(outcome.code));
 }
 
@@ -112,9 +113,9 @@ export class Screening {
     if (id < caller.oldestPendingId) {
       return NO_ANSWER;
     }
-    const stored = caller.answers.get(id)?.outcome;
+    const stored = state.callers.answerOf(caller, id);
     if (stored !== undefined) {
-      return isJunk(stored) ? stored : undefined;
+      return isJunk(restored(stored)) ? unpacked(stored) : undefined;
     }
     if (idempotencyKey !== null && state.keys.get(identity, idempotencyKey) !== undefined) {
       return undefined;

@@ -4,6 +4,7 @@
  * measured, so all members refuse the same calls.
  */
 import { CALL_ERRORS, type CallErrorCode, failure, LONGEST_MESSAGE } from '../wire/call-error.ts';
+import { decode, encode, encodeOutcome, NIL } from '../wire/encoding.ts';
 import { decodeOutcome, type Outcome, outcomeFields } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
 
@@ -13,6 +14,10 @@ export const WRITE_WORK = 20;
 /** Bytes that an entry of a map is taken to cost besides its data. */
 export const ENTRY_LENGTH = 128;
 
+const STORED_REFUSALS = new Map(
+  Object.keys(CALL_ERRORS).map((code) => [code, encode(outcomeFields({ code, message: '' })).slice()]),
+);
+
 export function workOfBytes(length: number): number {
   return length >>> 4;
 }
@@ -21,13 +26,6 @@ export interface StoredOutcome {
   readonly outcome: Outcome;
   /** Upper bound of the encoded length. */
   readonly length: number;
-  /** What the result takes in the heap. Without it, `length` covers that too. */
-  readonly heapLength?: number | undefined;
-}
-
-/** What an outcome costs while the state keeps it. */
-export function memoryOf({ length, heapLength = 0 }: StoredOutcome): number {
-  return Math.max(length, heapLength);
 }
 
 export interface Execution extends StoredOutcome {
@@ -35,35 +33,45 @@ export interface Execution extends StoredOutcome {
   readonly defect?: { readonly thrown: unknown };
   /** No handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
+  /** Set if the outcome was packed for an idempotency key. */
+  packed?: PackedOutcome;
 }
 
 export function refusal(code: CallErrorCode, message: string): StoredOutcome {
   return { outcome: failure(code, message), length: 3 * LONGEST_MESSAGE };
 }
 
+/** The outcome of a command in the form in which it is sent. It is encoded once, for the answer and for the state. */
+export interface PackedOutcome {
+  readonly code: string | null;
+  /** The array of `outcomeFields`. If it was just packed, it is valid until the next one is. */
+  readonly bytes: Uint8Array;
+  /** Upper bound of the length. It is the same on all members, even if the text of a refusal is not. */
+  readonly length: number;
+}
+
+export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
+  const bytes = encodeOutcome(outcomeFields(outcome));
+  return { code: outcome.code, bytes, length: isRefusal(outcome.code) ? length : bytes.length };
+}
+
 /** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
-export function storable({ outcome, length, heapLength = 0 }: StoredOutcome): StoredOutcome {
-  const { code } = outcome;
-  const isRefusal = code !== null && Object.hasOwn(CALL_ERRORS, code);
-  return isRefusal ? { outcome: { code, message: '' }, length: 32, heapLength: 0 } : { outcome, length, heapLength };
+export function storable({ code, bytes }: PackedOutcome): Uint8Array {
+  return code === null ? bytes : (STORED_REFUSALS.get(code) ?? bytes);
 }
 
-/** A record with an outcome as a snapshot has it: the outcome is an array, as in an answer. */
-export type OutcomeRow<Stored extends StoredOutcome> = Omit<Stored, 'outcome'> & {
-  readonly outcome: readonly unknown[];
-};
-
-/** Converts the rows only as they are read, so that no step of a snapshot grows with the state. */
-export function* outcomeRows<Key, Stored extends StoredOutcome>(
-  rows: Iterable<readonly [Key, Stored]>,
-): Generator<[Key, OutcomeRow<Stored>]> {
-  for (const [key, stored] of rows) {
-    yield [key, { ...stored, outcome: outcomeFields(stored.outcome) }];
-  }
+/** @param bytes from `storable`. */
+export function restored(bytes: Uint8Array): PackedOutcome {
+  return { code: bytes[1] === NIL ? null : unpacked(bytes).code, bytes, length: bytes.length };
 }
 
-export function decodeOutcomeRow<Stored extends StoredOutcome>(row: OutcomeRow<Stored>): Stored {
-  return { ...row, outcome: decodeOutcome(row.outcome) } as unknown as Stored;
+/** @param bytes from `storable`. */
+export function unpacked(bytes: Uint8Array): Outcome {
+  return decodeOutcome(decode(bytes) as unknown[]);
+}
+
+function isRefusal(code: string | null): boolean {
+  return code !== null && STORED_REFUSALS.has(code);
 }
 
 /** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */

@@ -7,7 +7,7 @@ import { type Schema, table } from '../definition/shape.ts';
 import { Executor } from '../service/executor.ts';
 import { defineService } from '../service-definition.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { storable } from './budgets.ts';
+import { packed, storable } from './budgets.ts';
 import { ServiceState } from './service-state.ts';
 
 setFlagsFromString('--expose-gc');
@@ -96,10 +96,14 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
   it.each(KEPT_SHAPES)('of %s takes less than twice what is counted', (shape) => {
     let caller: ReturnType<ServiceState['callers']['add']> | undefined;
     const ratio = ratioOf((executor, state, index) => {
-      const stored = storable(executor.apply('commands', 'echo', inputOf(shape, index)));
+      const stored = storable(packed(executor.apply('commands', 'echo', inputOf(shape, index))));
       caller ??= state.callers.add(1, '', 0, 0);
       if (part === 'keys') {
-        state.keys.add('', received(`key-${index}`) as string, { ...stored, callHash: index, timeMs: 1.7e12 + index });
+        state.keys.add('', received(`key-${index}`) as string, {
+          outcome: stored,
+          callHash: index,
+          timeMs: 1.7e12 + index,
+        });
       } else {
         state.callers.store(caller, index, stored);
       }
@@ -107,6 +111,41 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
     });
     expect(ratio).toBeLessThan(2);
   });
+});
+
+it('a million keys take at most 150 MiB, nearly all of it outside the heap, and what is counted for them is true', () => {
+  const { keys } = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+  const outcome = storable(packed({ outcome: { code: null, result: { orderId: 123_456, isOpen: true } }, length: 0 }));
+  const keyOf = (index: number): string => `${index}`.padStart(36, '0'); // as long as a UUID
+  const before = usage();
+  for (let index = 0; index < 1_000_000; index++) {
+    keys.add('', keyOf(index), { outcome, callHash: index, timeMs: 1.7e12 + index });
+  }
+  const after = usage();
+  const heapLength = after.heapUsed - before.heapUsed;
+  const length = heapLength + after.external - before.external;
+  expect(length).toBeLessThan(150 * 1024 ** 2);
+  expect(heapLength).toBeLessThan(length / 6);
+  expect(length / keys.shares.usage(1).used).toBeCloseTo(1, 0.5);
+  expect([0, 500_000, 999_999, -1].map((index) => keys.get('', keyOf(index))?.callHash)).toEqual([
+    0,
+    500_000,
+    999_999,
+    undefined,
+  ]);
+});
+
+it('callers that once had many answers take less than twice what is counted', () => {
+  const outcome = new Uint8Array(40);
+  const ratio = ratioOf((_, { callers }, index) => {
+    const caller = callers.add(index, '', 0, 0);
+    for (let id = 0; id < 200; id++) {
+      callers.store(caller, id, outcome);
+    }
+    callers.onCommand(index, '', 0, 199, 0);
+    return callers.shares.usage(1).used;
+  });
+  expect(ratio).toBeLessThan(2);
 });
 
 it('an excerpt of a long input does not keep that input alive', () => {

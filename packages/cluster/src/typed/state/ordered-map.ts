@@ -11,7 +11,6 @@ interface Tree<Key, Value> {
   get(key: Key): Value | undefined;
   set(key: Key, value: Value): boolean;
   delete(key: Key): boolean;
-  minKey(): Key | undefined;
   clone(): Tree<Key, Value>;
   entries(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
   entriesReversed(from: Key | undefined, reused: unknown[]): Iterable<[Key, Value]>;
@@ -52,10 +51,6 @@ export class Index {
     this.#fields = spec.fields.map((text) => ({ name: text.replace(/^-/, ''), sign: text.startsWith('-') ? -1 : 1 }));
     this.#compare = comparatorOf(this.#fields);
     this.#tree = tree ?? new BTree(undefined, this.#compare, NODE_SIZE);
-  }
-
-  get first(): Entry | undefined {
-    return this.#tree.minKey() as Entry | undefined;
   }
 
   copy(): Index {
@@ -146,11 +141,6 @@ export class OrderedMap<Key extends TableKey, Value> implements Iterable<Entry<K
 
   get size(): number {
     return this.#byKey.size;
-  }
-
-  /** The entry whose key was added first. */
-  get oldest(): Entry<Key, Value> | undefined {
-    return this.#byOrder.first as Entry<Key, Value> | undefined;
   }
 
   find(key: Key): Entry<Key, Value> | undefined {

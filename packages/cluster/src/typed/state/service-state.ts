@@ -18,20 +18,11 @@ import {
   requestFields,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
-import {
-  decodeOutcomeRow,
-  ENTRY_LENGTH,
-  memoryOf,
-  type OutcomeRow,
-  outcomeRows,
-  Shares,
-  type StoredOutcome,
-  type Usage,
-  Work,
-} from './budgets.ts';
+import { Shares, type Usage, Work } from './budgets.ts';
 import type { EventFiles } from './event-blocks.ts';
 import { EventLog, MAX_CONSUMERS } from './event-log.ts';
 import { OrderedMap } from './ordered-map.ts';
+import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import {
   type Pieces,
   type RowLoader,
@@ -46,7 +37,9 @@ export type StoredTimer = readonly [name: string, input?: unknown];
 
 /** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
 export const TIMER_LENGTH = 512;
-const copier = new FrozenCopier();
+/** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
+const MAX_DROPS_PER_STEP = 1000;
+const copier = new FrozenCopier('state');
 
 /** A request for events that has reached their end. All members keep it, so all give the same answers. */
 export interface WaitingRead {
@@ -202,7 +195,8 @@ export class ServiceState {
       case 'answers':
         return this.callers.answerLoader(detail as number);
       case 'keys':
-        return (key, row) => this.keys.add(detail as string, key, decodeOutcomeRow<KeyRecord>(row));
+        return (key, [timeMs, callHash, outcome]: StoredRecord) =>
+          this.keys.add(detail as string, key, { timeMs, callHash, outcome });
       case 'consumers':
         return this.events.loadConsumer;
       case 'eventBlocks':
@@ -220,9 +214,6 @@ export class ServiceState {
 // Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
 // them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
 
-/** More than the real cost. It bounds the number of callers, and with it the sections of a snapshot. */
-const CALLER_LENGTH = 4096;
-
 export interface Caller {
   readonly identity: string;
   /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
@@ -231,7 +222,8 @@ export interface Caller {
   oldestPendingId: number;
   /** When it was last heard of. */
   timeMs: number;
-  readonly answers: Map<number, StoredOutcome>;
+  /** The outcomes, with the id of their command as key and as rank. */
+  readonly answers: RecordQueue;
 }
 
 type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number, timeMs: number];
@@ -252,7 +244,7 @@ class Callers {
     const callers = [...this.#callers];
     return [
       [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
-      ...callers.map(([id, { answers }]): Section => [['answers', id], outcomeRows([...answers])]),
+      ...callers.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
     ];
   }
 
@@ -260,14 +252,14 @@ class Callers {
     this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
   };
 
-  answerLoader(callerId: number): RowLoader<number, OutcomeRow<StoredOutcome>> {
-    return (id, row) => this.store(this.#callers.get(callerId) as Caller, id, decodeOutcomeRow(row));
+  answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
+    return (_key, [id, , outcome]) => this.store(this.#callers.get(callerId) as Caller, id, outcome);
   }
 
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
-    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new Map() };
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new RecordQueue() };
     this.#append(callerId, caller);
-    this.shares.add(identity, CALLER_LENGTH);
+    this.shares.add(identity, QUEUE_LENGTH); // that bounds the number of callers, and with it the sections of a snapshot
     return caller;
   }
 
@@ -288,28 +280,28 @@ class Callers {
       this.#remove(callerId, caller);
       this.#append(callerId, caller);
     }
+    caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
+    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that long.
     const { answers } = caller;
-    // The caller chooses the ids, so the range can be far longer than the map.
-    const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
-    this.#work.total += Math.min(rangeLength, answers.size);
-    if (rangeLength > answers.size) {
-      for (const id of answers.keys()) {
-        if (id < oldestPendingId) {
-          this.#drop(caller, id);
-        }
-      }
-    } else {
-      for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
-        this.#drop(caller, id);
-      }
+    const { memoryLength } = answers;
+    for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
+      this.#work.total++;
     }
-    caller.oldestPendingId += rangeLength;
+    if (answers.memoryLength < memoryLength) {
+      this.shares.add(identity, answers.memoryLength - memoryLength);
+    }
     return caller;
   }
 
-  store({ identity, answers }: Caller, id: number, stored: StoredOutcome): void {
-    answers.set(id, stored);
-    this.shares.add(identity, ENTRY_LENGTH + memoryOf(stored));
+  /** @returns what `store` has got. */
+  answerOf({ answers }: Caller, id: number): Uint8Array | undefined {
+    return id > answers.highestRank ? undefined : answers.get(id)?.[2];
+  }
+
+  store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {
+    const { memoryLength } = answers;
+    answers.add(id, id, 0, outcome);
+    this.shares.add(identity, answers.memoryLength - memoryLength);
   }
 
   /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
@@ -327,11 +319,8 @@ class Callers {
       if (!goesOn(caller)) {
         return;
       }
-      for (const id of caller.answers.keys()) {
-        this.#drop(caller, id);
-      }
       this.#remove(callerId, caller);
-      this.shares.add(caller.identity, -CALLER_LENGTH);
+      this.shares.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
     }
   }
 
@@ -348,24 +337,17 @@ class Callers {
       this.#idsByIdentity.delete(identity);
     }
   }
-
-  #drop({ identity, answers }: Caller, id: number): void {
-    const stored = answers.get(id);
-    if (stored !== undefined) {
-      answers.delete(id);
-      this.shares.add(identity, -ENTRY_LENGTH - memoryOf(stored));
-    }
-  }
 }
 
 // The first result for each idempotency key of each identity. A key holds for `keyMaxTtlMs` if there is room, and
 // always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
 
-/** Bounds the pause after a quiet time, in which all keys have expired. */
-const MAX_DROPS_PER_SWEEP = 5000;
+/** So many of the shortest keys make room for the longest. */
+const MAX_DROPS_FOR_ROOM = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-export interface KeyRecord extends StoredOutcome {
+export interface KeyRecord {
+  readonly outcome: Uint8Array;
   /** The hash of the command's name and input. */
   readonly callHash: number;
   readonly timeMs: number;
@@ -373,7 +355,7 @@ export interface KeyRecord extends StoredOutcome {
 
 class IdempotencyKeys {
   readonly shares = new Shares();
-  readonly #byIdentity = new Map<string, OrderedMap<string, KeyRecord>>();
+  readonly #byIdentity = new Map<string, RecordQueue>();
   readonly #scalars: { nextKeySweepMs: number };
 
   constructor(scalars: { nextKeySweepMs: number }) {
@@ -381,25 +363,30 @@ class IdempotencyKeys {
   }
 
   sections(): Section[] {
-    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], outcomeRows(records.frozen())]);
+    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
   }
 
   get(identity: string, key: string): KeyRecord | undefined {
-    return this.#byIdentity.get(identity)?.get(key);
+    const record = this.#byIdentity.get(identity)?.get(key);
+    return record && { timeMs: record[0], callHash: record[1], outcome: record[2] };
   }
 
-  add(identity: string, key: string, record: KeyRecord): void {
-    const records = this.#byIdentity.get(identity) ?? new OrderedMap();
-    this.#byIdentity.set(identity, records);
-    const { outcome, length, heapLength, callHash, timeMs } = record;
-    records.set(key, { outcome, length, heapLength, callHash, timeMs }); // a literal takes a third of what a spread does
-    this.shares.add(identity, lengthOf(key, record));
+  add(identity: string, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
+    let records = this.#byIdentity.get(identity);
+    if (records === undefined) {
+      records = new RecordQueue();
+      this.#byIdentity.set(identity, records);
+      this.shares.add(identity, QUEUE_LENGTH);
+    }
+    const { memoryLength } = records;
+    records.add(key, timeMs, callHash, outcome);
+    this.shares.add(identity, records.memoryLength - memoryLength);
   }
 
   /** @returns whether the identity has room for another key. */
   makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
     for (let count = 0; this.shares.isFull(identity, keyMemoryLength); count++) {
-      if (count === MAX_DROPS_PER_SWEEP || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
+      if (count === MAX_DROPS_FOR_ROOM || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
         return false;
       }
     }
@@ -410,10 +397,12 @@ class IdempotencyKeys {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
-    let dropsLeft = MAX_DROPS_PER_SWEEP;
-    const beforeMs = (): number => nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs);
+    let dropsLeft = MAX_DROPS_PER_STEP;
     for (const identity of this.#byIdentity.keys()) {
-      while (dropsLeft > 0 && this.#dropOldest(identity, beforeMs())) {
+      while (
+        dropsLeft > 0 &&
+        this.#dropOldest(identity, nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs))
+      ) {
         dropsLeft--;
       }
     }
@@ -424,19 +413,15 @@ class IdempotencyKeys {
   /** @returns false if the identity has no key from before that time. */
   #dropOldest(identity: string, beforeMs: number): boolean {
     const records = this.#byIdentity.get(identity);
-    const oldest = records?.oldest;
-    if (records === undefined || oldest === undefined || oldest.value.timeMs >= beforeMs) {
+    const memoryLength = records?.memoryLength ?? 0;
+    if (records === undefined || !records.dropOldest(beforeMs)) {
       return false;
     }
-    records.delete(oldest.key);
-    this.shares.add(identity, -lengthOf(oldest.key, oldest.value));
+    this.shares.add(identity, records.memoryLength - memoryLength);
     if (records.size === 0) {
       this.#byIdentity.delete(identity);
+      this.shares.add(identity, -QUEUE_LENGTH);
     }
     return true;
   }
-}
-
-function lengthOf(key: string, record: KeyRecord): number {
-  return 2 * ENTRY_LENGTH + key.length + memoryOf(record);
 }

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { NO_RULES, nextRules } from '../definition/rules.ts';
 import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
-import type { EventBatch } from '../wire/envelope.ts';
-import { Shares } from './budgets.ts';
+import type { EventBatch, Outcome } from '../wire/envelope.ts';
+import { packed, Shares, storable } from './budgets.ts';
 import { ServiceState } from './service-state.ts';
 
 interface Row {
@@ -20,6 +20,8 @@ const rules = nextRules(NO_RULES, {
   limits: { eventMemoryLength: 400, eventDiskLength: 4000, keyMemoryLength: 3000 },
 });
 const { limits } = rules;
+const bytesOf = (outcome: Outcome) => storable(packed({ outcome, length: 0 })).slice();
+const NO_RESULT = bytesOf({ code: null, result: undefined });
 const rowsOf = <Each>({ tables }: ServiceState) => tables.view(['rows'])['rows'] as Table<Each, TableKey, Indexes>;
 
 function newState(contents = new Map<string, Uint8Array>(), errors: Error[] = []): ServiceState {
@@ -172,11 +174,8 @@ describe('a snapshot', () => {
         rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, {
-      outcome: { code: null, result: 'kept' },
-      length: 20,
-    });
-    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
+    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
+    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     state.events.advance('shop', 'journal', 0);
     emit(state, 101);
     state.timers.set(1, ['expire', 'id'], 538);
@@ -211,9 +210,9 @@ describe('a snapshot', () => {
   it('keeps messages and events as arrays, in the bytes that earlier releases have written', async () => {
     const state = newState();
     const caller = state.callers.add(7, 'shop', 42, 0);
-    state.callers.store(caller, 4, { outcome: { code: null, result: 'kept' }, length: 20 });
-    state.callers.store(caller, 5, { outcome: { code: 'SOLD_OUT', message: 'text', data: 3 }, length: 20 });
-    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
+    state.callers.store(caller, 4, bytesOf({ code: null, result: 'kept' }));
+    state.callers.store(caller, 5, bytesOf({ code: 'SOLD_OUT', message: 'text', data: 3 }));
+    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     const announcement = {
       memberId: 1,
       voterIds: [0, 1],
@@ -232,7 +231,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['1e28d392128f0619', '1e28d392128f0619']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['f5a9c7dd5e821c67', 'f5a9c7dd5e821c67']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {
@@ -285,16 +284,19 @@ it('a caller keeps only the answers that it may lack, and no other identity can 
   const small = { ...limits, answerMemoryLength: 20_000 };
   callers.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.onCommand(1, 'shop', 42, id - 2, id) as never, id, {
-      outcome: { code: null, result: undefined },
-      length: 100,
-    });
+    callers.store(
+      callers.onCommand(1, 'shop', 42, id - 2, id) as never,
+      id,
+      bytesOf({ code: null, result: 'x'.repeat(100) }),
+    );
     callers.trim('shop', id, small);
     callers.add(2 + id, 'greedy', 1, id);
     callers.trim('greedy', id, small);
   }
   expect(callers.shares.usage(20_000).used).toBeLessThan(20_000);
-  expect([...(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
+  expect(Array.from(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
+    997, 998, 999,
+  ]);
   expect(callers.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
   expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
 });
@@ -308,7 +310,7 @@ it('identities that have gone leave room for new ones', () => {
     callers.trim(identity, timeMs, scaled);
     keys.expire(timeMs, scaled);
     for (let key = 0; key < 20 && keys.makeRoom(identity, timeMs, scaled); key++) {
-      keys.add(identity, `${key}`, { outcome: { code: null, result: undefined }, length: 0, callHash: 0, timeMs });
+      keys.add(identity, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs });
     }
     return callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get(identity, '19') !== undefined;
   });
@@ -323,7 +325,7 @@ it('the default limits carry 5,000 keys a second for good, each for two minutes'
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
   for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 20) {
     if (keys.makeRoom('', timeMs, scaled)) {
-      keys.add('', keyAt(timeMs), { outcome: { code: null, result: undefined }, length: 100, callHash: 0, timeMs });
+      keys.add('', keyAt(timeMs), { outcome: new Uint8Array(100), callHash: 0, timeMs });
     }
   }
   const held = Array.from({ length: keyTtlMs / 20 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 20 * age)));

@@ -15,9 +15,8 @@ const ROWS_PER_INDEX_STEP = 2000;
 /** Arguments that fill 64 KiB of the stack. V8 needs 40 KiB to compile a function. */
 const STACK_PROBE = Array<number>(8192).fill(0);
 const CHANGES_PER_PROBE = 16;
-const copier = new FrozenCopier(true);
-/** The rows that must be copied when they are handed out. */
-const withBytes = new WeakSet<object>();
+const copier = new FrozenCopier('state');
+const handOutCopier = new FrozenCopier('handler');
 
 type Rows = OrderedMap<TableKey, unknown>;
 
@@ -183,7 +182,8 @@ class ManagedTable {
     for (const [name, index] of this.rows.indexes) {
       this.#requireUnique(name, index, storedKey, frozen);
     }
-    this.#store.change(this.rows, hash, ...this.rows.changeOf(storedKey, frozen, heapLength));
+    const change = this.rows.changeOf(storedKey, frozen, heapLength);
+    this.#store.change(this.rows, hash, change[0], change[1]);
   }
 
   delete(key: TableKey): boolean {
@@ -289,19 +289,16 @@ class ManagedTable {
 
   #frozenCopy(row: unknown): unknown {
     const frozen = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
-    if (copier.hasBytes) {
-      this.#hasBytes = true;
-      withBytes.add(frozen as object);
-    }
+    this.#hasBytes ||= copier.hasBytes;
     return frozen;
   }
 
   #handOut(row: unknown): unknown {
-    if (!this.#hasBytes || !withBytes.has(row as object)) {
+    if (!this.#hasBytes || Object.isFrozen(row)) {
       return row;
     }
-    const copy = copier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
-    this.#store.work.spend(workOfBytes(copier.length));
+    const copy = handOutCopier.copy(row, this.#rowLabel, MAX_ROW_LENGTH);
+    this.#store.work.spend(workOfBytes(handOutCopier.length));
     return copy;
   }
 }

@@ -14,8 +14,6 @@ export const PROTOCOL_VERSION = 1;
 export const MAX_VALUE_LENGTH = 500_000;
 /** The longest list of commands or answers. It fits one message at the shortest term length. */
 export const MAX_LIST_LENGTH = 8000;
-/** Upper bound for the fields of a command or an answer besides its texts and its value. */
-export const FIELDS_LENGTH = 64;
 /** A longer message is not decoded. The rest is for the fields of a command. */
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** No list of `MAX_LIST_LENGTH` bytes has more commands. */
@@ -420,10 +418,7 @@ export function decodeAnswer(message: unknown): Answer | undefined {
 }
 
 export function answerFields(id: number | null, outcome: Outcome): unknown[] {
-  if (outcome.code !== null) {
-    return endingWith([id, outcome.code, outcome.message], outcome.data);
-  }
-  return outcome.result === undefined ? [id, null] : [id, null, outcome.result];
+  return [id, ...outcomeFields(outcome)];
 }
 
 /** @param start the index of the code. */
@@ -433,9 +428,12 @@ export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
   return code === null ? { code, result: value } : { code, message: value as string, data: fields[start + 2] };
 }
 
-/** The form in which snapshots keep an outcome. */
+/** The fields of an answer behind its id. The state keeps an outcome in this form. */
 export function outcomeFields(outcome: Outcome): unknown[] {
-  return answerFields(null, outcome).slice(1);
+  if (outcome.code !== null) {
+    return endingWith([outcome.code, outcome.message], outcome.data);
+  }
+  return outcome.result === undefined ? [null] : [null, outcome.result];
 }
 
 export function decodeAgedOutcome(result: unknown): AgedOutcome {

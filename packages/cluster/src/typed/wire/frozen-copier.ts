@@ -12,6 +12,10 @@ const HEADER_LENGTH = 9;
 export const MAX_BIGINT_DIGITS = 1000;
 /** The decoder drops a leading byte order mark, and the encoder replaces lone surrogates. */
 const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
+const BEYOND_ASCII = /[\x80-\uffff]/;
+const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
+/** Up to this length, a loop hashes faster than a call into zlib, which also moves short bytes out of the heap. */
+const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
 /** Mixed into the hash, so that 0, an empty text and an empty object differ. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
@@ -51,6 +55,17 @@ export function mixText(hash: number, text: string): number {
   return mixed;
 }
 
+function hashOfBytes(bytes: Uint8Array): number {
+  if (bytes.length > MAX_LOOP_LENGTH) {
+    return crc32(bytes);
+  }
+  let hash = 0;
+  for (let i = 0; i < bytes.length; i++) {
+    hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+  }
+  return hash;
+}
+
 function shared(text: string, hash: number): string {
   const slot = hash & (sharedTexts.length - 1);
   if (sharedTexts[slot] !== text) {
@@ -64,23 +79,36 @@ function detached(text: string): string {
   return [text.slice(0, 1), text.slice(1)].join('');
 }
 
+/**
+ * What a copy is for. Each does only the work that its purpose needs.
+ * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes, its outermost object is not
+ *   frozen, which tells that it must be copied again for a handler.
+ * - `handler`: code of the user gets it, so it is frozen and has its own bytes.
+ * - `result`: it has a hash, and is encoded or dropped before other code runs. So it shares the bytes of the original.
+ * - `request`: the same without a hash.
+ */
+type Purpose = 'state' | 'handler' | 'result' | 'request';
+
 /** The public fields describe the value that was copied last. */
 export class FrozenCopier {
   /** Upper bound of the encoded length. */
   length = 0;
   /** An estimate of what the copy takes in the heap. It is the same on all members. */
   heapLength = 0;
-  /** Does not depend on the order of properties. */
+  /** Does not depend on the order of properties. It covers long texts and bytes only if the purpose has a hash. */
   hash = 0;
   /** Bytes can't be frozen, so whoever hands out such a value must copy it. */
   hasBytes = false;
   #maxLength = 0;
   #what = '';
   readonly #isForKeeping: boolean;
+  readonly #isHashed: boolean;
+  readonly #isPassing: boolean;
 
-  /** @param isForKeeping whether the copies stay in the state. Then they must not keep longer strings alive. */
-  constructor(isForKeeping = false) {
-    this.#isForKeeping = isForKeeping;
+  constructor(purpose: Purpose) {
+    this.#isForKeeping = purpose === 'state';
+    this.#isHashed = purpose === 'state' || purpose === 'result';
+    this.#isPassing = purpose === 'result' || purpose === 'request';
   }
 
   /**
@@ -103,10 +131,11 @@ export class FrozenCopier {
     this.#count(HEADER_LENGTH);
     switch (typeof value) {
       case 'string':
-        if (this.#text(value).length <= MAX_SHARED_LENGTH) {
-          return shared(value, this.hash);
+        this.#text(value);
+        if (!this.#isForKeeping) {
+          return value;
         }
-        return this.#isForKeeping ? detached(value) : value;
+        return value.length <= MAX_SHARED_LENGTH ? shared(value, this.hash) : detached(value);
       case 'number':
         return this.#number(value);
       case 'boolean':
@@ -140,14 +169,16 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      return Object.freeze(copy.slice()); // `push` has reserved room for 16 more items
+      return this.#sealed(this.#isForKeeping ? copy.slice() : copy, depth); // `push` has reserved room for 16 more items
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);
       this.hasBytes = true;
       this.heapLength += HEAP.bytes + value.length;
-      this.hash = mix(mix(mix(this.hash, TAGS.bytes), value.length), crc32(value));
-      return new Uint8Array(value);
+      if (this.#isHashed) {
+        this.hash = mix(mix(mix(this.hash, TAGS.bytes), value.length), hashOfBytes(value));
+      }
+      return this.#isPassing ? value : new Uint8Array(value);
     }
     // Not a comparison with Object.prototype: a test runner has more than one.
     const prototype = Object.getPrototypeOf(value);
@@ -183,7 +214,11 @@ export class FrozenCopier {
     }
     this.hash = mix(mix(before, TAGS.record), sum);
     this.heapLength += HEAP.record + HEAP.item * indexCapacity;
-    return Object.freeze(copy);
+    return this.#sealed(copy, depth);
+  }
+
+  #sealed(copy: object, depth: number): unknown {
+    return this.#isPassing || (this.#isForKeeping && this.hasBytes && depth === 1) ? copy : Object.freeze(copy);
   }
 
   #number(value: number): number {
@@ -202,10 +237,15 @@ export class FrozenCopier {
     this.#count(text.length);
     let hash = mix(mix(this.hash, TAGS.text), text.length);
     let bits = 0;
-    for (let i = 0; i < text.length; i++) {
-      const code = text.charCodeAt(i);
-      bits |= code;
-      hash = mix(hash, code);
+    if (text.length > MAX_LOOP_LENGTH) {
+      bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
+      hash = this.#isHashed ? mix(hash, crc32(text)) : hash;
+    } else {
+      for (let i = 0; i < text.length; i++) {
+        const code = text.charCodeAt(i);
+        bits |= code;
+        hash = mix(hash, code);
+      }
     }
     this.hash = hash;
     this.heapLength += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { decode, encode } from './encoding.ts';
+import { decode, encode, PackedWriter } from './encoding.ts';
 import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
-const frozenCopy = (value: unknown, copier = new FrozenCopier()) => copier.copy(value, 'value', 1_000_000);
+const frozenCopy = (value: unknown, copier = new FrozenCopier('state')) => copier.copy(value, 'value', 1_000_000);
 const roundTrip = (value: unknown) => decode(encode(value).slice());
 
 describe('frozen copies', () => {
@@ -16,7 +16,7 @@ describe('frozen copies', () => {
     const anything = fc.anything({ withBigInt: true, withUnicodeString: true, withNullPrototype: true });
     fc.assert(
       fc.property(fc.oneof(anything, text, fc.uint8Array(), fc.double(), fc.bigInt()), (value) => {
-        const copier = new FrozenCopier();
+        const copier = new FrozenCopier('state');
         let frozen: unknown;
         try {
           frozen = frozenCopy(value, copier);
@@ -40,7 +40,7 @@ describe('frozen copies', () => {
   });
 
   it('of different types have different hashes', () => {
-    const copier = new FrozenCopier();
+    const copier = new FrozenCopier('state');
     const values = [0, -1, -2, -3, -4, '', 'a', true, false, null, [], {}, Uint8Array.of(), Uint8Array.of(97), 1n, '1'];
     expect(new Set(values.map((value) => frozenCopy([value], copier) && copier.hash)).size).toBe(values.length);
   });
@@ -132,4 +132,34 @@ describe('the envelope', () => {
     expect(decodeAnswer(fields)).toEqual({ id: 9, outcome });
     expect(answerFields(9, outcome)).toStrictEqual(fields);
   });
+});
+
+it('the writer makes the bytes that the encoder makes of the same answers', () => {
+  const ids = [null, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
+  const writer = new PackedWriter();
+  for (const count of [1, 15, 16, 300]) {
+    const answers = Array.from({ length: count }, (_, index) => [ids[index % ids.length], null, 'x'.repeat(3 * index)]);
+    const start = writer.beginList();
+    for (const [id, ...fields] of answers) {
+      writer.addWithId(id as number | null, encode(fields));
+    }
+    expect(Buffer.compare(writer.message(start, writer.length, count), encode(answers))).toBe(0);
+  }
+});
+
+it('a copy for a result has the hash and the length of one for the state, and shares its bytes', () => {
+  const value = { text: '\u00e9'.repeat(100), short: Uint8Array.of(1), long: new Uint8Array(100) };
+  const [state, result] = [new FrozenCopier('state'), new FrozenCopier('result')];
+  expect(state.copy(value, 'value', 1000).long).not.toBe(value.long);
+  expect(result.copy(value, 'value', 1000).long).toBe(value.long);
+  expect([result.hash, result.length]).toEqual([state.hash, state.length]);
+  const changes = [
+    { text: `${value.text.slice(1)}e` },
+    { short: Uint8Array.of(2) },
+    { long: new Uint8Array(100).fill(1, 99) },
+  ];
+  for (const change of changes) {
+    result.copy({ ...value, ...change }, 'value', 1000);
+    expect(result.hash).not.toBe(state.hash);
+  }
 });
