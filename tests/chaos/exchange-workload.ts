@@ -89,7 +89,7 @@ export class ExchangeWorkload implements Workload {
       }
     }
     const recorder = this.#startRecorder();
-    await until(() => this.#metric('consumer_lag_events').then((lag) => lag >= 0), 'the recorder', FINAL_TIMEOUT_MS);
+    await until(() => this.#metric('consumer_lag_messages').then((lag) => lag >= 0), 'the recorder', FINAL_TIMEOUT_MS);
     await kill(recorder);
     this.#loops.push(...ACCOUNTS.map((account) => this.#trade(account)), this.#record(), this.#activate());
   }
@@ -154,7 +154,7 @@ export class ExchangeWorkload implements Workload {
 
   async #record(): Promise<void> {
     while (!this.#isStopping) {
-      if ((await this.#metric('used{name="eventDiskLength"}')) > 0) {
+      if ((await this.#metric('used{name="eventDiskLength"}')) > 1024 ** 2) {
         this.#absenceCount++;
         for (let count = 0; count < 3; count++) {
           const recorder = this.#startRecorder();

@@ -22,7 +22,7 @@ const TOTAL = OPENING_AMOUNT * BigInt(ACCOUNTS.length);
 const CALL_TIMEOUT_MS = 4000;
 const FINAL_TIMEOUT_MS = 60_000;
 
-type LedgerEvent = ReturnType<Ledger['events']> extends AsyncIterable<infer Event> ? Event : never;
+type LedgerEvent = ReturnType<Ledger['events']['read']> extends AsyncIterable<infer Event> ? Event : never;
 type Transfer = Parameters<Ledger['transfer']>[0] & { readonly reference: string };
 /** The fee of a transfer, or no funds. Undefined if the call must be repeated. */
 type Result = bigint | 'refused' | undefined;
@@ -89,8 +89,8 @@ export class LedgerWorkload implements Workload {
     while ((await ledger.balances(undefined, wait)).some(({ held }) => held > 0n)) {
       await delay(100);
     }
-    const { nextEventPosition } = await ledger.status(wait);
-    await until(() => this.#events.length >= nextEventPosition, 'the last event', FINAL_TIMEOUT_MS);
+    const { nextOffset } = await ledger.events.info(wait);
+    await until(() => this.#events.length >= nextOffset, 'the last event', FINAL_TIMEOUT_MS);
 
     const transfers = this.#events.flatMap((event) => (event.name === 'transferred' ? [event.data] : []));
     assert.deepEqual(
@@ -120,8 +120,8 @@ export class LedgerWorkload implements Workload {
 
   /** A failure ends the process. */
   async #consume(): Promise<void> {
-    for await (const event of this.#ledger.events({ from: { position: 0 } })) {
-      assert.equal(event.position, this.#events.length);
+    for await (const event of this.#ledger.events.read({ from: { offset: 0 } })) {
+      assert.equal(event.offset, this.#events.length);
       this.#events.push(event);
     }
   }

@@ -42,7 +42,7 @@ it('a standby serves queries and events, also after its leader has died', async 
   start(standby, { join: leader });
   await using reader = await connect(ledger, { standby, connectTimeoutMs: LIMIT_MS });
   await client.pay('ann');
-  for await (const event of reader.events({ from: 'oldest' })) {
+  for await (const event of reader.events.read()) {
     expect([event.data, event.checkpoint]).toEqual(['ann', (await client.status()).checkpoint]);
     break;
   }

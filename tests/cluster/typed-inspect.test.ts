@@ -84,7 +84,7 @@ it('handlers log, and a trace goes from the client into them', async () => {
 });
 
 it('the metrics have the role, calls, errors, durations and the lag of consumers', async () => {
-  await call('events', { name: 'journal "ä"' });
+  await call('events', { name: 'journal' });
   expect((await tool(join(directory, 'cluster'), 'snapshot'))[0]).toBe(0);
   await call('buy', { item: 'tea', count: 8 }, { idempotencyKey: 'k' });
   await call('buy', { item: 'rum', count: 1, note: LONG_NOTE });
@@ -107,7 +107,7 @@ it('the metrics have the role, calls, errors, durations and the lag of consumers
       'aeron_service_errors_total{name="buy",code="SOLD_OUT"} 1',
       'aeron_service_call_seconds_bucket{name="buy",le="+Inf"} 4',
       expect.stringMatching(/^aeron_service_call_seconds_sum\{name="buy"\} \d{1,2}\.\d+$/),
-      'aeron_service_consumer_lag_events{name="journal %22%C3%A4%22",caller=""} 2',
+      'aeron_service_consumer_lag_messages{topic="$events",consumer="journal"} 2',
       'aeron_service_used{name="consumerNames"} 1',
       expect.stringMatching(/^aeron_bytes_sent_total \d+$/),
     ]),

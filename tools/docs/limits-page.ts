@@ -4,7 +4,7 @@ import { archiveSettings } from '../../packages/archive/src/config/archive-confi
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
 import { NO_RULES } from '../../packages/cluster/src/typed/definition/rules.ts';
-import { MAX_CONSUMERS } from '../../packages/cluster/src/typed/state/event-log.ts';
+import { MAX_CONSUMERS, MAX_TOPICS } from '../../packages/cluster/src/typed/state/topics.ts';
 import { MAX_LIST_COUNT } from '../../packages/cluster/src/typed/wire/envelope.ts';
 import {
   LIMIT_COUNTER_TYPE_ID,
@@ -43,16 +43,17 @@ const TYPED_ROWS = [
   ],
   ['commands in one message', MAX_LIST_COUNT, '', 'The message is refused.'],
   [
-    'waiting reads of events that one entry serves',
+    'waiting reads of one caller that one entry serves',
     '256, or 4 MiB',
     '',
-    'The others end without events, and their clients ask again.',
+    'The others end without messages, and their clients ask again.',
   ],
+  ['loops of one caller over topics', 50_000, '', 'A further loop fails.'],
   [
-    'bytes of the filters with which one session waits for events',
-    '1/512 of `answerMemoryLength`, at least 16 KiB',
+    'bytes of memory for the messages that a shared consumer has looked at, and that are not done',
+    '4 MiB: 10,000 keys, or 250,000 messages behind them; 64 MiB for all consumers',
     '',
-    'The read fails.',
+    'The consumer gets no newer messages until some are done.',
   ],
   [
     'bytes of rows and timers',
@@ -72,6 +73,7 @@ const TYPED_ROWS = [
     usage('answerMemoryLength'),
     "The caller's longest silent client is forgotten.",
   ],
+  ['topics', MAX_TOPICS, usage('topicNames'), 'New topics are refused.'],
   ['consumer names', MAX_CONSUMERS, usage('consumerNames'), 'New names are refused.'],
   [
     'bytes of events that consumers lack',

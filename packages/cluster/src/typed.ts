@@ -8,7 +8,8 @@
 export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
-export type { EventOptions } from './typed/client/event-reader.ts';
+export type { Contents, MessageFacts, MessageOptions, Stored } from './typed/client/messages.ts';
+export type { Published } from './typed/client/producer.ts';
 export type {
   Aged,
   CallFunctions,
@@ -18,6 +19,28 @@ export type {
   StandbyClient,
   StandbyOptions,
 } from './typed/client/service-client.ts';
+export type {
+  ConsumableTopic,
+  ConsumeOptions,
+  DeadLetterTopic,
+  LoopOptions,
+  ManagedTopic,
+  Message,
+  NameOf,
+  Only,
+  PublishOptions,
+  ReadableTopic,
+  ReadOptions,
+  StandbyTopicCalls,
+  Topic,
+  TopicCalls,
+  TopicOptions,
+  TopicSettingsOptions,
+  WorkHandler,
+  WorkOptions,
+} from './typed/client/topic.ts';
+export type { Duration, Position, Size } from './typed/client/topic-link.ts';
+export type { Delivered, FailedDelivery } from './typed/client/worker.ts';
 export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/shape.ts';
 export {
   type Argument,
@@ -62,3 +85,5 @@ export {
 } from './typed/service-definition.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './typed/wire/call-error.ts';
 export type { ServiceStatus } from './typed/wire/envelope.ts';
+export type { MessageHeaders } from './typed/wire/records.ts';
+export type { ConsumerInfo, TopicAccess, TopicAction, TopicInfo, TopicSettings } from './typed/wire/topic-calls.ts';

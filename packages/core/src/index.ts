@@ -13,7 +13,7 @@ export {
   type ErrorCategory,
   isAeronError,
 } from './base/aeron-error.ts';
-export { parseSize } from './base/quantities.ts';
+export { parseDurationNs, parseSize } from './base/quantities.ts';
 export * from './buffer/atomic-buffer.ts';
 export {
   createIdleStrategy,

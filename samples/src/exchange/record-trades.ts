@@ -15,10 +15,13 @@ export async function recordTrades(exchange: ClientOf<typeof v2>, path = 'trades
   const insert = database.prepare(
     'INSERT INTO trades VALUES (:position, :checkpoint, :timeMs, :symbol, :price, :quantity, :bidId, :askId)',
   );
-  const [last] = database.prepare('SELECT checkpoint FROM trades ORDER BY position DESC LIMIT 1').pluck().all();
+  const last = database.prepare('SELECT checkpoint FROM trades ORDER BY position DESC LIMIT 1').pluck();
   console.log(`recording trades: path=${path}`);
-  const trades = exchange.events({ name: 'sqlite', only: ['trade'], from: (last as string | undefined) ?? 'oldest' });
-  for await (const { position, checkpoint, timeMs, data } of trades) {
-    insert.run({ position, checkpoint, timeMs, ...data });
+  const trades = exchange.events.consume('sqlite', {
+    only: ['trade'],
+    checkpoint: () => last.all()[0] as string | undefined,
+  });
+  for await (const { offset, checkpoint, timeMs, data } of trades) {
+    insert.run({ position: offset, checkpoint, timeMs, ...data });
   }
 }

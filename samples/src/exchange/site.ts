@@ -18,7 +18,7 @@ export function serveSite(exchange: ClientOf<typeof v1>, address: string): void 
         try {
           const { levels, checkpoint } = await exchange.book(symbol);
           await stream.writeSSE({ event: 'book', data: JSON.stringify(levels) });
-          for await (const { name, data } of exchange.events({ from: checkpoint, signal: gone.signal })) {
+          for await (const { name, data } of exchange.events.read({ from: checkpoint, signal: gone.signal })) {
             await (data.symbol === symbol && stream.writeSSE({ event: name, data: JSON.stringify(data) }));
           }
         } catch (error) {

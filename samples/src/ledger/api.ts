@@ -30,16 +30,16 @@ export function createApi(ledger: Ledger): Hono {
     .get('/events', (c) =>
       streamSSE(c, async (stream) => {
         const from = c.req.header('last-event-id') || {
-          position: await firstOfLast(ledger, Number(c.req.query('last'))),
+          offset: await firstOfLast(ledger, Number(c.req.query('last'))),
         };
         const gone = new AbortController();
         stream.onAbort(() => gone.abort());
         try {
-          for await (const event of ledger.events({ from, signal: gone.signal })) {
+          for await (const event of ledger.events.read({ from, signal: gone.signal })) {
             await stream.writeSSE({ id: event.checkpoint, data: toJson(event) });
           }
         } catch (error) {
-          if (error instanceof CallError && ['HISTORY_CHANGED', 'EVENTS_GONE'].includes(error.code)) {
+          if (error instanceof CallError && ['HISTORY_CHANGED', 'MESSAGES_GONE'].includes(error.code)) {
             // The browser would ask for the same checkpoint for ever, so it is told to start again.
             await stream.writeSSE({ event: 'gap', data: toJson({ code: error.code, message: error.message }) });
           } else if (!gone.signal.aborted) {
@@ -57,10 +57,10 @@ export function createApi(ledger: Ledger): Hono {
     });
 }
 
-/** The position from which there are at most `count` events. */
+/** The offset from which there are at most `count` events. */
 async function firstOfLast(ledger: Ledger, count: number): Promise<number> {
-  const { firstEventPosition, nextEventPosition } = await ledger.status();
-  return Math.max(firstEventPosition, nextEventPosition - (count > 0 ? Math.floor(count) : 0));
+  const { firstOffset, nextOffset } = await ledger.events.info();
+  return Math.max(firstOffset, nextOffset - (count > 0 ? Math.floor(count) : 0));
 }
 
 function json(value: unknown, status = 200): Response {

@@ -18,8 +18,8 @@ export async function keepJournal(ledger: Ledger, path: string): Promise<void> {
   const content = await readFile(path, { flag: 'a+' });
   await truncate(path, content.lastIndexOf('\n') + 1); // a line that a crash has cut off
   const lastLine = content.toString().split('\n').at(-2);
-  const from = lastLine === undefined ? 'oldest' : JSON.parse(lastLine).checkpoint;
-  for await (const event of ledger.events({ from })) {
+  const from = lastLine === undefined ? 'start' : JSON.parse(lastLine).checkpoint;
+  for await (const event of ledger.events.read({ from })) {
     await appendFile(path, `${toJson(event)}\n`);
   }
 }

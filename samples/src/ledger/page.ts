@@ -57,8 +57,8 @@ export const PAGE = `<!doctype html>
   events.onopen = () => (isStale = offline.hidden = true);
   events.addEventListener('gap', () => location.reload());
   events.onmessage = (message) => {
-    const { position, name, data } = JSON.parse(message.data);
-    log.prepend(element('li', [position, name, textOf(data)].join(' ')));
+    const { offset, name, data } = JSON.parse(message.data);
+    log.prepend(element('li', [offset, name, textOf(data)].join(' ')));
     log.children[20]?.remove();
     isStale = true;
   };

@@ -90,10 +90,12 @@ export type Shard = ClientOf<ReturnType<typeof defineShard>>;
 export async function relay(shards: readonly Shard[], source: number, target: number, signal?: AbortSignal) {
   const [sender, receiver] = [shards[source], shards[target]] as [Shard, Shard];
   const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY };
-  const last = await receiver.lastReceived(source, wait);
   // The name makes the source keep the events. The checkpoint of the target says where to go on.
-  const from = last?.checkpoint ?? 'oldest';
-  for await (const { data, checkpoint } of sender.events({ name: `shard-${target}`, from, signal })) {
+  const lastReceived = async () => (await receiver.lastReceived(source, wait))?.checkpoint;
+  for await (const { data, checkpoint } of sender.events.consume(`shard-${target}`, {
+    checkpoint: lastReceived,
+    signal,
+  })) {
     if (data.target === target) {
       await receiver.receive({ ...data, checkpoint }, wait);
     }

@@ -15,7 +15,7 @@ const client = await member.connect({ connectTimeoutMs: 100_000 });
 for await (const line of createInterface({ input: process.stdin })) {
   const [name, input, options] = JSON.parse(line);
   const outcome = await trace.getTracer('test').startActiveSpan('client', async (span) => {
-    const call = name === 'events' ? client.events(input)[Symbol.asyncIterator]().next() : client[name](input, options);
+    const call = name === 'events' ? client.events.consume(input.name).next() : client[name](input, options);
     return await call.catch(({ code }) => code).finally(() => span.end());
   });
   const all = exporter.getFinishedSpans();

@@ -25,7 +25,7 @@ it('a typed service runs under a Java module, where queries go through the log, 
     await until(() => nodes.status(node)?.snapshotCount === 1, 'a snapshot');
     await ledger.hold({ ...pay, id: 'short', ttlMs: 1 });
     const names: string[] = [];
-    for await (const { name } of ledger.events({ from: { position: 0 } })) {
+    for await (const { name } of ledger.events.read({ from: { offset: 0 } })) {
       names.push(name);
       if (name === 'expired') {
         break;

@@ -39,7 +39,7 @@ export async function openScene() {
   };
   const cluster = await connectCluster();
   const typedCluster = await connectCluster();
-  const plan = { nowMs: () => clock.nanoTime() / 1e6, timeoutMs: 1000, signal: undefined, eventBatchLength: 1000 };
+  const plan = { nowMs: () => clock.nanoTime() / 1e6, timeoutMs: 1000, signal: undefined, batchLength: 1000 };
   const registering = openClient(bankV1.rules, { ...plan, open: async () => typedCluster });
   await stage.until(() => members[1]?.texts.length === 1);
   await members[1]?.message(Buffer.from(encode([0, null, 1])));

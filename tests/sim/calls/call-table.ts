@@ -5,6 +5,7 @@
  */
 import { finished } from 'node:stream/promises';
 import { readable, readableStream, type Subscription, writable, writableStream } from '@aeron/client';
+import type { Topic } from '@aeron/topics';
 import { pay } from '../typed/bank.ts';
 import { type CallScene, IPC } from './call-scene.ts';
 
@@ -61,6 +62,12 @@ const onPublication = (
   use: (publication: Awaited<ReturnType<CallScene['stream']>>['publication']) => Call,
   except?: Row['except'],
 ): Row => call(async (scene) => use((await scene.stream()).publication), except);
+
+const onTyped = (use: (typed: CallScene['typed']) => unknown, except?: Row['except']): Row =>
+  call(({ typed }) => () => use(typed), except);
+/** The events have all calls of a topic, and need no answer to be opened. */
+const onTopic = (use: (topic: Topic) => unknown, except?: Row['except']): Row =>
+  onTyped(({ events }) => use(events as unknown as Topic), except);
 
 const requestChannels = (scene: CallScene) => ({
   requestChannel: IPC,
@@ -284,22 +291,30 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         typed.activate(1),
   ),
-  'ClientBase.dropConsumer': call(
-    ({ typed }) =>
-      () =>
-        typed.dropConsumer('gone'),
-  ),
   'ClientBase.setLimit': call(
     ({ typed }) =>
       () =>
         typed.setLimit('tableMemoryLength', null),
   ),
-  'ClientBase.events': call(
-    ({ typed }) =>
-      () =>
-        typed.events(),
-    RESUMES,
-  ),
+  'TopicCalls.topic': onTyped((typed) => typed.topic('t')),
+  'TopicCalls.topics': onTyped((typed) => typed.topics()),
+  'StandbyTopicCalls.topic': none('it is TopicCalls.topic'),
+  'Topic.publish': onTopic((topic) => topic.publish('x')),
+  'ReadableTopic.read': onTopic((topic) => topic.read(), RESUMES),
+  'ReadableTopic.readBatches': onTopic((topic) => topic.readBatches(), { resumes: 'it is the loop of read' }),
+  'ReadableTopic.last': onTopic((topic) => topic.last()),
+  'ReadableTopic.info': onTopic((topic) => topic.info()),
+  'ReadableTopic.consumers': onTopic((topic) => topic.consumers()),
+  'ConsumableTopic.consume': onTopic((topic) => topic.consume('c'), RESUMES),
+  'ConsumableTopic.consumeBatches': onTopic((topic) => topic.consumeBatches('c'), { resumes: 'it is the loop of consume' }),
+  'ConsumableTopic.work': onTopic((topic) => topic.work('w', () => undefined), RESUMES),
+  'ConsumableTopic.resetConsumer': onTopic((topic) => topic.resetConsumer('c', 'now')),
+  'ConsumableTopic.dropConsumer': onTopic((topic) => topic.dropConsumer('c')),
+  'ConsumableTopic.redeliver': onTopic((topic) => topic.redeliver('w')),
+  'ManagedTopic.configure': onTopic((topic) => topic.configure({})),
+  'ManagedTopic.delete': onTopic((topic) => topic.delete()),
+  'Delivered.extend': none('its worker sends it with its next request, and tests/sim/topics covers its end'),
+  'TopicServer.connect': none('it is ServedMember.connect'),
   'ClientBase.close': closes('it is ClusterClient.close, and then MediaDriver.close'),
 
   ...each(

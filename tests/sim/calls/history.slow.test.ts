@@ -171,7 +171,7 @@ const RUNNING: Record<string, (history: History) => Take> = {
 };
 
 it('exercises each call that resumes from a position', () => {
-  const exercised = [...Object.keys(RUNNING), 'ArchiveClient.consume', 'ArchiveClient.replicate', 'ClientBase.events'];
+  const exercised = [...Object.keys(RUNNING), 'ArchiveClient.consume', 'ArchiveClient.replicate', 'ReadableTopic.read', 'ConsumableTopic.consume', 'ConsumableTopic.work'];
   expect(exercised).toEqual(expect.arrayContaining(rowsFor('resumes').map(([name]) => name)));
 });
 
@@ -309,12 +309,12 @@ it('a reader of events fails after a restore unless the backup has all that it h
   await simulateService({ service: bankV1, nodes: 1, timeLimitMs: 120_000 }, async ({ cluster, connect }) => {
     const stage = new BackupStage(cluster as never);
     const client = await connect();
-    const next = async (events: ReturnType<typeof client.events>) => (await events.next()).value;
+    const next = async (events: ReturnType<typeof client.events.read>) => (await events.next()).value;
     await client.transfer(pay(0));
     await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
     await client.transfer(pay(1));
     await client.transfer(pay(2));
-    const [plain, named] = [client.events({ from: 'oldest' }), client.events({ name: 'journal' })];
+    const [plain, named] = [client.events.read(), client.events.consume('journal')];
     const checkpoints: (string | undefined)[] = [];
     for (let count = 0; count < 3; count++) {
       checkpoints.push((await next(plain))?.checkpoint);
@@ -322,20 +322,23 @@ it('a reader of events fails after a restore unless the backup has all that it h
     }
     expect((await client.status()).checkpoint).toBe(checkpoints[2]);
 
+    const worker = client.events.work('billing', () => undefined).catch((error) => error);
+    await cluster.poll(async () => (await client.events.consumers())[0]?.offset === 3);
+
     cluster.permitLoss();
     await stage.restoreAll();
     const other = await connect();
     const changed = { code: 'HISTORY_CHANGED' };
-    await expect(next(other.events({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
+    await expect(next(other.events.read({ from: checkpoints[2] }))).rejects.toMatchObject(changed);
     for (const id of [11, 12, 13]) {
       await other.transfer(pay(id));
     }
-    for (const events of [plain, named, other.events({ from: checkpoints[2] })]) {
+    for (const events of [plain, named, other.events.read({ from: checkpoints[2] })]) {
       await expect(next(events)).rejects.toMatchObject(changed);
     }
-    await expect(next(other.events({ from: 3 as never }))).rejects.toMatchObject({ code: 'INVALID_INPUT' });
-    expect(await next(other.events({ from: checkpoints[0] }))).toMatchObject({ position: 1, data: { id: 11 } });
-    expect(await next(other.events({ name: 'journal' }))).toMatchObject({ position: 0 });
-    expect(await next(other.events({ from: 'oldest' }))).toMatchObject({ position: 0 });
+    expect(await worker).toMatchObject(changed);
+    expect(await next(other.events.read({ from: checkpoints[0] }))).toMatchObject({ offset: 1, data: { id: 11 } });
+    expect(await next(other.events.consume('journal'))).toMatchObject({ offset: 0 });
+    expect(await next(other.events.read())).toMatchObject({ offset: 0 });
   });
 });

@@ -16,9 +16,11 @@ import { memoryOfResponse } from '../../../packages/client/src/api/waiting-respo
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
-import { withMemoryLimits } from '../../../packages/cluster/src/typed/definition/memory-limits.ts';
 import { NO_RULES } from '../../../packages/cluster/src/typed/definition/rules.ts';
-import { EventRequests } from '../../../packages/cluster/src/typed/service/event-requests.ts';
+import { Executor } from '../../../packages/cluster/src/typed/service/executor.ts';
+import { TopicQueries } from '../../../packages/cluster/src/typed/service/topic-queries.ts';
+import { memoryFiles } from '../../../packages/cluster/src/typed/state/fixtures/memory-files.ts';
+import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/typed/state/topics.ts';
 import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
 import { decode, encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
 
@@ -130,17 +132,23 @@ it('a responder stops reading a peer that takes no responses on many streams, an
 describe('a service', () => {
   const session = (id: number) => ({ id, encodedPrincipal: new Uint8Array(0) });
 
-  it('keeps little of the longest filters of its sessions', async () => {
-    const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
-    const executor = { rules: withMemoryLimits(NO_RULES, { heapLength: 256 * MIB, operatorLimits: {} }) };
-    const requests = new EventRequests({ state, executor, replies: { answer() {} } } as never);
+  it('keeps little of the reads that wait, whatever else their requests have', async () => {
+    const state = new ServiceState(memoryFiles());
+    state.topics.create('t', '', DEFAULT_SETTINGS, { nowMs: 0, logPosition: 0 });
+    const executor = new Executor({ state } as never, NO_RULES);
+    const codes = new Set<unknown>();
+    const replies = { answer() {}, track: (execution: unknown) => execution };
+    const queries = new TopicQueries({ state, executor, replies } as never);
+    const sessions = Array.from({ length: 1200 }, (_, id) => session(id));
+    const read = { topic: 't', from: 'now', maxLength: 1, consumer: null, epoch: 0 };
     const { heap } = await growthOf(() => {
-      for (let id = 0; id < 120 * 64; id++) {
-        const names = decode(encode(Array.from({ length: 8 }, (_, i) => `${id} ${i}`.padEnd(255, '\u4e16'))));
-        requests.onRead(session(id >> 6) as never, { id, position: 0, maxLength: 1, names } as never);
+      for (let reader = 0; reader < 60_000; reader++) {
+        const input = decode(encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')], junk: 'x'.repeat(1000) }));
+        codes.add(queries.onQuery(sessions[reader % 1200] as never, 1, 'aeron.read', input)?.code);
       }
     });
-    expect([state.waitingReads.size, heap < 2 * MIB + NOISE_LENGTH]).toEqual([120, true]);
+    expect([[...codes], heap < 40 * MIB + NOISE_LENGTH]).toEqual([[undefined, 'LIMIT_REACHED'], true]);
+    queries.onNewLeader();
   });
 
   it('at a standby keeps little of the queries of 1,200 readers', async () => {

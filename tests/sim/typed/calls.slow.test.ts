@@ -41,7 +41,7 @@ describe('a command', () => {
         0,
         undefined,
       ]);
-      expect((await client.status()).nextEventPosition).toBe(1);
+      expect((await client.events.info()).nextOffset).toBe(1);
     });
   });
 
@@ -65,7 +65,7 @@ describe('a command', () => {
       expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected', 'fulfilled']);
       expect(results[2]).toMatchObject({ reason: notApplied('HANDLER_FAILED') });
       expect(await client.all()).toBe('a,1 b,1 c,1');
-      expect((await client.status()).nextEventPosition).toBe(0);
+      expect((await client.events.info()).nextOffset).toBe(0);
       expect(cluster.leader?.errors.join()).toMatch(/the call crash has failed.*a bug/);
     });
   });
@@ -245,7 +245,7 @@ it('a client says what it has got from a cluster that runs another kind of servi
       nowMs: () => cluster.nowMs,
       timeoutMs: 1000,
       signal: undefined,
-      eventBatchLength: 1000,
+      batchLength: 1000,
     });
     await expect(opening).rejects.toThrow(/typed service: length=3 firstBytes=ca00fe. Check that peers/);
   });
@@ -261,8 +261,8 @@ describe('events', () => {
     }
     return taken;
   }
-  const positions = async (events: AsyncIterable<{ position: number }>, count: number) =>
-    (await take(events, count)).map(({ position }) => position);
+  const offsets = async (events: AsyncIterable<{ offset: number }>, count: number) =>
+    (await take(events, count)).map(({ offset }) => offset);
 
   it('come from timers that outlive a restart, except for cancelled ones', async () => {
     await simulateService({ service: bankV1, nodes: 1 }, async ({ cluster, connect }) => {
@@ -272,7 +272,7 @@ describe('events', () => {
       await cluster.snapshot();
       cluster.leader?.kill();
       await cluster.recover();
-      expect(await take(client.events({ from: { position: 0 } }), 1)).toMatchObject([
+      expect(await take(client.events.read({ from: { offset: 0 } }), 1)).toMatchObject([
         { name: 'reminded', data: 'kept' },
       ]);
     });
@@ -283,9 +283,10 @@ describe('events', () => {
       const client = await connect();
       await client.transfer(pay(0));
       const abort = new AbortController();
-      const loops = [positions(client.events(), 3), positions(client.events({ name: 'journal' }), 3)];
-      const aborted = positions(client.events({ signal: abort.signal }), 1).catch((reason) => reason);
-      await cluster.advance(100);
+      const loops = [offsets(client.events.read({ from: 'now' }), 3), offsets(client.events.consume('journal'), 3)];
+      const aborted = offsets(client.events.read({ from: 'now', signal: abort.signal }), 1).catch((reason) => reason);
+      await cluster.poll(async () => (await client.events.consumers())[0]?.lagMessages === 0);
+      await cluster.settle();
       const { entryCount } = cluster;
       abort.abort('enough');
       await cluster.throughout(500, () => expect(cluster.entryCount).toBe(entryCount));
@@ -297,49 +298,45 @@ describe('events', () => {
         [1, 2, 3],
         [0, 1, 2],
       ]);
-      expect(await positions((await connect()).events({ name: 'journal' }), 2)).toEqual([2, 3]);
-      const ended = take(client.events(), 1);
+      expect(await offsets((await connect()).events.consume('journal'), 2)).toEqual([2, 3]);
+      const ended = take(client.events.read({ from: 'now' }), 1);
       await cluster.advance(100);
       await client.close();
       expect(await ended).toEqual([]);
     });
   });
 
-  it.each([{ from: 'oldest' as const }, { name: 'new' }])('begin with %j while each command drops one', (options) =>
-    simulateService(
-      { service: bankWith({ eventMemoryLength: 3000, eventDiskLength: 1 }), nodes: 1 },
-      async ({ connect }) => {
-        const client = await connect();
-        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
-        let isOver = false;
-        const write = async (): Promise<void> => {
-          while (!isOver) {
-            await client.transfer(pay(0, 0n));
-          }
-        };
-        const read = positions(client.events(options), 30).finally(() => {
+  it.each([undefined, 'new'])('begin at the oldest while each command drops one: consumer=%s', (name) =>
+    simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id))));
+      let isOver = false;
+      const write = async (): Promise<void> => {
+        while (!isOver) {
+          await client.transfer(pay(0, 0n));
+        }
+      };
+      const read = offsets(name === undefined ? client.events.read() : client.events.consume(name), 30).finally(
+        () => {
           isOver = true;
-        });
-        const [seen] = await Promise.all([read, write()]);
-        expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
-        expect(seen[0]).toBeGreaterThan(0);
-      },
-    ),
+        },
+      );
+      const [seen] = await Promise.all([read, write()]);
+      expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
+      expect(seen[0]).toBeGreaterThan(0);
+    }),
   );
 
   it('do not wait for a slow consumer, which then gets an error', async () => {
-    await simulateService(
-      { service: bankWith({ eventMemoryLength: 3000, eventDiskLength: 1 }), nodes: 1 },
-      async ({ connect }) => {
-        const client = await connect();
-        await client.transfer(pay(0));
-        const slow = client.events({ name: 'slow' });
-        await slow.next();
-        await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
-        await expect(slow.next()).rejects.toThrow(/position=1 firstPosition=\d+ nextPosition=101.*EVENTS_GONE/);
-        const { firstEventPosition } = await client.status();
-        expect(await positions(client.events({ name: 'slow', from: 'oldest' }), 1)).toEqual([firstEventPosition]);
-      },
-    );
+    await simulateService({ service: bankWith({ eventDiskLength: 3000 }), nodes: 1 }, async ({ connect }) => {
+      const client = await connect();
+      await client.transfer(pay(0));
+      const slow = client.events.consume('slow');
+      await slow.next();
+      await Promise.all(Array.from({ length: 100 }, (_, id) => client.transfer(pay(id + 1))));
+      await expect(slow.next()).rejects.toThrow(/consumer=slow offset=1 firstOffset=\d+.*MESSAGES_GONE/);
+      const { offset } = await client.events.resetConsumer('slow', 'start');
+      expect(await offsets(client.events.consume('slow'), 1)).toEqual([offset]);
+    });
   });
 });

@@ -27,8 +27,8 @@ export function runRandomBank(seed: number, durationMs = 15_000): Promise<Simula
     },
     async step(client, random, index) {
       consumer ??= (async () => {
-        for await (const event of client.events({ name: 'journal' })) {
-          equal(event.position, events.length);
+        for await (const event of client.events.consume('journal')) {
+          equal(event.offset, events.length);
           ok(event.name === 'transferred');
           events.push(event.data);
         }
@@ -61,8 +61,8 @@ export function runRandomBank(seed: number, durationMs = 15_000): Promise<Simula
       await Promise.race([consumer, Promise.all([read(), ...ids.map(transfer)])]);
     },
     async verify(client) {
-      const { nextEventPosition } = await client.status();
-      while (events.length < nextEventPosition) {
+      const { nextOffset } = await client.events.info();
+      while (events.length < nextOffset) {
         await Promise.race([consumer, client.status()]);
       }
       const fees = new Map(events.map(({ id, fee }) => [id, fee]));

@@ -104,7 +104,7 @@ describe('events for a consumer that is away', () => {
     defineService({
       version: 1,
       events: { even: v.number(), odd: v.number() },
-      limits: { eventMemoryLength: 2000, eventDiskLength, whenEventsFull },
+      limits: { eventDiskLength, whenEventsFull },
     })
       .command('count', v.number(), ({ emit }, from) => {
         for (let n = from; n < from + 100; n++) {
@@ -128,7 +128,7 @@ describe('events for a consumer that is away', () => {
       const client = await connect();
       const from = await client.now();
       // Two loops of one client wait with different filters.
-      const loops = [take(client.events({ name: 'odd', only: ['odd'] }), 1), take(client.events({ from }), 1)];
+      const loops = [take(client.events.consume('odd', { only: ['odd'] }), 1), take(client.events.read({ from }), 1)];
       await cluster.advance(200);
       for (let n = 0; n < 2000; n += 100) {
         await client.count(n);
@@ -140,17 +140,13 @@ describe('events for a consumer that is away', () => {
         node.start();
       }
       const odd = Array.from({ length: 1000 }, (_, index) => 2 * index + 1);
-      expect(await take(client.events({ name: 'odd', only: ['odd'] }), 1000)).toEqual(odd);
-      expect((await client.status()).firstEventPosition).toBeGreaterThan(1500);
+      expect(await take(client.events.consume('odd', { only: ['odd'] }), 1000)).toEqual(odd);
     }));
 
   it('can refuse commands at their limit, after a warning', () =>
     simulateService({ service: serviceWith('refuse', 20_000), nodes: 1 }, async ({ cluster, connect }) => {
       const client = await connect();
-      await Promise.all([
-        take(client.events({ name: 'journal' }), 1),
-        cluster.advance(200).then(() => client.count(0)),
-      ]);
+      await Promise.all([take(client.events.consume('journal'), 1), cluster.advance(200).then(() => client.count(0))]);
       let count = 100;
       for (
         ;
@@ -165,8 +161,8 @@ describe('events for a consumer that is away', () => {
       expect(cluster.leader?.errors.join()).toMatch(
         /limit of the service is near: name=eventDiskLength.*consumer=journal/,
       );
-      expect(await client.status()).toMatchObject({ firstEventPosition: 0, nextEventPosition: count });
-      expect(await client.dropConsumer('journal')).toBe(true);
+      expect(await client.events.info()).toMatchObject({ firstOffset: 0, nextOffset: count });
+      expect(await client.events.dropConsumer('journal')).toBe(true);
       await client.count(count);
     }));
 });

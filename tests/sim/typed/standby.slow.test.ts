@@ -93,13 +93,13 @@ it('answers without an entry in the log, tells a growing age without a leader, a
       expect(await second.count(undefined, { maxAgeMs: IDLE_AGE_MS })).toMatchObject({ value: 1 });
       await cluster.advance(70);
     }
-    expect(dataOf(await take(second.events({ from: 'oldest' }), 1))).toEqual([1]);
+    expect(dataOf(await take(second.events.read(), 1))).toEqual([1]);
     const long = 'abcdefg'.repeat(1000);
     const echoes = await Promise.all(Array.from({ length: 100 }, (_, i) => second.echo(long + i)));
     expect(echoes.every(({ value }, i) => value === long + i)).toBe(true);
 
     const writer = second as unknown as ServiceClient<S>;
-    for (const write of [writer.add, () => writer.activate(2), () => writer.events({ name: 'mail' }).next()]) {
+    for (const write of [writer.add, () => writer.activate(2), () => writer.events.consume('mail').next()]) {
       await expect(write()).rejects.toMatchObject({ code: 'READ_ONLY', outcome: 'not-applied' });
     }
     expect(() => second.cluster.offer('x')).toThrow('only queries');
@@ -153,17 +153,19 @@ it('takes no idle leader without a quorum for a proof of its age', () =>
 
 it('has the checkpoints of the leader, waits for one that is ahead, and refuses one of another history', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
-    const waiting = take(reader.events({ from: 'oldest' }), 2);
+    const waiting = take(reader.events.read(), 2);
     await client.add();
     await client.add();
     const [first, second] = await waiting;
-    expect(await take(client.events({ from: first?.checkpoint }), 1)).toEqual([second]);
+    expect(await take(client.events.read({ from: first?.checkpoint }), 1)).toEqual([second]);
 
     cluster.partition(standby);
     await client.add();
     const { checkpoint } = await client.status();
-    const ahead = take(reader.events({ from: checkpoint }), 1);
-    const refusals = ['1-0', '3-0', '99-0'].map((from) => take(reader.events({ from }), 1).catch(({ code }) => code));
+    const ahead = take(reader.events.read({ from: checkpoint }), 1);
+    const refusals = ['1-0', '3-0', '99-0'].map((from) =>
+      take(reader.events.read({ from }), 1).catch(({ code }) => code),
+    );
     expect(await refusals[0]).toBe('HISTORY_CHANGED');
     await client.add();
     await cluster.advance(8000);
@@ -171,11 +173,11 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
     expect([dataOf(await ahead), await Promise.all(refusals)]).toEqual([[4], Array(3).fill('HISTORY_CHANGED')]);
 
     // The standby never hears that a loop has ended. Such reads must not push out one that still waits.
-    const next = take(reader.events(), 1);
+    const next = take(reader.events.read({ from: 'now' }), 1);
     for (let i = 0; i < 100; i++) {
       const abort = new AbortController();
       const from = (await reader.status()).value.checkpoint;
-      const ended = take(reader.events({ from, only: ['added'], signal: abort.signal }), 1).catch(() => undefined);
+      const ended = take(reader.events.read({ from, only: ['added'], signal: abort.signal }), 1).catch(() => undefined);
       await cluster.advance(1);
       abort.abort();
       await ended;
@@ -186,7 +188,7 @@ it('has the checkpoints of the leader, waits for one that is ahead, and refuses 
 
 it('goes on after a restart with no older state, and tells its readers of its promotion', () =>
   run({}, async ({ cluster, client, reader, standby }) => {
-    const events = take(reader.events({ from: 'oldest' }), 3);
+    const events = take(reader.events.read(), 3);
     await client.add();
     await cluster.snapshot();
     await client.add();
@@ -200,7 +202,7 @@ it('goes on after a restart with no older state, and tells its readers of its pr
     cluster.heal();
     expect([(await answer).value, dataOf(await events)]).toEqual([3, [1, 2, 3]]);
 
-    const loop = take(reader.events(), 1).catch(({ code }) => code);
+    const loop = take(reader.events.read({ from: 'now' }), 1).catch(({ code }) => code);
     await cluster.advance(500);
     await client.cluster.promoteMember(standby.address);
     expect(await loop).toBe('NOT_STANDBY');
@@ -210,7 +212,7 @@ it('goes on after a restart with no older state, and tells its readers of its pr
 
 it('tells its readers after a crash that their sessions are gone', () =>
   run({ nodes: 1 }, async ({ cluster, client, reader, standby }) => {
-    const events = take(reader.events({ from: 'oldest' }), 1);
+    const events = take(reader.events.read(), 1);
     await cluster.advance(1000);
     standby.kill();
     standby.start();
@@ -245,7 +247,7 @@ it('never tells too low an age, and loses no event, under random faults', () =>
       }
     };
     const consume = async (): Promise<void> => {
-      for await (const { data } of reader.events({ from: 'oldest' })) {
+      for await (const { data } of reader.events.read()) {
         seen.push(data);
       }
     };
@@ -329,7 +331,7 @@ describe('security', () => {
       await client.add();
       expect([(await eve.who()).value, (await reader.echo('a')).value]).toEqual(['eve', 'a']);
       await expect(eve.echo('a')).rejects.toMatchObject({ code: 'FORBIDDEN' });
-      expect(dataOf(await take(eve.events({ from: 'oldest' }), 1))).toEqual([2]);
+      expect(dataOf(await take(eve.events.read(), 1))).toEqual([2]);
       await eve.close();
       await cluster.advance(200);
       await connectStandby(standby);

@@ -48,6 +48,8 @@ export interface RequestLimits {
   readonly itemLength: number;
   /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
   readonly outlivesHistory?: boolean;
+  /** Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service. */
+  readonly waitsForNews?: boolean;
 }
 
 export class PendingRequests {
@@ -114,7 +116,17 @@ export class PendingRequests {
   add<Answer>(
     message: unknown,
     match: PendingRequest['match'],
-    { signal, timeoutMs, isPatient, isRepeatable, isQuery, onSent, itemLength, outlivesHistory = false }: RequestLimits,
+    {
+      signal,
+      timeoutMs,
+      isPatient,
+      isRepeatable,
+      isQuery,
+      onSent,
+      itemLength,
+      outlivesHistory = false,
+      waitsForNews = false,
+    }: RequestLimits,
   ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -135,6 +147,7 @@ export class PendingRequests {
         isRepeatable,
         isQuery,
         outlivesHistory,
+        waitsForNews,
         onSent,
         timeoutMs,
         deadlineNs: this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS,
@@ -188,7 +201,7 @@ export class PendingRequests {
     for (const request of this.#calls.all()) {
       const waitedNs =
         this.#port.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
-      if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
+      if (request.isQuery && !request.waitsForNews && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
           request,
@@ -334,6 +347,7 @@ export interface PendingRequest extends PendingCall {
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly outlivesHistory: boolean;
+  readonly waitsForNews: boolean;
   readonly onSent?: (() => void) | undefined;
   readonly timeoutMs: number;
   resolve(answer: unknown): void;

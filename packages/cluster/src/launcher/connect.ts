@@ -16,7 +16,7 @@ import type { Definition } from '../typed/service-definition.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
-const EVENT_BATCH_LENGTH = 64 * 1024;
+const BATCH_LENGTH = 64 * 1024;
 
 /** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
 export interface KeyFileOptions {
@@ -105,7 +105,7 @@ export async function connect(
     nowMs: () => performance.now(),
     timeoutMs: connectTimeoutMs,
     signal,
-    eventBatchLength: EVENT_BATCH_LENGTH,
+    batchLength: BATCH_LENGTH,
     onClose: () => driver?.close(),
   });
 }

@@ -143,13 +143,13 @@ export class ReplayedService {
   });
 
   constructor(call: ClusterToolCall, directory: string) {
-    const { platform, properties, print } = call;
+    const { platform, properties } = call;
     const sources = { properties, environment: platform.host.environment };
     this.#call = call;
     this.files = new ReplayedFiles(platform.files, `${directory}/service-files`);
     this.cluster.files = this.files.api;
     this.#skipPositions = new Set(resolveSettings(containerSettings, sources).skipPositions.map(Number));
-    this.state = new ServiceState({ directory, files: platform.files, onError: ({ message }) => print(message) });
+    this.state = new ServiceState(this.files.api);
   }
 
   /** The rules of the current version. */

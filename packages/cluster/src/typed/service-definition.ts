@@ -4,6 +4,7 @@
  * those before it.
  */
 import type { ClusteredService } from '../service/clustered-service.ts';
+import type { Stored } from './client/messages.ts';
 import type { ServiceClient, ServiceEvent } from './client/service-client.ts';
 import {
   type Handler,
@@ -32,6 +33,7 @@ import type {
 import type { MemberCredentials } from './service/announcer.ts';
 import { createTypedService } from './service/typed-service.ts';
 import type { CallError } from './wire/call-error.ts';
+import type { TopicAction } from './wire/topic-calls.ts';
 
 /** A shape with more handlers. */
 export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
@@ -60,6 +62,7 @@ export type Permitted<S extends Shape> = {
     : never;
 } & { [Name in keyof S['events']]: OutputOf<S['events'][Name]> } & {
   consumers: string;
+  topics: { readonly action: TopicAction | 'create'; readonly topic: string };
   admin: undefined;
   '*': unknown;
 };
@@ -79,7 +82,7 @@ export type ContextOf<Service extends Definition> = Context<NonNullable<Service[
 export type ClientOf<Service extends Definition> = ServiceClient<NonNullable<Service['shape']>>;
 
 /** An event of a service: `EventOf<typeof ledger>`. */
-export type EventOf<Service extends Definition> = ServiceEvent<NonNullable<Service['shape']>['events']>;
+export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullable<Service['shape']>['events']>>;
 
 /** A service with all its versions. It is immutable: each method returns a new one. */
 export class ServiceDefinition<S extends Shape> implements Definition<S> {
@@ -132,10 +135,11 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
 
   /**
    * Says who may call a command or a query, or see an event. Unless the function returns true, the call fails with
-   * FORBIDDEN, or the event is left out for that caller. Three names are special:
+   * FORBIDDEN, or the event is left out for that caller. Four names are special:
    *
-   * - `consumers` is asked with the name of a consumer, before the cluster stores its position and keeps events for it.
-   * - `admin` allows `activate`, `setLimit`, and dropping the consumers of others. Without it, only members may, or anybody if
+   * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that made it.
+   * - `topics` is asked with an action and the name of a topic, in addition to the `access` of that topic.
+   * - `admin` allows `activate`, `setLimit`, and using the consumers of others. Without it, only members may, or anybody if
    *   the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
    *   It never allows what would be forbidden without it.

@@ -50,11 +50,14 @@ describe('durations', () => {
     ['500ms', 5e8],
     ['5S', 5e9],
     ['10MS', 1e7],
+    ['5m', 3e11],
+    ['2h', 72e11],
+    ['7d', 6048e11],
   ])('read %s as %d ns', (text, durationNs) => {
     expect(parseDurationNs(text)).toBe(durationNs);
   });
 
-  it.each(['', 's', '-5s', '1m', '1h', '5 s', '1.5s', 'ms', '99999999999s'])('reject %j', (text) => {
+  it.each(['', 's', '-5s', '1w', '1min', '5 s', '1.5s', 'ms', '99999999999s'])('reject %j', (text) => {
     expect(parseDurationNs(text)).toBeUndefined();
   });
 

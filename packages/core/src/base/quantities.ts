@@ -17,6 +17,13 @@ const DURATION_UNITS = [
   ['ns', 1],
 ] as const;
 
+/** The reference lacks these, so no text that we format has them. */
+const LONG_DURATION_UNITS = [
+  ['d', 86_400e9],
+  ['h', 3600e9],
+  ['m', 60e9],
+] as const;
+
 /** The largest int32. */
 export const INT32_MAX = 2 ** 31 - 1;
 
@@ -36,13 +43,15 @@ export function parseSize(text: string): number | undefined {
 }
 
 /**
- * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms` or `s`, or if the value does not fit into an int64. The default
+ * Reads a duration as the settings have it, such as `500ms` or `7d`.
+ *
+ * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`, or if the value does not fit into an int64. The default
  * unit is ns. Above 2^53 ns (104 days) the value is rounded.
  * @source agrona/SystemUtil
  */
 export function parseDurationNs(text: string): number | undefined {
-  const match = /^(\d+)(ns|us|ms|s)?$/i.exec(text);
-  const value = match === null ? undefined : scaled(match, DURATION_UNITS);
+  const match = /^(\d+)(ns|us|ms|s|m|h|d)?$/i.exec(text);
+  const value = match === null ? undefined : scaled(match, [...LONG_DURATION_UNITS, ...DURATION_UNITS]);
   return value !== undefined && value <= INT64_LIMIT ? value : undefined;
 }
 

@@ -121,7 +121,7 @@ function validate({ service, module, nodes = 1, seed = 1, stepMs = 1 }: Simulati
 // Simulates a typed service: clients call it, faults come and go, and an upgrade rolls through the members.
 
 /** Fits the messages of the simulation's short terms. */
-const EVENT_BATCH_LENGTH = 4096;
+const BATCH_LENGTH = 4096;
 const WAIT_MS = 60_000;
 const MAX_STEP_PAUSE_MS = 100;
 const DEFAULT_DURATION_MS = 15_000;
@@ -194,7 +194,7 @@ export function simulateService<S extends Shape>(
         nowMs: () => cluster.nowMs,
         timeoutMs: WAIT_MS,
         signal: undefined,
-        eventBatchLength: EVENT_BATCH_LENGTH,
+        batchLength: BATCH_LENGTH,
       });
     const connectStandby = ({ address }: SimulatedNode, given?: ClusterConnectOptions): Promise<StandbyClient<S>> =>
       connect({

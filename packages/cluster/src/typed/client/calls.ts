@@ -2,7 +2,7 @@
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
 import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import type { Envelope } from '../../client/pending-requests.ts';
+import type { Envelope, RequestLimits } from '../../client/pending-requests.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
@@ -10,8 +10,6 @@ import {
   ACTIVATE,
   COMMAND,
   type Command,
-  CURSOR,
-  DROP_CONSUMER,
   decodeAnswer,
   decodeRequest,
   HELLO,
@@ -24,7 +22,6 @@ import {
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
-  READ_EVENTS,
   type Request,
   requestFields,
   SET_LIMIT,
@@ -81,8 +78,11 @@ export interface CommandOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+/** The options of a request that does no harm if it is handled twice. */
+export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'waitsForNews'> {}
+
 /** The service gives the id. The secret keeps other clients from using it. */
-interface Caller {
+export interface Caller {
   readonly id: number;
   readonly secret: number;
 }
@@ -100,6 +100,11 @@ export class Calls {
     this.nowMs = nowMs;
     this.#client = client;
     client.useEnvelope(ENVELOPE);
+  }
+
+  /** Undefined if the next command has to register first. */
+  get caller(): Caller | undefined {
+    return this.#caller;
   }
 
   /** Gets an id that outlives sessions. */
@@ -123,9 +128,19 @@ export class Calls {
     }
   }
 
-  async command(name: string, schema: Schema, input: unknown, options: CommandOptions = {}): Promise<unknown> {
+  /**
+   * @param schema undefined for a command about topics, whose input is plain data already.
+   * @param pinned the command is sent only under this caller, and fails if the service has forgotten that.
+   */
+  async command(
+    name: string,
+    schema: Schema | undefined,
+    input: unknown,
+    options: CommandOptions = {},
+    pinned?: Caller,
+  ): Promise<unknown> {
     const { idempotencyKey = null, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    let plain = checkedInput(name, schema, input);
+    let plain = schema === undefined ? input : checkedInput(name, schema, input);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
@@ -135,12 +150,12 @@ export class Calls {
     let forgottenCount = 0;
     let command: Buffer | undefined;
     for (let attempt = 1; ; attempt++) {
-      const isFirst = attempt === 1 && this.#caller !== undefined;
+      const isFirst = attempt === 1 && (pinned ?? this.#caller) !== undefined;
       if (!isFirst) {
         // The caller may change the bytes of its input while this call waits.
         plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
       }
-      const caller = this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
+      const caller = pinned ?? this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
       while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
@@ -184,7 +199,7 @@ export class Calls {
       }
       this.#caller = this.#caller === caller ? undefined : this.#caller;
       // An earlier copy may have been applied before the service forgot this caller.
-      if (sendCount > 1 || ++forgottenCount === MAX_ATTEMPTS) {
+      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_ATTEMPTS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
@@ -204,15 +219,13 @@ export class Calls {
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
-  async ask(build: (id: number) => Request, what: string, options: CallOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
+    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
-    const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER || request.type === SET_LIMIT;
-    // These carry a fingerprint of the events before them, which the service checks.
-    const outlivesHistory = request.type === READ_EVENTS || request.type === CURSOR;
+    const mayApply = request.type === ACTIVATE || request.type === SET_LIMIT;
     const limits = {
       signal,
       timeoutMs,
@@ -222,6 +235,7 @@ export class Calls {
       onSent: undefined,
       itemLength: 0,
       outlivesHistory,
+      waitsForNews,
     };
     const answered = this.#client.addRequest<Outcome | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.waits.turns

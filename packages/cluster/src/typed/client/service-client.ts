@@ -7,9 +7,16 @@ import { limitProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import { CallError } from '../wire/call-error.ts';
-import { ACTIVATE, DROP_CONSUMER, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
+import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 import { type CallOptions, Calls, type CommandOptions, invalid, resultOf } from './calls.ts';
-import { type EventOptions, EventReader } from './event-reader.ts';
+import {
+  type ConsumableTopic,
+  type ReadableTopic,
+  type StandbyTopicCalls,
+  type TopicCalls,
+  topicMembers,
+} from './topic.ts';
+import { TopicLink } from './topic-link.ts';
 
 /** The functions for commands or queries. Each rejects with a `CallError`. */
 export type CallFunctions<Handlers, Options> = {
@@ -20,38 +27,17 @@ export type CallFunctions<Handlers, Options> = {
     : never;
 };
 
-/** An event as consumers get it. Positions count all events of the service from 0 on, without gaps. */
+/** The contents of an event. A loop gets them with `offset`, `timeMs`, `key` and `checkpoint`. */
 export type ServiceEvent<Events> = {
-  [Name in keyof Events]: {
-    readonly position: number;
-    /** Store it with the effect of the event, and pass it as `from` to go on after this event. */
-    readonly checkpoint: string;
-    readonly name: Name;
-    readonly timeMs: number;
-    readonly data: OutputOf<Events[Name]>;
-  };
+  [Name in keyof Events]: { readonly name: Name; readonly data: OutputOf<Events[Name]> };
 }[keyof Events];
 
 /** The members that the client of every service has. */
-export interface ClientBase<S extends Shape> extends AsyncDisposable {
+export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
   /** The connection, for its events such as `leaderChanged`. */
   readonly cluster: ClusterClient;
-  /**
-   * The events in their order. The loop waits through failovers, and ends when the client is closed.
-   *
-   * @throws CallError EVENTS_GONE if the next event is no longer retained; HISTORY_CHANGED if the cluster was
-   * restored to a time before the last event that was read.
-   */
-  events<Name extends keyof S['events'] = keyof S['events']>(
-    options?: EventOptions<Name>,
-  ): AsyncGenerator<ServiceEvent<Pick<S['events'], Name>>, void>;
-  /**
-   * Forgets a named consumer, so that events are no longer kept for it. Stop its loop first.
-   *
-   * @param options `caller` names the owner if that is another one, which needs the permission `admin`.
-   * @returns whether there was such a consumer.
-   */
-  dropConsumer(name: string, options?: CallOptions & { readonly caller?: string | undefined }): Promise<boolean>;
+  /** The events of the service, as a topic: `client.events.consume('journal')`. */
+  readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
   /**
    * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission `admin`.
    *
@@ -65,9 +51,10 @@ export interface ClientBase<S extends Shape> extends AsyncDisposable {
    * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
    */
   setLimit(name: keyof MemoryLimits, length: number | string | null, options?: CallOptions): Promise<ServiceStatus>;
-  /** The current version, the progress of an upgrade, the range of events, and the use of memory. */
+  /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
-  /** Ends the session, and the media driver if the client has brought it. Calls that wait fail with CLOSED. */
+  /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes and
+   * the positions of consumers. Other calls that wait fail with CLOSED. */
   close(): Promise<void>;
 }
 
@@ -77,14 +64,13 @@ export type ServiceClient<S extends Shape> = ClientBase<S> &
   CallFunctions<S['queries'], CallOptions>;
 
 /** A client that reads at a standby. It has the queries of the service, and these members. */
-export type StandbyClient<S extends Shape> = Pick<ClientBase<S>, 'close' | 'cluster' | typeof Symbol.asyncDispose> & {
-  /** As at the leader, and with the same checkpoints, but without `name`. `now` is the newest event of the standby. */
-  events<Name extends keyof S['events'] = keyof S['events']>(
-    options?: Omit<EventOptions<Name>, 'name'>,
-  ): AsyncGenerator<ServiceEvent<Pick<S['events'], Name>>, void>;
-  /** The status, as far as the standby has applied the log. */
-  status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
-} & CallFunctions<
+export type StandbyClient<S extends Shape> = Pick<ClientBase<S>, 'close' | 'cluster' | typeof Symbol.asyncDispose> &
+  StandbyTopicCalls & {
+    /** As at the leader, and with the same checkpoints. `now` is the newest event of the standby. */
+    readonly events: ReadableTopic<ServiceEvent<S['events']>>;
+    /** The status, as far as the standby has applied the log. */
+    status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
+  } & CallFunctions<
     {
       [Name in keyof S['queries']]: S['queries'][Name] extends [infer Input, infer Result]
         ? [Input, Aged<Result>]
@@ -98,8 +84,8 @@ export interface ClientPlan {
   readonly nowMs: () => number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
-  /** Must fit a message of the egress channel. */
-  readonly eventBatchLength: number;
+  /** The bytes of messages in one request or answer. It must fit the channels. */
+  readonly batchLength: number;
   readonly onClose?: () => Promise<void> | undefined;
 }
 
@@ -108,7 +94,12 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
   const { signal, nowMs } = plan;
   const deadlineMs = nowMs() + plan.timeoutMs;
   let opened: ClusterClient | undefined;
+  let link: TopicLink | undefined;
   const close = async (): Promise<void> => {
+    const finishing = link?.finish();
+    if (finishing !== undefined) {
+      await finishing;
+    }
     await opened?.close();
     await plan.onClose?.();
   };
@@ -119,8 +110,8 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     const timeoutMs = Math.max(deadlineMs - nowMs(), opened.config.settings.messageTimeoutNs / 1e6);
     const { readsStandby } = cluster.config.settings;
     await (readsStandby || calls.register(() => ({ signal, timeoutMs })));
-    const reader = new EventReader(calls, rules.events, plan.eventBatchLength);
-    const functions = (kind: 'commands' | 'queries', call: Calls['command']) =>
+    link = new TopicLink(cluster, calls, plan.batchLength);
+    const functions = (kind: 'commands' | 'queries', call: Calls['query']) =>
       Array.from(rules[kind], ([name, { schema }]) => [
         name,
         (input: unknown, options?: CommandOptions) =>
@@ -129,15 +120,13 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
     return {
       ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
       cluster,
-      events: (options?: EventOptions) => reader.events(options),
+      ...topicMembers(link, rules.events),
       status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
-      dropConsumer: (name: string, options?: CallOptions & { readonly caller?: string }) =>
-        calls.ask((id) => ({ type: DROP_CONSUMER, id, name, identity: options?.caller }), 'dropConsumer', options),
       activate: (version: number, options?: CallOptions) =>
         calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
       setLimit: (name: string, length: number | string | null, options?: CallOptions) =>
         setLimit(calls, name, length, options),
-      ...(readsStandby && standbyMembers(rules, calls, cluster, plan.eventBatchLength)),
+      ...(readsStandby && standbyMembers(rules, calls, cluster)),
       close,
       [Symbol.asyncDispose]: close,
     };
@@ -175,7 +164,7 @@ export interface Aged<Value> {
 }
 
 /** Replaces the members of an ordinary client that differ. */
-function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterClient, batchLength: number): object {
+function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterClient): object {
   const aged = async (what: string, ask: () => Promise<unknown>, { maxAgeMs = Infinity }: StandbyOptions = {}) => {
     if (!(maxAgeMs >= 0)) {
       throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
@@ -190,9 +179,6 @@ function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterClient, ba
     }
     return { value: resultOf(what, answer.outcome, 'not-applied'), ageMs };
   };
-  const ask: Calls['ask'] = async (build, what, options) =>
-    (await aged(what, () => calls.ask(build, what, options))).value;
-  const reader = new EventReader({ ask }, rules.events, batchLength);
   const queries = Array.from(rules.queries, ([name, { schema }]) => [
     name,
     (input: unknown, options?: StandbyOptions) =>
@@ -201,7 +187,6 @@ function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterClient, ba
   const refuse = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
   return {
     ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, refuse(name)])]),
-    events: (options?: EventOptions) => reader.events(options),
     status: (options?: StandbyOptions) =>
       aged('status', () => calls.ask((id) => ({ type: STATUS, id }), 'status', options), options),
   };

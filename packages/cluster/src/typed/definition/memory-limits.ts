@@ -16,7 +16,6 @@ const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryLength: 1 / 4,
   keyMemoryLength: 1 / 8,
   answerMemoryLength: 1 / 32,
-  eventMemoryLength: 1 / 64,
 };
 /** Limits that add up to more than this share of a member's heap can exhaust it. */
 const SAFE_HEAP_SHARE = 3 / 4;
@@ -43,8 +42,8 @@ export function withMemoryLimits(rules: Rules, { heapLength, operatorLimits }: M
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
-  const { tableMemoryLength, keyMemoryLength, answerMemoryLength, eventMemoryLength } = limits;
-  return { tableMemoryLength, keyMemoryLength, answerMemoryLength, eventMemoryLength };
+  const { tableMemoryLength, keyMemoryLength, answerMemoryLength } = limits;
+  return { tableMemoryLength, keyMemoryLength, answerMemoryLength };
 }
 
 /** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */

@@ -4,6 +4,7 @@ import { ConfigurationError } from '@aeron/core';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
+import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX } from '../wire/topic-calls.ts';
 import type {
   IndexSpec,
   Schemas,
@@ -17,9 +18,9 @@ import { isSchema, type Schema } from './shape.ts';
 
 const MIB = 1024 ** 2;
 /** The client has these itself. With `then` it would pass for a promise. */
-const CLIENT_NAMES = ['events', 'status', 'activate', 'dropConsumer', 'setLimit', 'close', 'cluster', 'then'];
+const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
 /** Permissions that belong to no handler or event. */
-const PERMISSION_NAMES = ['*', 'consumers', 'admin'];
+const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
 const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
 
 export type HandlerKind = 'commands' | 'queries' | 'timers';
@@ -40,6 +41,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
+  readonly hasTopics: boolean;
   readonly needsActivation: boolean;
   readonly migrate: ((context: never) => unknown) | undefined;
   readonly previous: Rules | undefined;
@@ -61,12 +63,13 @@ export const NO_RULES: Rules = {
     tableMemoryLength: Number.MAX_SAFE_INTEGER,
     keyMemoryLength: 256 * MIB,
     answerMemoryLength: 64 * MIB,
-    eventMemoryLength: 16 * MIB,
     eventDiskLength: 1024 * MIB,
+    eventMaxAgeMs: Number.MAX_SAFE_INTEGER,
     whenEventsFull: 'drop',
   },
   declaredLimits: new Set(),
   permissions: new Map(),
+  hasTopics: false,
   needsActivation: false,
   migrate: undefined,
   previous: undefined,
@@ -99,6 +102,7 @@ export function nextRules(
     errors: new Map([...previous.errors, ...Object.entries(errors)]),
     limits: limitsOf(previous.limits, options.limits ?? {}),
     declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
+    hasTopics: options.topics ?? previous.hasTopics,
     needsActivation: activation === 'manual',
     migrate,
     previous,
@@ -113,7 +117,9 @@ function limitsOf(previous: ServiceLimits, given: Partial<ServiceLimits>): Servi
     check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
   }
   check(['drop', 'refuse'].includes(whenEventsFull), `expected drop or refuse: whenEventsFull=${whenEventsFull}`);
-  const { keyTtlMs, keyMaxTtlMs } = limits;
+  const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
+  const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
+  check(isAge, `expected from 1 s to 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
   check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be below keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
   return limits;
 }
@@ -171,7 +177,7 @@ export function versionsOf(rules: Rules): Rules[] {
 
 /** The declarations that decide what an entry of the log does, and who gets an answer. */
 const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
-  commands: ({ commands }) => commands.keys(),
+  commands: ({ commands, hasTopics }) => [...commands.keys(), ...(hasTopics ? ['those for topics'] : [])],
   timers: ({ timers }) => timers.keys(),
   'unique indexes': ({ tables }) =>
     [...tables].flatMap(([table, indexes]) =>
@@ -202,6 +208,7 @@ export function outlineDifferences(rules: Rules, outline: string): string[] {
 
 function checkSchema(name: string, schema: unknown): void {
   check(isName(name), `a name must have ${NAME_RULE}: name=${name}`);
+  check(!name.startsWith(RESERVED_PREFIX), `names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`);
   check(
     isSchema(schema),
     `expected a Standard Schema, such as one of Valibot or Zod: name=${name} type=${typeof schema}`,

@@ -168,8 +168,10 @@ export type ReadonlyTables<State> = {
 /** The parameter for a value of a schema. It is optional if the schema accepts undefined. */
 export type Argument<S> = undefined extends InputOf<S> ? [value?: InputOf<S>] : [value: InputOf<S>];
 
-/** One of the names, and a value of its schema. */
-export type Named<Schemas> = { [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>] }[keyof Schemas];
+/** One of the names, a value of its schema, and further parameters. */
+export type Named<Schemas, Rest extends unknown[] = []> = {
+  [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>, ...Rest];
+}[keyof Schemas];
 
 /** The context of a permission. */
 export interface CallerContext<S extends Shape> {
@@ -193,8 +195,8 @@ export interface Context<S extends Shape> {
   readonly caller: string;
   /** The cluster's time, in ms since 1970. */
   readonly nowMs: number;
-  /** Appends an event for consumers. */
-  readonly emit: (...event: Named<S['events']>) => void;
+  /** Appends an event for consumers. Workers get the events of one `key` in their order, and one at a time. */
+  readonly emit: (...event: Named<S['events'], [options?: { readonly key?: string | undefined }]>) => void;
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
   /** Schedules a timer: `after(1000).expire(id)`. That returns an id for `cancel`. */
@@ -219,9 +221,14 @@ export interface ServiceLimits extends MemoryLimits {
   readonly keyTtlMs: number;
   /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
   readonly keyMaxTtlMs: number;
-  /** Bytes of older events, which are kept on disk while a named consumer lacks them; default 1 GiB. */
+  /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
   readonly eventDiskLength: number;
-  /** Beyond that, either the oldest events are dropped, which is the default, or commands that emit are refused. */
+  /** Events are deleted at this age; by default never. */
+  readonly eventMaxAgeMs: number;
+  /**
+   * With `drop`, the default, these two limits delete the oldest events. With `refuse`, those that a named consumer lacks
+   * stay, and commands that emit are refused at `eventDiskLength`.
+   */
   readonly whenEventsFull: 'drop' | 'refuse';
 }
 
@@ -239,8 +246,6 @@ export interface MemoryLimits {
    * identity is forgotten.
    */
   readonly answerMemoryLength: number;
-  /** Bytes of the newest events, which are kept in memory for any consumer; default 16 MiB. */
-  readonly eventMemoryLength: number;
 }
 
 /** Schemas by name. */
@@ -257,6 +262,8 @@ export interface VersionOptions<State, Events, Errors> {
   /** The schemas of the errors that `fail` takes. */
   readonly errors?: Errors;
   readonly limits?: Partial<ServiceLimits>;
+  /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
+  readonly topics?: boolean;
 }
 
 /** What only a later version has. */

@@ -6,20 +6,19 @@ import { withMemoryLimits } from '../definition/memory-limits.ts';
 import { type Handler, type HandlerKind, type Permission, type Rules, usesValue } from '../definition/rules.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
-import type { StoredEvent } from '../state/event-log.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
+import type { Moment } from '../state/topics.ts';
 import { messageOf } from '../wire/call-error.ts';
-import { checkpointText, endingWith, type Failure, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
+import { encode } from '../wire/encoding.ts';
+import { endingWith, type Failure, isName, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
 import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
+import { encodeRecord, MAX_KEY_LENGTH, MAX_RECORD_LENGTH, NO_HEADERS } from '../wire/records.ts';
+import { checkpointText, EVENTS_TOPIC, MAX_DURATION_MS } from '../wire/topic-calls.ts';
 import { currentTracer } from '../wire/tracing.ts';
 import type { Replies } from './replies.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
-/** 100 years. A deadline must fit 64 bits of nanoseconds. */
-const MAX_DELAY_MS = 100 * 365 * 86_400_000;
-/** Upper bound for the fields of an event besides its name and data. */
-const EVENT_HEADER_LENGTH = 36;
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
@@ -45,6 +44,11 @@ export interface ExecutorDependencies {
   readonly cluster: Cluster;
   readonly state: ServiceState;
   readonly replies: Replies;
+}
+
+export interface RequestDependencies extends ExecutorDependencies {
+  /** That of the current version. */
+  executor: Executor;
 }
 
 export class Executor {
@@ -77,7 +81,7 @@ export class Executor {
     this.#callerContext = contextOf(common, { caller });
     this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
     const effects = {
-      emit: (name: string, data: unknown) => this.#emit(name, data),
+      emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options?.key),
       after: (delayMs: number) => this.#after(delayMs),
       cancel: (timerId: number) => this.#cancel(timerId),
     };
@@ -86,6 +90,10 @@ export class Executor {
 
   get nowMs(): number {
     return nowMsOf(this.#cluster);
+  }
+
+  get moment(): Moment {
+    return { nowMs: this.nowMs, logPosition: this.#cluster.logPosition };
   }
 
   /** Runs a command or a timer. */
@@ -181,8 +189,8 @@ export class Executor {
 
   /** Whether the caller may call nothing and see no event, whatever the input. For the leader alone. */
   forbidsAll(caller: string): boolean {
-    const { commands, queries, events, permissions, version } = this.rules;
-    const own = ['consumers', 'admin'].filter((name) => permissions.has(name));
+    const { commands, queries, events, permissions, version, hasTopics } = this.rules;
+    const own = [...['consumers', 'admin'].filter((name) => permissions.has(name)), ...(hasTopics ? ['topics'] : [])];
     const isForbidden = (name: string): boolean => {
       const permission = this.#permissionOf(name);
       return permission !== undefined && !usesValue(permission) && !this.#isAllowed(name, () => undefined);
@@ -205,12 +213,23 @@ export class Executor {
     }
   }
 
-  /** Call it within `read`. The permission gets a copy, so it can't tell whether the event was on disk. */
-  maySee({ hash: fingerprint, name, data }: StoredEvent): boolean {
-    const { scalars } = this.#state;
-    const isAllowed = this.#isAllowed(name, () => copier.copy(data, 'event', MAX_VALUE_LENGTH));
-    scalars.resultHash = mix(scalars.resultHash, isAllowed ? fingerprint : 0);
-    return isAllowed;
+  /** Runs a command or a query about topics. It must refuse before it changes anything. */
+  runBuiltIn(isInLog: boolean, run: () => Execution): Execution {
+    try {
+      return run();
+    } catch (thrown) {
+      return isInLog ? this.#failed(thrown) : executionOf(thrown);
+    }
+  }
+
+  /** Call it within `runBuiltIn`. The permission gets a frozen copy of the value. */
+  allows(
+    caller: string,
+    { name, value, fallback }: { name: string; value: unknown; fallback: boolean },
+    isInLog: boolean,
+  ): boolean {
+    const ask = () => this.#isAllowed(name, () => inputCopier.copy(value, name, MAX_VALUE_LENGTH), fallback);
+    return this.#permissionOf(name, fallback) === undefined ? fallback : this.#run(caller, ask, isInLog);
   }
 
   #permissionOf(name: string, fallback = true): Permission | undefined {
@@ -295,9 +314,9 @@ export class Executor {
   }
 
   #requireRoomForEvents(): void {
-    const { events } = this.#state;
+    const { topics } = this.#state;
     const { limits } = this.rules;
-    if (limits.whenEventsFull === 'refuse' && this.#effects?.hasEvents && events.isFull(limits)) {
+    if (this.#effects?.hasEvents && topics.isFull(topics.get(EVENTS_TOPIC))) {
       const problem = 'there is no room for events, because a consumer is behind';
       throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskLength=${limits.eventDiskLength}`));
     }
@@ -332,13 +351,23 @@ export class Executor {
     return this.#effects;
   }
 
-  #emit(name: string, data: unknown): void {
+  #emit(name: string, data: unknown, key: string | undefined): void {
     const effects = this.#effectsOf('emit');
-    const frozen = checked(this.rules.events, 'event', name, data);
-    const length = EVENT_HEADER_LENGTH + 3 * name.length + copier.length;
-    this.#state.work.spend(workOfBytes(length));
-    const event: StoredEvent = { length, hash: mixText(copier.hash, name), name, timeMs: this.nowMs, data: frozen };
-    effects.actions.push(() => this.#state.events.append(event, this.rules.limits));
+    const { topics, work } = this.#state;
+    const value = encode(eventOf(name, checked(this.rules.events, 'event', name, data)));
+    if (key !== undefined && !(isName(key) && Buffer.byteLength(key) <= MAX_KEY_LENGTH)) {
+      throw new AeronError(
+        'INVALID_ARGUMENT',
+        `the key of an event must have 1 to ${MAX_KEY_LENGTH} bytes: name=${name}`,
+      );
+    }
+    const record = encodeRecord({ key, id: undefined, headers: NO_HEADERS, value, isPacked: true });
+    if (record.length > MAX_RECORD_LENGTH) {
+      const facts = `name=${name} length=${record.length} maxLength=${MAX_RECORD_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the event is too long: ${facts}`);
+    }
+    work.spend(workOfBytes(record.length));
+    effects.actions.push(() => topics.append(topics.get(EVENTS_TOPIC), record, 1, this.moment));
     effects.hasEvents = true;
     effects.hash = mix(mixText(effects.hash, name), copier.hash);
   }
@@ -350,7 +379,7 @@ export class Executor {
   }
 
   #after(delayMs: number): object {
-    if (!(typeof delayMs === 'number' && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
+    if (!(typeof delayMs === 'number' && delayMs >= 0 && delayMs <= MAX_DURATION_MS)) {
       throw new AeronError('INVALID_ARGUMENT', `a delay must be from 0 to 100 years: delayMs=${delayMs}`);
     }
     const cluster = this.#cluster;
@@ -365,7 +394,7 @@ export class Executor {
       const heapLength = TIMER_LENGTH + copier.heapLength;
       effects.timerLength += heapLength;
       const timerId = scalars.lastTimerId + ++effects.timerCount;
-      const deadline = BigInt(this.nowMs + Math.ceil(delayMs)) * BigInt(UNITS_PER_MS[cluster.timeUnit ?? 'MILLIS']);
+      const deadline = deadlineOf(cluster, this.nowMs + Math.ceil(delayMs));
       effects.actions.push(() => {
         scalars.lastTimerId = timerId;
         timers.set(timerId, timer, heapLength);
@@ -402,8 +431,20 @@ export function nowMsOf({ time, timeUnit = 'MILLIS' }: Pick<Cluster, 'time' | 't
   return Math.floor(time / UNITS_PER_MS[timeUnit]);
 }
 
-export function checkpointOf({ events }: ServiceState): string {
-  return checkpointText(events.nextPosition, events.fingerprintAt(events.nextPosition) as number);
+/** A time in the unit of the cluster's timers. */
+export function deadlineOf({ timeUnit = 'MILLIS' }: Pick<Cluster, 'timeUnit'>, timeMs: number): bigint {
+  return BigInt(timeMs) * BigInt(UNITS_PER_MS[timeUnit]);
+}
+
+/** Empty until the first version has begun. */
+export function checkpointOf({ topics }: ServiceState): string {
+  const log = topics.all.get(EVENTS_TOPIC)?.log;
+  return log === undefined ? '' : checkpointText(log.placeAt(log.nextOffset));
+}
+
+/** MessagePack has no undefined. */
+function eventOf(name: string, data: unknown): object {
+  return data === undefined ? { name } : { name, data };
 }
 
 /** All calls share a context, so what changes between them is read by getters. */

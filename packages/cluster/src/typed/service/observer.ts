@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What one member shows of its service: metrics, warnings and spans. None of it is replicated. See ADR 202. */
 import type { Counter } from '@aeron/client';
-import { AeronError } from '@aeron/core';
+import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { heapProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { Execution, Usage } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
-import { currentTracer, hasContext, parentOf } from '../wire/tracing.ts';
+import { deadLetterCountOf } from '../state/topics.ts';
+import { EVENTS_TOPIC, isTopicCommand } from '../wire/topic-calls.ts';
+import { currentTracer, hasContext, parentOf, SPAN } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
 import { isJunk } from './screening.ts';
 
@@ -19,7 +21,17 @@ export const SERVICE_METRICS = {
   calls_total: ['counter', 'Commands, queries and timers that this member has run since its start.'],
   errors_total: ['counter', 'Those that have failed, by the code of the error.'],
   call_seconds: ['histogram', 'The time that their handlers took.'],
-  consumer_lag_events: ['gauge', 'Events that a named consumer lacks, for the 20 that are furthest behind.'],
+  consumer_lag_messages: [
+    'gauge',
+    'Messages that a named consumer has not done, for the 100 that are furthest behind.',
+  ],
+  consumer_lag_seconds: ['gauge', 'The age of the oldest of them.'],
+  consumer_dead_letters: [
+    'gauge',
+    'Its dead letters that have not been sent back. Consumers with some are shown first.',
+  ],
+  topic_messages_total: ['counter', 'Messages that were published to a topic, for the 100 largest.'],
+  topic_bytes: ['gauge', 'What the files of a topic take on this member.'],
   rows: ['gauge', 'Rows of a table.'],
   used: ['gauge', 'How much of a limit is used. Where each caller has a share, by the caller that is nearest to it.'],
   limit: ['gauge', 'How much may be used.'],
@@ -27,19 +39,22 @@ export const SERVICE_METRICS = {
 } as const;
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
-const SHOWN_CONSUMERS = 20;
+/** Each sample takes a counter of the media driver. */
+const SHOWN_COUNT = 100;
+/** A lag in seconds grows while nothing happens. */
+const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
-const SPAN = { server: 1, error: 2 } as const;
 /** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
 const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
 const HEAP_WARNING = 'heap';
-const CONSEQUENCES: Readonly<Record<Resource, string>> = {
+const CONSEQUENCES: Readonly<Record<Resource | 'eventDiskLength', string>> = {
   tableMemoryLength:
     'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool set-limit',
   keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
   answerMemoryLength: 'the longest silent clients are forgotten',
   eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
+  topicNames: 'new topics are refused',
   consumerNames: 'new consumer names are refused',
 };
 
@@ -66,7 +81,10 @@ export class Observer {
   run(call: Call, execute: () => Execution): Execution {
     const { clock } = this.#cluster.aeron.platform;
     // Clients choose names, and must not be able to add counters.
-    const name = this.#rules()[call.kind].has(call.name) ? call.name : '?';
+    const name =
+      this.#rules()[call.kind].has(call.name) || (call.kind === 'commands' && isTopicCommand(call.name))
+        ? call.name
+        : '?';
     const startNs = clock.nanoTime();
     const execution = this.#trace(name, call, execute);
     const durationNs = clock.nanoTime() - startNs;
@@ -93,8 +111,8 @@ export class Observer {
   }
 
   /** The counters follow soon. An idle service has no timer. */
-  onChange(): void {
-    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
+  onChange(intervalMs = INTERVAL_MS): void {
+    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(intervalMs, () => this.#publish(), false);
   }
 
   close(): void {
@@ -132,8 +150,18 @@ export class Observer {
     const earlier = this.#counters;
     this.#timer = undefined;
     this.#checkHeap();
+    let samples: Map<string, number>;
+    try {
+      samples = new Map(this.#samples());
+    } catch (error) {
+      // A lag is read from a file. If that is damaged, the container knows it, and restarts the member.
+      if (!(error instanceof AgentTerminationError)) {
+        onFailure(error as Error);
+      }
+      return;
+    }
     this.#counters = new Map();
-    for (const [label, value] of new Map(this.#samples())) {
+    for (const [label, value] of samples) {
       const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(onFailure);
       earlier.delete(label);
       this.#counters.set(label, added);
@@ -158,8 +186,54 @@ export class Observer {
     }
   }
 
+  /** How much of `eventDiskLength` the slowest consumer lacks, if all events are of the same length. */
+  #eventUsage(): Usage & { readonly consumer: string | undefined } {
+    const { log, consumers } = this.#state.topics.get(EVENTS_TOPIC);
+    const [slowest] = [...consumers.values()].sort((a, b) => a.offset - b.offset);
+    const share =
+      slowest === undefined || log.isEmpty ? 0 : (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset);
+    const used = Math.round(Math.min(1, share) * log.length);
+    return {
+      identity: slowest?.owner ?? '',
+      used,
+      limit: this.#rules().limits.eventDiskLength,
+      consumer: slowest?.name,
+    };
+  }
+
+  *#topicSamples(): Generator<readonly [label: string, value: number]> {
+    const { topics } = this.#state;
+    const all = [...topics.all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
+    for (const { name, log } of all.sort((a, b) => b.log.length - a.log.length).slice(0, SHOWN_COUNT)) {
+      yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
+      yield [labelOf('topic_bytes', { topic: name }), log.length];
+    }
+    const ranked = all.flatMap((topic) =>
+      Array.from(topic.consumers.values(), (consumer) => {
+        const dead = topics.deadLettersOf(topic, consumer.name);
+        const isDead = dead !== undefined && deadLetterCountOf(dead) > 0;
+        const count =
+          topic.log.nextOffset - consumer.offset + (consumer.kind === 'shared' ? consumer.deliveries.count : 0);
+        return { topic, consumer, rank: isDead ? Number.MAX_SAFE_INTEGER : count };
+      }),
+    );
+    const nowMs = this.#cluster.aeron.platform.clock.epochMs();
+    for (const { topic, consumer } of ranked.sort((a, b) => b.rank - a.rank).slice(0, SHOWN_COUNT)) {
+      const { lagMessages, lagMs, deadLetterCount } = topics.consumerInfo(topic, consumer, nowMs);
+      const labels = { topic: topic.name, consumer: consumer.name };
+      yield [labelOf('consumer_lag_messages', labels), lagMessages];
+      yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];
+      if (consumer.kind === 'shared') {
+        yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
+      }
+      if (lagMessages > 0) {
+        this.onChange(LAG_INTERVAL_MS);
+      }
+    }
+  }
+
   *#samples(): Generator<readonly [label: string, value: number]> {
-    const { events, scalars, tables } = this.#state;
+    const { scalars, tables } = this.#state;
     const rules = this.#rules();
     yield ['version', scalars.version];
     for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
@@ -176,12 +250,10 @@ export class Observer {
     for (const [table, { size }] of Object.entries(tables.view(rules.tables.keys()))) {
       yield [labelOf('rows', { table }), size];
     }
-    const consumers = [...events.consumers].sort((a, b) => a.position - b.position);
-    for (const { identity, name, position } of consumers.slice(0, SHOWN_CONSUMERS)) {
-      yield [labelOf('consumer_lag_events', { name, caller: identity }), events.nextPosition - position];
-    }
+    yield* this.#topicSamples();
     // The limits are known only when the first version has begun.
-    const usage = scalars.version === 0 ? {} : this.#state.usage(rules.limits);
+    const usage =
+      scalars.version === 0 ? {} : { ...this.#state.usage(rules.limits), eventDiskLength: this.#eventUsage() };
     for (const [name, { identity, used, limit }] of Object.entries<Usage>(usage)) {
       yield [labelOf('used', { name }), used];
       yield [labelOf('limit', { name }), limit];
@@ -192,7 +264,7 @@ export class Observer {
           );
         }
       } else if (used >= WARNING_SHARE * limit && !this.#warned.has(name)) {
-        const consumer = name === 'eventDiskLength' ? ` consumer=${consumers[0]?.name}` : '';
+        const consumer = name === 'eventDiskLength' ? ` consumer=${this.#eventUsage().consumer}` : '';
         const facts = `name=${name} used=${used} limit=${limit}${identity === undefined ? '' : ` caller=${identity}`}${consumer}`;
         const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[name as Resource]}`;
         this.#warned.add(name);

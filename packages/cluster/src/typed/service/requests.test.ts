@@ -6,13 +6,25 @@ import type { Cluster } from '../../service/cluster.ts';
 import { outlineOf } from '../definition/rules.ts';
 import { table } from '../definition/shape.ts';
 import { type Definition, defineService } from '../service-definition.ts';
+import { memoryFiles } from '../state/fixtures/memory-files.ts';
 import { ServiceState } from '../state/service-state.ts';
-import { decode } from '../wire/encoding.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import { bufferOf, decodeRecord } from '../wire/records.ts';
+import type { ReadResult } from '../wire/topic-calls.ts';
 import { Requests } from './requests.ts';
 
 const TIME_MS = 1_700_000_000_000;
 const SECRET = 2 ** 52 + 1;
 const base = defineService({ version: 1, state: { rows: table<number>() } });
+
+const READ = { topic: '$events', from: 'start', maxLength: 1e6, only: null, reader: null, consumer: null, epoch: 0 };
+const readOf = (fields: object) => [2, 1, 'aeron.read', { ...READ, ...fields }];
+const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1 });
+/** Each event is a batch of its own. */
+const eventsOf = (answer: unknown[] | undefined): unknown[] =>
+  ((answer as unknown[])[2] as ReadResult).runs.map(
+    ([, , , record]) => (decode(decodeRecord(bufferOf(record), 0).value) as { data: unknown }).data,
+  );
 
 function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = []) {
   const answers: unknown[][] = [];
@@ -51,7 +63,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
       isCompared = outer;
     },
   };
-  const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+  const state = new ServiceState(memoryFiles());
   const requests = new Requests(cluster as unknown as Cluster, state, rules, {
     run: (_, execute) => execute(),
     onSwitch() {},
@@ -135,10 +147,10 @@ describe('the service', () => {
   });
 
   it('takes its first version from no client', () => {
-    const forged = ['mine', ''].map((secret) => [6, 0, [0], 0, 7, 'code', false, secret]);
+    const forged = ['mine', ''].map((secret) => [4, 0, [0], 0, 7, 'code', false, secret]);
     const { send } = start(counter, [...forged, [7, 'code', 'mine']]);
-    send([6, 0, [0], 1, 2, 'code', false, 'mine']);
-    expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
+    send([4, 0, [0], 1, 2, 'code', false, 'mine']);
+    expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
   });
 
   it('answers a query in the same way on both paths, and runs no command that is marked as a query', () => {
@@ -154,12 +166,12 @@ describe('the service', () => {
 
   it('takes an announcement only from a member', () => {
     const { send } = start(counter);
-    send([6, 0, [0], 1, 2, 'code', false, 'secret'], 'mallory');
-    send([6, 0, [0, 1, 2], 0, 2, 'code', false, 'mine']);
-    send([6, 0, [0], 1, 2, 'code', false, 'mine']);
-    send([6, 0, [0], 1, 2, 'code']);
-    expect(send([5, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
-    expect(() => send([6, 0, [0], 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
+    send([4, 0, [0], 1, 2, 'code', false, 'secret'], 'mallory');
+    send([4, 0, [0, 1, 2], 0, 2, 'code', false, 'mine']);
+    send([4, 0, [0], 1, 2, 'code', false, 'mine']);
+    send([4, 0, [0], 1, 2, 'code']);
+    expect(send([3, 1])?.[2]).toMatchObject({ version: 1, readyMembers: [] });
+    expect(() => send([4, 0, [0], 1, 2, 'code', false, 'secret'], 'member')).toThrow('lacks the rules');
   });
 });
 
@@ -263,28 +275,25 @@ describe('a caller', () => {
     expect([ada('join', 'a@x'), ada('join', 'a@x'), ada('note', 'x', 'key')]).toEqual([[null], [null], [null, 'ada']]);
     expect([bob('join', 'a@x')?.[0], bob('join', 'b@x')]).toEqual(['NOT_UNIQUE', [null]]);
     expect(send([2, 1, 'find', 'b@x'])?.[2]).toEqual(['bob', expect.stringMatching(/^4-/)]);
-    const read = (principal: string, names: string[] | null) =>
-      (send([3, 1, 0, 1000, names], principal) as [1, null, [unknown[][]]])[2][0].map((event) => event[4]);
+    const read = (principal: string, only: string[] | null) => eventsOf(send(readOf({ only }), principal));
     expect([read('bob', null), read('ada', ['joined'])]).toEqual([
       ['x', 'bob'],
       ['ada', 'ada'],
     ]);
   });
 
-  it('has keys and consumer names of its own, and only uses up its own share', () => {
+  it('only uses up its own share of keys and of consumer names', () => {
     const { callerOf, send } = start(service);
     const [ada, bob] = [callerOf('ada'), callerOf('bob')];
     const codes = Array.from({ length: 20 }, (_, key) => ada('join', 'a@x', `${key}`)?.[0]);
     expect([codes[0], codes[19], bob('join', 'b@x', '0')]).toEqual([null, 'LIMIT_REACHED', [null]]);
-    const names = Array.from({ length: 10_001 }, (_, name) => send([4, 1, `${name}`, 1], 'ada')?.[1]);
-    expect([names[9999], names[10_000], send([4, 1, '0', 0], 'guest')?.[1]]).toEqual([
-      null,
-      'LIMIT_REACHED',
+    const names = Array.from({ length: 10_001 }, (_, name) => ada('aeron.acquire', consumerOf(`${name}`))?.[0]);
+    expect([names[9999], names[10_000]]).toEqual([null, 'LIMIT_REACHED']);
+    expect(['guest', 'bob'].map((name) => callerOf(name)('aeron.acquire', consumerOf(name))?.[0])).toEqual([
       'FORBIDDEN',
+      null,
     ]);
-    expect([send([4, 1, '0', null], 'bob')?.[2], send([4, 1, '0', 0], 'bob')?.[1]]).toEqual([null, null]);
-    expect([send([8, 1, '0', 'ada'], 'bob')?.[1], send([7, 1, 2], 'bob')?.[1]]).toEqual(['FORBIDDEN', 'FORBIDDEN']);
-    expect([send([8, 1, '0', 'ada'], 'member')?.[2], send([8, 1, '0'], 'ada')?.[2]]).toEqual([true, false]);
+    expect(send([5, 1, 2], 'bob')?.[1]).toBe('FORBIDDEN');
   });
 
   it('needs a permission for each call once there is one for *', () => {
@@ -301,7 +310,7 @@ describe('the members', () => {
     const codes = [
       send([2, 1, 'pid']),
       send([2, 2, 'bug']),
-      send([6, 0, [0], 1, 2, 'code', false, 'guess'], 'mallory'),
+      send([4, 0, [0], 1, 2, 'code', false, 'guess'], 'mallory'),
     ];
     expect([codes.map((each) => each?.[1]), compared]).toEqual([[null, 'HANDLER_FAILED', undefined], []]);
   });
@@ -321,18 +330,13 @@ describe('the members', () => {
     expect(first).toEqual(second);
   });
 
-  it('note in their hash what the permissions for events and consumers decide', () => {
-    const hashes = [['seen'], ['consumers'], ['seen', 'consumers'], []].map((allowed) => {
-      const { call, send, state } = start(
-        defineService({ version: 1, events: { seen: v.void() } })
-          .command('emit', v.void(), ({ emit }) => emit('seen'))
-          .allow('seen', () => allowed.includes('seen'))
-          .allow('consumers', () => allowed.includes('consumers')),
-      );
-      void [call('emit'), send([3, 1, 0, 100, null]), send([4, 1, 'name', 0])];
+  it('note in their hash what the permission for consumers decides', () => {
+    const hashes = [true, false].map((isAllowed) => {
+      const { call, state } = start(base.allow('consumers', () => isAllowed));
+      call('aeron.acquire', consumerOf('name'));
       return state.scalars.resultHash;
     });
-    expect(new Set(hashes).size).toBe(4);
+    expect(hashes[0]).not.toBe(hashes[1]);
   });
 
   it('ask for no timer before the entry has ended, because it may be skipped', () => {
@@ -372,39 +376,54 @@ describe('events', () => {
   it('cost one entry a bounded length, however many reads of one caller wait', () => {
     const { send, call, answers } = start(service);
     for (let id = 0; id < 128; id++) {
-      send([3, id, 0, 1e6, ['text', `${id}`]], 'mallory', 'onMessage', 2 + (id >> 6));
+      send(readOf({ reader: id }), 'mallory', 'onQuery', 2 + (id >> 6));
     }
-    send([3, 999, 0, 1e6, null], 'ada', 'onMessage', 9);
-    const all = [[0, ...(call('text', 400_000) as [])], ...answers] as [number, null, [unknown[], unknown, unknown]?][];
-    const batches = all.flatMap(([, , batch]) => (batch === undefined ? [] : [batch]));
-    expect([batches.length, batches[0]?.[0].length]).toEqual([129, 1]); // the first is that of ada
-    const empty = batches.filter(([events]) => events.length === 0);
-    expect([empty.length > 110, empty[0]?.[2]]).toEqual([true, [0, 0]]);
+    send(readOf({ reader: 1 }), 'ada', 'onQuery', 9);
+    const last = [0, ...(call('text', 400_000) as [])];
+    const counts = answers.slice(1).map((answer) => eventsOf(answer).length);
+    expect([counts.length, eventsOf(last).length]).toEqual([128, 1]); // the last is that of ada
+    expect(counts.filter((count) => count === 0).length).toBeGreaterThan(110);
   });
 
   it('wait only for consumers that are allowed to, if they can make commands fail', () => {
     const codes = (definition: Definition) =>
-      ['mallory', 'member', ''].map((principal) => start(definition).send([4, 1, 'name', 0], principal)?.[1]);
-    expect(codes(service)).toEqual(['FORBIDDEN', null, null]);
-    expect([...start(service, [[4, 1, 'early', 0]]).state.events.consumers]).toEqual([]);
-    expect(codes(service.allow('consumers', () => true))).toEqual([null, null, null]);
-    expect(codes(service.allow('*', () => true))).toEqual(['FORBIDDEN', null, null]);
-    expect(codes(service.allow('*', () => false))).toEqual(['FORBIDDEN', 'FORBIDDEN', 'FORBIDDEN']);
+      ['mallory', 'member'].map((name) => start(definition).callerOf(name)('aeron.acquire', consumerOf('name'))?.[0]);
+    expect(codes(service)).toEqual(['FORBIDDEN', null]);
+    expect(codes(service.allow('consumers', () => true))).toEqual([null, null]);
+    expect(codes(service.allow('*', () => true))).toEqual(['FORBIDDEN', null]);
+    expect(codes(service.allow('*', () => false))).toEqual(['FORBIDDEN', null]);
   });
 
-  it('have fingerprints that a caller can not compute from a guess of a forbidden event', () => {
-    const fingerprints = ['a', 'b'].map((secret) => {
-      const { call, send, state } = start(service);
-      state.scalars.memberSecret = secret;
-      return [call('text', 1), send([5, 1])?.[2]];
+  it('have consumers that only their creator can use, unless a permission shares them', () => {
+    const codes = (definition: Definition) => {
+      const { callerOf } = start(definition);
+      callerOf('ada')('aeron.acquire', consumerOf('name'));
+      const calls = ['aeron.acquire', 'aeron.reset', 'aeron.dropConsumer'];
+      return ['bob', 'member'].map((name) => calls.map((call) => callerOf(name)(call, consumerOf('name'))?.[0]).join());
+    };
+    expect(codes(base)).toEqual(['FORBIDDEN,FORBIDDEN,FORBIDDEN', ',,']);
+    expect(codes(base.allow('consumers', () => true))).toEqual([',,', ',,']);
+  });
+
+  it('come only from the service, which has no other topics', () => {
+    const { call } = start(service);
+    const input = { topic: '$events', records: new Uint8Array(8), settings: { maxAgeMs: 1000 } };
+    const calls = ['aeron.publish', 'aeron.configure', 'aeron.delete'].map((name) => call(name, input)?.[0]);
+    expect([...calls, call('aeron.create', { topic: 'own', settings: {} })?.[0]]).toEqual(Array(4).fill('FORBIDDEN'));
+  });
+
+  it('have fingerprints that do not confirm the guess of a forbidden event', () => {
+    const fingerprints = [1, 2].map((length) => {
+      const { call, send } = start(service);
+      return [call('text', length), send([3, 1])?.[2]];
     });
-    expect(fingerprints[0]).not.toEqual(fingerprints[1]);
+    expect(fingerprints[0]).toEqual(fingerprints[1]);
   });
 
   it('can not be changed by a permission', () => {
     const { call, send } = start(service.allow('bytes', (_, bytes) => bytes.fill(2).length === 1));
     call('emitBytes');
-    expect(JSON.stringify(send([3, 1, 0, 100, null]))).toContain('{"0":1}');
+    expect([1, 2].map(() => [...(eventsOf(send(readOf({})))[0] as Uint8Array)])).toEqual([[1], [1]]);
   });
 });
 

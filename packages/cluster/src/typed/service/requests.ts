@@ -17,7 +17,7 @@ import {
   unpacked,
   workOfBytes,
 } from '../state/budgets.ts';
-import type { ServiceState } from '../state/service-state.ts';
+import type { Caller, ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
 import { ANSWER_HEADER_LENGTH, encode } from '../wire/encoding.ts';
 import {
@@ -30,8 +30,6 @@ import {
   answerFields,
   COMMAND,
   type Command,
-  CURSOR,
-  DROP_CONSUMER,
   decodeFirstVersion,
   decodeRequest,
   type FirstVersion,
@@ -46,7 +44,6 @@ import {
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
-  READ_EVENTS,
   type Request,
   SET_LIMIT,
   type ServiceStatus,
@@ -54,10 +51,12 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
-import { EventRequests, type RequestDependencies } from './event-requests.ts';
-import { checkpointOf, Executor } from './executor.ts';
+import { isTopicCommand, isTopicQuery } from '../wire/topic-calls.ts';
+import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { identityOf, isMember, mayBeMember, Replies, type Reply } from './replies.ts';
 import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
+import { TOPICS_TIMER_ID, TopicCommands } from './topic-commands.ts';
+import { TopicQueries } from './topic-queries.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
@@ -70,8 +69,10 @@ const SKIPPED = refusal(
   'the service hung on the message with this call, so an operator had it skipped',
 );
 const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
-const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and events without the name of a consumer');
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
+const OUT_OF_ORDER = refusal('OUT_OF_ORDER', 'a later publish of this client has been applied already');
 const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
+const PUBLISH = 'aeron.publish';
 const copier = new FrozenCopier('result');
 
 /** A command, a query or a timer, as it was received. */
@@ -101,7 +102,8 @@ export class Requests {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
-  readonly #events: EventRequests;
+  readonly #topicCommands: TopicCommands;
+  readonly #topicQueries: TopicQueries;
   readonly #newest: Rules;
   readonly #listener: RequestListener;
   #isMigrating = false;
@@ -117,8 +119,11 @@ export class Requests {
     this.#replies = new Replies(cluster);
     const parts = { cluster, state, replies: this.#replies };
     this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
-    this.#events = new EventRequests(this.#dependencies);
-    this.screening = new Screening(this.#dependencies, (session, request) => this.#query(session, request));
+    this.#topicCommands = new TopicCommands(this.#dependencies);
+    this.#topicQueries = new TopicQueries(this.#dependencies);
+    this.screening = new Screening(this.#dependencies, this.#topicCommands, (session, request) =>
+      this.#query(session, request),
+    );
   }
 
   /** The rules of the current version. */
@@ -164,7 +169,7 @@ export class Requests {
     return outcome === undefined ? 'wait' : undefined;
   }
 
-  /** @returns undefined while a read waits for events. */
+  /** @returns undefined while a read waits for messages. */
   #standbyOutcome(session: ClientSession, request: Request | undefined, query: StandbyQuery): Outcome | undefined {
     const { ageMs } = query;
     if (ageMs === Number.POSITIVE_INFINITY) {
@@ -173,19 +178,23 @@ export class Requests {
     if (request === undefined) {
       return INVALID.outcome;
     }
-    if (![QUERY, STATUS, READ_EVENTS].includes(request.type)) {
+    if (![QUERY, STATUS].includes(request.type)) {
       return READ_ONLY;
     }
     const outcome =
-      request.type === READ_EVENTS
-        ? this.#events.onStandbyRead(session, request, query)
+      request.type === QUERY && isTopicQuery(request.name)
+        ? this.#topicQueries.onStandbyQuery(session, request.name, request.input, query)
         : this.#query(session, request);
     return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
   }
 
-  #query(session: ClientSession, request: Request | undefined): Outcome {
+  /** @returns undefined while a query about a topic waits. */
+  #query(session: ClientSession, request: Request | undefined): Outcome | undefined {
     if (request?.type !== QUERY) {
       return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
+    }
+    if (isTopicQuery(request.name)) {
+      return this.#topicQueries.onQuery(session, request.id, request.name, request.input);
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor } = this.#dependencies;
@@ -195,13 +204,26 @@ export class Requests {
 
   onTimer(timerId: number): void {
     const [name, input] = this.#state.timers.delete(timerId) ?? [];
-    if (name !== undefined) {
+    if (timerId === TOPICS_TIMER_ID) {
+      this.#topicCommands.onTimer();
+    } else if (name !== undefined) {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
       const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
       this.#replies.requireSuccess(execution, `the timer ${name} is dropped`);
       this.#listener.onChange();
     }
     this.#endEntry();
+  }
+
+  onSessionClose(session: ClientSession): void {
+    this.#state.onSessionClose(session.id);
+    this.#topicQueries.onSessionClose(session.id);
+    this.#topicQueries.serveWaiting();
+    this.#listener.onChange();
+  }
+
+  onNewLeader(): void {
+    this.#topicQueries.onNewLeader();
   }
 
   /** Each leader of a new cluster offers one. The first in the log counts. */
@@ -220,9 +242,10 @@ export class Requests {
 
   #endEntry(): void {
     if (!this.#isMigrating) {
-      this.#events.serveWaiting();
+      this.#topicCommands.setTimer();
       this.#listener.onEntryEnd();
       this.#replies.flush();
+      this.#topicQueries.serveWaiting();
     }
   }
 
@@ -242,15 +265,6 @@ export class Requests {
     switch (request.type) {
       case HELLO:
         this.#onHello(session, request);
-        break;
-      case READ_EVENTS:
-        this.#events.onRead(session, request);
-        break;
-      case CURSOR:
-        this.#events.onCursor(session, request);
-        break;
-      case DROP_CONSUMER:
-        this.#events.onDropConsumer(session, request);
         break;
       case ANNOUNCE:
         this.#onAnnounce(session, request);
@@ -289,8 +303,10 @@ export class Requests {
     let room = 0;
     let isAllJunk = true;
     for (const message of messages) {
-      const refused = work.total < workEnd ? undefined : EXHAUSTED;
       const request = decodeRequest(message);
+      // A publish that came again later would lose its place. Its work is bounded by its length.
+      const refused =
+        work.total < workEnd || (request as Command | undefined)?.name === PUBLISH ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : packed(INVALID);
       isAllJunk &&= (refused !== undefined && stored?.code === refused.outcome.code) || isJunk(stored);
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
@@ -332,8 +348,14 @@ export class Requests {
     }
     keys.expire(nowMs, rules.limits);
     const call = callOf('commands', command, identity, key);
-    const apply = (): Execution =>
-      key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
+    const apply = (): Execution => {
+      if (isTopicCommand(name)) {
+        return this.#applyToTopic(session, caller, command);
+      }
+      return key === null
+        ? executor.apply('commands', name, input, identity)
+        : this.#applyOnce(identity, key, name, input);
+    };
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
     // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
     const outcome = execution.packed ?? packed(execution);
@@ -342,6 +364,15 @@ export class Requests {
     this.#listener.onChange();
     this.#replies.track(execution, name);
     return outcome;
+  }
+
+  /** A publish that one leader has refused before the log can reach the next one, behind a later publish. */
+  #applyToTopic(session: ClientSession, caller: Caller, { id, name, input }: Command): Execution {
+    if (name === PUBLISH && id < caller.lastPublishId) {
+      return OUT_OF_ORDER;
+    }
+    caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
+    return this.#topicCommands.apply(session, name as typeof PUBLISH, input);
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
@@ -422,7 +453,7 @@ export class Requests {
   }
 
   #onSetLimit(session: ClientSession, { name, length }: SetLimit): Outcome {
-    const { events, scalars } = this.#state;
+    const { scalars } = this.#state;
     const permission = this.#asAdmin(session);
     const problem = limitProblem(name, length);
     if (permission.code !== null || problem !== undefined) {
@@ -435,7 +466,6 @@ export class Requests {
     scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
     const declared = requireRules(this.#newest, scalars.version, scalars.outline, this.#cluster.logPosition);
     this.#dependencies.executor = new Executor(this.#dependencies, declared);
-    events.trim(this.rules.limits);
     return { code: null, result: this.#status() };
   }
 
@@ -476,11 +506,11 @@ export class Requests {
   }
 
   #begin(executor: Executor, outline: string): void {
-    const { earlyHellos, events, scalars } = this.#state;
+    const { earlyHellos, scalars } = this.#state;
     this.#dependencies.executor = executor;
     scalars.version = executor.rules.version;
     scalars.outline = outline;
-    events.trim(executor.rules.limits);
+    this.#topicCommands.onRules();
     for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
       this.#onHello(this.#cluster.session(sessionId) as ClientSession, hello);
@@ -489,13 +519,11 @@ export class Requests {
   }
 
   #status(): ServiceStatus {
-    const { events, scalars } = this.#state;
+    const { scalars } = this.#state;
     return {
       version: scalars.version,
       readyMembers: this.#announced().map(({ memberId, version }) => ({ memberId, version })),
       failedVersion: scalars.failedVersion,
-      firstEventPosition: events.firstPosition,
-      nextEventPosition: events.nextPosition,
       checkpoint: checkpointOf(this.#state),
       tableMemoryUsed: this.#state.tableMemoryUsed,
       memoryLimits: memoryLimitsOf(this.rules),

@@ -21,10 +21,12 @@ import {
   type Request,
   STATUS,
 } from '../wire/envelope.ts';
-import type { RequestDependencies } from './event-requests.ts';
+import { isTopicCommand } from '../wire/topic-calls.ts';
+import type { RequestDependencies } from './executor.ts';
 import { identityOf, mayBeMember } from './replies.ts';
+import type { TopicCommands } from './topic-commands.ts';
 
-/** A caller that may call nothing can still connect and wait for events, because it may get a permission later. */
+/** A caller that may call nothing can still connect, because it may get a permission later. */
 const OUTSIDER_INTERVAL_NS = 1e9;
 const OUTSIDER_BURST_COUNT = 8;
 const JUNK_CODES = ['INVALID_MESSAGE', 'UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'CALLER_FORGOTTEN'];
@@ -42,13 +44,18 @@ export function isJunk(outcome: Pick<Outcome, 'code'> | undefined): boolean {
   return outcome === undefined || (outcome.code !== null && JUNK_CODES.includes(outcome.code));
 }
 
+/** @returns undefined for a query that waits. */
+type QueryAnswerer = (session: ClientSession, request: Request) => Outcome | undefined;
+
 export class Screening {
   readonly #dependencies: RequestDependencies;
-  readonly #answerQuery: (session: ClientSession, request: Request) => Outcome;
+  readonly #topicCommands: TopicCommands;
+  readonly #answerQuery: QueryAnswerer;
   /** For the sessions of outsiders: the time at which their requests so far are paid for. */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
 
-  constructor(dependencies: RequestDependencies, answerQuery: (session: ClientSession, request: Request) => Outcome) {
+  constructor(dependencies: RequestDependencies, topicCommands: TopicCommands, answerQuery: QueryAnswerer) {
+    this.#topicCommands = topicCommands;
     this.#dependencies = dependencies;
     this.#answerQuery = answerQuery;
   }
@@ -83,10 +90,10 @@ export class Screening {
   /** @returns undefined if the request needs the log. */
   #answerOf(session: ClientSession, request: Request): Outcome | typeof NO_ANSWER | undefined {
     if (request.type === COMMAND) {
-      return this.#refusalOf(identityOf(session), request);
+      return this.#refusalOf(session, request);
     }
     if (request.type === QUERY || request.type === STATUS) {
-      return this.#answerQuery(session, request);
+      return this.#answerQuery(session, request) ?? NO_ANSWER;
     }
     if (request.type === ANNOUNCE) {
       return mayBeMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
@@ -103,7 +110,8 @@ export class Screening {
   }
 
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
-  #refusalOf(identity: string, command: Command): Outcome | typeof NO_ANSWER | undefined {
+  #refusalOf(session: ClientSession, command: Command): Outcome | typeof NO_ANSWER | undefined {
+    const identity = identityOf(session);
     const { id, callerId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
     const caller = state.callers.find(callerId, identity, secret);
@@ -120,7 +128,9 @@ export class Screening {
     if (idempotencyKey !== null && state.keys.get(identity, idempotencyKey) !== undefined) {
       return undefined;
     }
-    const outcome = executor.check(name, input, identity);
+    const outcome = isTopicCommand(name)
+      ? this.#topicCommands.check(session, name, input).outcome
+      : executor.check(name, input, identity);
     return outcome.code !== null && isJunk(outcome) ? { ...outcome, data: NOT_LOGGED } : undefined;
   }
 

@@ -81,11 +81,9 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
   const service: ClusteredService = {
     hasTypedCalls: true,
     async onStart(given, snapshot) {
-      const { config, onError } = given.context;
-      const directory = `${config.clusterDirectoryName}/typed-events`;
       cluster = given;
       rules = options.rules(cluster);
-      state = new ServiceState({ directory, files: cluster.aeron.platform.files, onError });
+      state = new ServiceState(cluster.files);
       isSnapshotDue = false;
       if (snapshot !== undefined) {
         await state.load(snapshot, ({ version, outline }) =>
@@ -104,8 +102,9 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     onStandbyQuery: (session, query) =>
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
-    onSessionClose: (session) => state.onSessionClose(session.id),
+    onSessionClose: (session) => requests.onSessionClose(session),
     onNewLeadershipTerm() {
+      requests.onNewLeader();
       if (state.scalars.version === 0) {
         offerFirstVersion(cluster, rules);
       }

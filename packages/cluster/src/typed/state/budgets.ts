@@ -85,6 +85,11 @@ export class Rejection {
   }
 }
 
+/** @throws Rejection. */
+export function reject(code: CallErrorCode, message: string): never {
+  throw new Rejection(refusal(code, message));
+}
+
 /** The work of the running handler. */
 export class Work {
   /** The work of all handlers so far. */

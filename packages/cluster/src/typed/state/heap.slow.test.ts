@@ -8,6 +8,7 @@ import { Executor } from '../service/executor.ts';
 import { defineService } from '../service-definition.ts';
 import { decode, encode } from '../wire/encoding.ts';
 import { packed, storable } from './budgets.ts';
+import { memoryFiles } from './fixtures/memory-files.ts';
 import { ServiceState } from './service-state.ts';
 
 setFlagsFromString('--expose-gc');
@@ -59,7 +60,7 @@ function usage(): NodeJS.MemoryUsage {
 
 /** @param add runs one command. @returns the real memory for each byte that is counted. */
 function ratioOf(add: (executor: Executor, state: ServiceState, index: number) => number): number {
-  const state = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+  const state = new ServiceState(memoryFiles());
   state.scalars.heapLength = 2 ** 32;
   const replies = { request() {} } as never;
   const executor = new Executor({ cluster: { time: 0 } as Cluster, state, replies }, rules);
@@ -114,7 +115,7 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
 });
 
 it('a million keys take at most 150 MiB, nearly all of it outside the heap, and what is counted for them is true', () => {
-  const { keys } = new ServiceState({ directory: '', files: { deleteTree() {} } as never, onError() {} });
+  const { keys } = new ServiceState(memoryFiles());
   const outcome = storable(packed({ outcome: { code: null, result: { orderId: 123_456, isOpen: true } }, length: 0 }));
   const keyOf = (index: number): string => `${index}`.padStart(36, '0'); // as long as a UUID
   const before = usage();

@@ -8,19 +8,14 @@ import {
   type Announcement,
   announcementFields,
   decodeAnnouncement,
-  decodePlace,
   decodeRequest,
-  type EventPlace,
   endingWith,
   type Hello,
   MAX_VALUE_LENGTH,
-  placeFields,
   requestFields,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { Shares, type Usage, Work } from './budgets.ts';
-import type { EventFiles } from './event-blocks.ts';
-import { EventLog, MAX_CONSUMERS } from './event-log.ts';
 import { OrderedMap } from './ordered-map.ts';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import {
@@ -32,6 +27,8 @@ import {
   writeSections,
 } from './sections.ts';
 import { TableStore } from './tables.ts';
+import type { TopicFiles } from './topic-log.ts';
+import { MAX_CONSUMERS, MAX_TOPICS, Topics } from './topics.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
@@ -41,23 +38,8 @@ export const TIMER_LENGTH = 512;
 const MAX_DROPS_PER_STEP = 1000;
 const copier = new FrozenCopier('state');
 
-/** A request for events that has reached their end. All members keep it, so all give the same answers. */
-export interface WaitingRead {
-  readonly id: number;
-  readonly start: EventPlace;
-  /** The events before it are not wanted. */
-  readonly position: number;
-  readonly maxLength: number;
-  readonly names: readonly string[] | null;
-}
-
 /** What can run out. */
-export type Resource =
-  | 'tableMemoryLength'
-  | 'keyMemoryLength'
-  | 'answerMemoryLength'
-  | 'eventDiskLength'
-  | 'consumerNames';
+export type Resource = 'tableMemoryLength' | 'keyMemoryLength' | 'answerMemoryLength' | 'topicNames' | 'consumerNames';
 
 export class ServiceState {
   readonly scalars = {
@@ -69,33 +51,32 @@ export class ServiceState {
     failedVersion: 0,
     /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
     memberSecret: '',
-    /** The hash of the changes, results, events and timers of all handlers so far, and of the events that each read has got. */
+    /** The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics. */
     resultHash: 0,
     heapLength: 0,
     operatorLimits: {} as MemoryFacts['operatorLimits'],
     lastCallerId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
-    tailPosition: 0,
-    tailFingerprint: 0,
+    lastTopicId: 0,
+    lastToken: 0,
+    topicTimerMs: null as number | null,
   };
   readonly work = new Work();
   /** A migration replaces it. */
   tables = new TableStore(this.work);
   readonly callers = new Callers(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
-  readonly events: EventLog;
+  readonly topics: Topics;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
-  /** Keyed by session id. The lists never change. */
-  readonly waitingReads = new Map<number, readonly WaitingRead[]>();
 
-  constructor(disk: EventFiles) {
-    this.events = new EventLog(this.scalars, disk);
+  constructor(files: TopicFiles) {
+    this.topics = new Topics(files, this.scalars);
   }
 
   /** Later changes do not show in the result. */
@@ -108,19 +89,14 @@ export class ServiceState {
       this.earlyHellos,
       ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
     );
-    const waitingReads = Array.from(
-      this.waitingReads,
-      ([sessionId, reads]) => [sessionId, reads.map((read) => ({ ...read, start: placeFields(read.start) }))] as const,
-    );
     return writeSections([
       [['scalars'], Object.entries(this.scalars)],
       [['timers'], this.timers.frozen()],
       [['announcements'], announcements],
       [['earlyHellos'], earlyHellos],
-      [['waitingReads'], waitingReads],
       ...this.callers.sections(),
       ...this.keys.sections(),
-      ...this.events.sections(),
+      ...this.topics.sections(),
       ...this.tables.sections(),
     ]);
   }
@@ -137,7 +113,7 @@ export class ServiceState {
         rules = this.scalars.version === 0 ? NO_RULES : withMemoryLimits(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
-      return this.#loaderOf(name, rules ?? NO_RULES);
+      return this.#loaderOf(name);
     });
   }
 
@@ -147,20 +123,18 @@ export class ServiceState {
   }
 
   usage(limits: ServiceLimits): Readonly<Record<Resource, Usage>> {
-    const { callers, events, keys } = this;
-    const { identity = '' } = events.slowest ?? {};
-    const used = Math.max(0, events.length - limits.eventMemoryLength);
+    const { callers, keys, topics } = this;
     return {
       tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
       keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
       answerMemoryLength: callers.shares.usage(limits.answerMemoryLength),
-      eventDiskLength: { identity, used, limit: limits.eventDiskLength },
-      consumerNames: events.consumerShares.usage(MAX_CONSUMERS),
+      topicNames: topics.topicShares.usage(MAX_TOPICS),
+      consumerNames: topics.consumerShares.usage(MAX_CONSUMERS),
     };
   }
 
   onSessionClose(sessionId: number): void {
-    this.waitingReads.delete(sessionId);
+    this.topics.onSessionClose(sessionId);
     this.earlyHellos.delete(sessionId);
     for (const [memberId, announced] of this.announcements) {
       if (announced.sessionId === sessionId) {
@@ -169,7 +143,7 @@ export class ServiceState {
     }
   }
 
-  #loaderOf([kind, detail]: SectionName, { limits }: Rules): RowLoader<never, never> {
+  #loaderOf([kind, detail]: SectionName): RowLoader<never, never> {
     switch (kind) {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
@@ -184,12 +158,6 @@ export class ServiceState {
           this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
       case 'earlyHellos':
         return (sessionId, fields) => this.earlyHellos.set(sessionId, decodeRequest(fields) as Hello);
-      case 'waitingReads':
-        return (sessionId, reads: WaitingRead[]) =>
-          this.waitingReads.set(
-            sessionId,
-            reads.map((read) => ({ ...read, start: decodePlace(read.start) })),
-          );
       case 'callers':
         return this.callers.load;
       case 'answers':
@@ -197,12 +165,10 @@ export class ServiceState {
       case 'keys':
         return (key, [timeMs, callHash, outcome]: StoredRecord) =>
           this.keys.add(detail as string, key, { timeMs, callHash, outcome });
+      case 'topics':
+        return this.topics.loadTopic;
       case 'consumers':
-        return this.events.loadConsumer;
-      case 'eventBlocks':
-        return this.events.blockLoader(limits);
-      case 'events':
-        return this.events.loadEvent;
+        return this.topics.loadConsumer;
       case 'table':
         return this.tables.loader(detail as string);
       default:
@@ -222,11 +188,19 @@ export interface Caller {
   oldestPendingId: number;
   /** When it was last heard of. */
   timeMs: number;
+  /** A publish with a lower id would break the order of its producer. */
+  lastPublishId: number;
   /** The outcomes, with the id of their command as key and as rank. */
   readonly answers: RecordQueue;
 }
 
-type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number, timeMs: number];
+type StoredCaller = readonly [
+  identity: string,
+  secret: number,
+  oldestPendingId: number,
+  timeMs: number,
+  lastPublishId: number,
+];
 
 class Callers {
   readonly shares = new Shares();
@@ -243,13 +217,22 @@ class Callers {
   sections(): Section[] {
     const callers = [...this.#callers];
     return [
-      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
+      [
+        ['callers'],
+        callers.map(([id, each]) => [
+          id,
+          [each.identity, each.secret, each.oldestPendingId, each.timeMs, each.lastPublishId],
+        ]),
+      ],
       ...callers.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
     ];
   }
 
-  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId, timeMs]) => {
-    this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
+  readonly load: RowLoader<number, StoredCaller> = (
+    callerId,
+    [identity, secret, oldestPendingId, timeMs, lastPublishId],
+  ) => {
+    Object.assign(this.add(callerId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
   };
 
   answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
@@ -257,7 +240,7 @@ class Callers {
   }
 
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
-    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new RecordQueue() };
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
     this.#append(callerId, caller);
     this.shares.add(identity, QUEUE_LENGTH); // that bounds the number of callers, and with it the sections of a snapshot
     return caller;

@@ -3,9 +3,14 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { NO_RULES, nextRules } from '../definition/rules.ts';
 import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
-import type { EventBatch, Outcome } from '../wire/envelope.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import type { Outcome } from '../wire/envelope.ts';
+import { decodeRecord, encodeRecord } from '../wire/records.ts';
 import { packed, Shares, storable } from './budgets.ts';
+import { Deliveries } from './deliveries.ts';
+import { memoryFiles } from './fixtures/memory-files.ts';
 import { ServiceState } from './service-state.ts';
+import { DEFAULT_SETTINGS } from './topics.ts';
 
 interface Row {
   readonly a?: number | undefined;
@@ -17,22 +22,15 @@ type Indexes = { both: readonly [number, number] };
 const rules = nextRules(NO_RULES, {
   version: 1,
   state: { rows: table<Row>().index('both', ['a', '-b']) },
-  limits: { eventMemoryLength: 400, eventDiskLength: 4000, keyMemoryLength: 3000 },
+  limits: { keyMemoryLength: 3000 },
 });
 const { limits } = rules;
 const bytesOf = (outcome: Outcome) => storable(packed({ outcome, length: 0 })).slice();
 const NO_RESULT = bytesOf({ code: null, result: undefined });
 const rowsOf = <Each>({ tables }: ServiceState) => tables.view(['rows'])['rows'] as Table<Each, TableKey, Indexes>;
 
-function newState(contents = new Map<string, Uint8Array>(), errors: Error[] = []): ServiceState {
-  const files = {
-    createDirectories() {},
-    deleteTree: () => contents.clear(),
-    deleteFile: (path: string) => contents.delete(path),
-    read: (path: string) => contents.get(path) as Uint8Array,
-    write: (path: string, bytes: Uint8Array) => contents.set(path, bytes.slice()),
-  };
-  const state = new ServiceState({ directory: 'events', files, onError: (error) => errors.push(error) });
+function newState(contents?: Map<string, Buffer>): ServiceState {
+  const state = new ServiceState(memoryFiles(contents));
   state.scalars.version = 1;
   state.tables.declare(rules.tables);
   return state;
@@ -44,25 +42,57 @@ function commit(state: ServiceState, change: () => unknown): void {
   state.tables.commit();
 }
 
-async function load(pieces: Iterable<Uint8Array>): Promise<ServiceState> {
+async function load(pieces: Iterable<Uint8Array>, files?: Map<string, Buffer>): Promise<ServiceState> {
   async function* messages() {
     for (const data of pieces) {
       yield { data };
     }
   }
-  const state = newState();
+  const state = newState(files);
   await state.load(messages(), () => rules);
   return state;
 }
 
-function emit({ events }: ServiceState, count: number, given = limits): void {
+/** The first call makes the topic, with a consumer of each kind. */
+function publish({ topics }: ServiceState, count: number): void {
+  const moment = { nowMs: 1, logPosition: 32 };
+  const topic = topics.all.get('t') ?? topics.create('t', 'shop', DEFAULT_SETTINGS, moment);
+  if (topic.consumers.size === 0) {
+    const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
+    const deliveries = new Deliveries([[0, 7, 1, 99, 500, [1, 2]]]);
+    const named = { owner: 'shop', offset: 3 };
+    topics.addConsumer(topic, {
+      kind: 'shared',
+      name: 'billing',
+      ...named,
+      policy,
+      deliveries,
+      dueMs: 500,
+      deadOffset: 0,
+    });
+    topics.addConsumer(topic, {
+      kind: 'single',
+      name: 'journal',
+      ...named,
+      initialOffset: 0,
+      epoch: 5,
+      instance: 6,
+      sessionId: 9,
+    });
+  }
   for (let i = 0; i < count; i++) {
-    events.append({ length: 40, hash: 7, name: 'counted', timeMs: 1, data: events.nextPosition }, given);
+    const value = encode(topic.log.nextOffset);
+    topics.append(
+      topic,
+      encodeRecord({ key: undefined, id: undefined, headers: {}, value, isPacked: true }),
+      1,
+      moment,
+    );
   }
 }
 
-const dataFrom = ({ events }: ServiceState, position: number | null): unknown[] =>
-  (events.read(position, 1e6, () => true) as { result: EventBatch }).result.events.map(({ data }) => data);
+const valuesOf = ({ topics }: ServiceState): unknown[] =>
+  Array.from(topics.get('t').log.batchesFrom(0), ({ records }) => decode(decodeRecord(records, 0).value));
 
 describe('a table', () => {
   const keys = fc.constantFrom<TableKey>('a', 'b', '', '1', 1, 1n, 0, -0, Number.NaN, ...Array(60).keys());
@@ -166,8 +196,8 @@ describe('a table', () => {
 });
 
 describe('a snapshot', () => {
-  function filled(): ServiceState {
-    const state = newState();
+  function filled(files?: Map<string, Buffer>): ServiceState {
+    const state = newState(files);
     commit(state, () => {
       for (let i = 0; i < 500; i++) {
         const row = i % 100 === 0 ? { long: new Uint8Array(7900 + 100 * i).fill(i) } : { n: BigInt(i), a: i % 3, b: 1 };
@@ -176,38 +206,43 @@ describe('a snapshot', () => {
     });
     state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
     state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
-    state.events.advance('shop', 'journal', 0);
-    emit(state, 101);
+    publish(state, 101);
     state.timers.set(1, ['expire', 'id'], 538);
     return state;
   }
 
   it('holds the state of its beginning, whatever changes while it is written', async () => {
-    const state = filled();
+    const files = new Map<string, Buffer>();
+    const state = filled(files);
     const pieces: Uint8Array[] = [];
     const snapshot = state.snapshot();
-    state.events.dropConsumer('shop', 'journal');
-    emit(state, 10);
+    for (const consumer of state.topics.get('t').consumers.values()) {
+      consumer.offset++;
+      if (consumer.kind === 'shared') {
+        consumer.deliveries.add(3, 7);
+      }
+    }
+    publish(state, 10);
     for (const piece of snapshot) {
       pieces.push(piece);
       commit(state, () => {
         rowsOf(state).delete(`key ${500 - pieces.length}`);
         rowsOf(state).set('key 450', pieces.length);
       });
-      emit(state, 2); // uses the encoder
+      publish(state, 2); // uses the encoder
       state.callers.onCommand(7, 'shop', 42, 5, 0);
     }
-    const loaded = await load(pieces);
+    const loaded = await load(pieces, files);
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
     expect([...rowsOf(loaded)]).toEqual([...rowsOf(filled())]);
     expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
-    expect(dataFrom(loaded, 0)).toEqual([...Array(101).keys()]);
+    expect(valuesOf(loaded)).toEqual([...Array(101).keys()]);
     expect(loaded.usage(limits)).toEqual(filled().usage(limits));
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
 
-  it('keeps messages and events as arrays, in the bytes that earlier releases have written', async () => {
+  it('has the bytes that earlier releases have written', async () => {
     const state = newState();
     const caller = state.callers.add(7, 'shop', 42, 0);
     state.callers.store(caller, 4, bytesOf({ code: null, result: 'kept' }));
@@ -223,9 +258,7 @@ describe('a snapshot', () => {
     };
     state.announcements.set(1, { sessionId: 9, announcement });
     state.earlyHellos.set(9, { type: 0, id: 3, protocolVersion: 1, secret: 42 });
-    const start = { position: 2, fingerprint: 77 };
-    state.waitingReads.set(9, [{ id: 4, start, position: 3, maxLength: 100, names: ['counted'] }]);
-    emit(state, 3);
+    publish(state, 3);
     const hashOf = (each: ServiceState): string =>
       createHash('sha256')
         .update(Buffer.concat([...each.snapshot()]))
@@ -244,38 +277,6 @@ describe('a snapshot', () => {
         message: expect.stringContaining('not from a typed service'),
       }),
     );
-  });
-});
-
-describe('events', () => {
-  it('are on disk while a named consumer lacks them, up to the limit', () => {
-    const files = new Map<string, Uint8Array>();
-    const state = newState(files);
-    emit(state, 100);
-    expect([files.size, state.events.firstPosition > 50]).toEqual([0, true]);
-    state.events.advance('', 'journal', 100);
-    emit(state, 200);
-    expect([files.size > 10, dataFrom(state, 100).length]).toEqual([true, 200]);
-    emit(state, 200);
-    expect(state.events.read(100, 1, () => true).code).toBe('EVENTS_GONE');
-    expect(state.events.length).toBeLessThanOrEqual(4400);
-    state.events.advance('', 'journal', 500);
-    state.events.trim(limits);
-    expect(files.size).toBe(0);
-  });
-
-  it('stay in memory while the disk is full, and a damaged file is never read', () => {
-    const files = new Map<string, Uint8Array>();
-    const errors: Error[] = [];
-    const state = newState(files, errors);
-    const full = jest.spyOn(files, 'set').mockImplementation(() => JSON.parse('ENOSPC'));
-    state.events.advance('', 'journal', 0);
-    emit(state, 100);
-    expect([dataFrom(state, 0).length, errors.length]).toEqual([100, 1]);
-    full.mockRestore();
-    emit(state, 2);
-    files.get('events/0.dat')?.fill(1, 9, 10);
-    expect(() => dataFrom(state, 0)).toThrow('a file of events is damaged: path=events/0.dat');
   });
 });
 

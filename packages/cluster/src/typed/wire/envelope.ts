@@ -26,13 +26,10 @@ const MAX_NAME_LENGTH = 255;
 export const HELLO = 0;
 export const COMMAND = 1;
 export const QUERY = 2;
-export const READ_EVENTS = 3;
-export const CURSOR = 4;
-export const STATUS = 5;
-export const ANNOUNCE = 6;
-export const ACTIVATE = 7;
-export const DROP_CONSUMER = 8;
-export const SET_LIMIT = 9;
+export const STATUS = 3;
+export const ANNOUNCE = 4;
+export const ACTIVATE = 5;
+export const SET_LIMIT = 6;
 
 export interface Hello {
   readonly type: typeof HELLO;
@@ -62,29 +59,6 @@ export interface Query extends HandlerCall {
   readonly type: typeof QUERY;
 }
 
-/**
- * A position among the events, and the hash of all events before it. A restored cluster uses positions again, but for
- * other events, so their fingerprints differ. Without a fingerprint, the position is taken on trust.
- */
-export interface EventPlace<Position = number> {
-  readonly position: Position;
-  readonly fingerprint?: number | undefined;
-}
-
-/** Without a position, it reads from the oldest event on, and does not wait. */
-export interface ReadEvents extends EventPlace<number | null> {
-  readonly type: typeof READ_EVENTS;
-  readonly id: number;
-  readonly maxLength: number;
-  readonly names: readonly string[] | null;
-}
-
-export interface Cursor extends EventPlace<number | null> {
-  readonly type: typeof CURSOR;
-  readonly id: number;
-  readonly name: string;
-}
-
 export interface Status {
   readonly type: typeof STATUS;
   readonly id: number;
@@ -94,14 +68,6 @@ export interface Activate {
   readonly type: typeof ACTIVATE;
   readonly id: number;
   readonly version: number;
-}
-
-export interface DropConsumer {
-  readonly type: typeof DROP_CONSUMER;
-  readonly id: number;
-  readonly name: string;
-  /** Without it, the consumer is one of the sender. */
-  readonly identity: string | undefined;
 }
 
 export interface SetLimit {
@@ -130,17 +96,7 @@ export interface Announce {
   readonly secret: string;
 }
 
-export type Request =
-  | Hello
-  | Command
-  | Query
-  | ReadEvents
-  | Cursor
-  | Status
-  | Announce
-  | Activate
-  | DropConsumer
-  | SetLimit;
+export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
 
 /** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
 export interface FirstVersion {
@@ -171,22 +127,6 @@ export interface AgedOutcome {
   readonly outcome: Outcome;
 }
 
-export interface SentEvent {
-  readonly position: number;
-  /** That of the next position. */
-  readonly fingerprint: number;
-  readonly name: string;
-  readonly timeMs: number;
-  readonly data: unknown;
-}
-
-/** The result of a read: the wanted events between two places. */
-export interface EventBatch {
-  readonly events: readonly SentEvent[];
-  readonly start: EventPlace;
-  readonly next: EventPlace;
-}
-
 /** The status that a typed service reports. */
 export interface ServiceStatus {
   /** The version whose rules apply. */
@@ -195,36 +135,18 @@ export interface ServiceStatus {
   readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
   /** The last version whose migration has failed; 0 if there is none. */
   readonly failedVersion: number;
-  /** Position of the oldest event that is retained. */
-  readonly firstEventPosition: number;
-  /** Position that the next event gets. */
-  readonly nextEventPosition: number;
   /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
   readonly checkpoint: string;
   /** The bytes that rows and timers take of `tableMemoryLength`. */
   readonly tableMemoryUsed: number;
   /** The limits that are in force, in bytes. */
-  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer' | 'event'}MemoryLength`, number>>;
-}
-
-/** The text that applications store. */
-export function checkpointText(position: number, fingerprint: number): string {
-  return `${position}-${fingerprint.toString(16)}`;
-}
-
-/** @returns undefined for anything but the result of `checkpointText`. */
-export function parseCheckpoint(text: unknown): EventPlace | undefined {
-  const [, position, fingerprint] = (typeof text === 'string' && /^(\d{1,15})-([\da-f]{1,8})$/.exec(text)) || [];
-  return fingerprint === undefined
-    ? undefined
-    : { position: Number(position), fingerprint: Number.parseInt(fingerprint, 16) };
+  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryLength`, number>>;
 }
 
 type Check = (field: unknown) => boolean;
 
 export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
 const isCountOrNull: Check = (field) => field === null || isCount(field);
-const isCountOrAbsent: Check = (field) => field === undefined || isCount(field);
 /** Names are stored, so they must come back unchanged from a snapshot. */
 export const isName: Check = (field) =>
   typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
@@ -233,20 +155,15 @@ export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
 const isIds: Check = (field) => Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isCount);
 const isCallName: Check = (field) =>
   Array.isArray(field) ? isName(field[0]) && isTraceparent(field[1]) : isName(field);
-const isFilter: Check = (field) =>
-  field === null || (Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isName));
 
 /** The fields after the type, by type. Further fields are ignored. */
 const FIELDS: readonly (readonly Check[])[] = [
   [isCount, isCount, isCount],
   [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isCallName],
   [isCount, isCallName],
-  [isCount, isCountOrNull, isCount, isFilter, isCountOrAbsent],
-  [isCount, isName, isCountOrNull, isCountOrAbsent],
   [isCount],
   [isCount, isIds, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
   [isCount, isCount],
-  [isCount, isName, (identity) => identity === undefined || typeof identity === 'string'],
   [isCount, isName, isCountOrNull],
 ];
 
@@ -283,23 +200,10 @@ type RequestFields =
       input?: unknown,
     ]
   | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown]
-  | readonly [
-      type: typeof READ_EVENTS,
-      id: number,
-      position: number | null,
-      maxLength: number,
-      names: readonly string[] | null,
-      fingerprint?: number,
-    ]
-  | readonly [type: typeof CURSOR, id: number, name: string, position: number | null, fingerprint?: number]
   | readonly [type: typeof STATUS, id: number]
   | readonly [...announcement: AnnouncementFields, secret: string]
   | readonly [type: typeof ACTIVATE, id: number, version: number]
-  | readonly [type: typeof DROP_CONSUMER, id: number, name: string, identity?: string]
   | readonly [type: typeof SET_LIMIT, id: number, name: string, length: number | null];
-type PlaceFields = readonly [position: number, fingerprint?: number];
-type EventFields = readonly [position: number, fingerprint: number, name: string, timeMs: number, data?: unknown];
-type BatchFields = readonly [events: readonly EventFields[], start: PlaceFields, next: PlaceFields];
 
 /** @returns undefined if the message does not follow the envelope. */
 export function decodeRequest(message: unknown): Request | undefined {
@@ -323,14 +227,6 @@ export function decodeRequest(message: unknown): Request | undefined {
       const [type, id, protocolVersion, secret] = message;
       return { type, id, protocolVersion, secret };
     }
-    case READ_EVENTS: {
-      const [type, id, position, maxLength, names, fingerprint] = message;
-      return { type, id, position, maxLength, names, fingerprint };
-    }
-    case CURSOR: {
-      const [type, id, name, position, fingerprint] = message;
-      return { type, id, name, position, fingerprint };
-    }
     case STATUS:
       return { type: STATUS, id: message[1] };
     case ANNOUNCE:
@@ -338,10 +234,6 @@ export function decodeRequest(message: unknown): Request | undefined {
     case ACTIVATE: {
       const [type, id, version] = message;
       return { type, id, version };
-    }
-    case DROP_CONSUMER: {
-      const [type, id, name, identity] = message;
-      return { type, id, name, identity };
     }
     case SET_LIMIT: {
       const [type, id, name, length] = message;
@@ -360,20 +252,12 @@ export function requestFields(request: Request): RequestFields {
       return endingWith([QUERY, request.id, callNameOf(request)], request.input);
     case HELLO:
       return [HELLO, request.id, request.protocolVersion, request.secret];
-    case READ_EVENTS: {
-      const { type, id, position, maxLength, names, fingerprint } = request;
-      return endingWith([type, id, position, maxLength, names], fingerprint);
-    }
-    case CURSOR:
-      return endingWith([CURSOR, request.id, request.name, request.position], request.fingerprint);
     case STATUS:
       return [STATUS, request.id];
     case ANNOUNCE:
       return [...announcementFields(request.announcement), request.secret];
     case ACTIVATE:
       return [ACTIVATE, request.id, request.version];
-    case DROP_CONSUMER:
-      return endingWith([DROP_CONSUMER, request.id, request.name], request.identity);
     case SET_LIMIT:
       return [SET_LIMIT, request.id, request.name, request.length];
   }
@@ -443,34 +327,6 @@ export function decodeAgedOutcome(result: unknown): AgedOutcome {
 
 export function agedOutcomeFields({ ageMs, outcome }: AgedOutcome): unknown[] {
   return [ageMs, ...outcomeFields(outcome)];
-}
-
-export function decodePlace(fields: unknown): EventPlace {
-  const [position, fingerprint] = fields as PlaceFields;
-  return { position, fingerprint };
-}
-
-export function placeFields({ position, fingerprint }: EventPlace): PlaceFields {
-  return endingWith([position], fingerprint);
-}
-
-export function decodeBatch(result: unknown): EventBatch {
-  const [sent, start, next] = result as BatchFields;
-  const events = sent.map(([position, fingerprint, name, timeMs, data]) => ({
-    position,
-    fingerprint,
-    name,
-    timeMs,
-    data,
-  }));
-  return { events, start: decodePlace(start), next: decodePlace(next) };
-}
-
-export function batchFields({ events, start, next }: EventBatch): BatchFields {
-  const sent = events.map(({ position, fingerprint, name, timeMs, data }) =>
-    endingWith([position, fingerprint, name, timeMs], data),
-  );
-  return [sent, placeFields(start), placeFields(next)];
 }
 
 /** Commands can come as a list. Then their answers do, too. */

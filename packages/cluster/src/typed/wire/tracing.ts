@@ -3,6 +3,8 @@
  * OpenTelemetry, if the application has set it up. All versions 1.x of its API share their providers through one
  * global, so this package needs no dependency on it.
  */
+import { messageOf } from './call-error.ts';
+
 const API = Symbol.for('opentelemetry.js.api.1');
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
 const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
@@ -29,6 +31,9 @@ const ACCESS = {
   set: (carrier: Carrier, key: string, value: string) => Object.assign(carrier, { [key]: value }),
 };
 
+/** The values of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
+export const SPAN = { server: 1, consumer: 4, error: 2 } as const;
+
 const providers = (): Providers | undefined => (globalThis as { [API]?: Providers })[API];
 
 export const isTraceparent = (field: unknown): boolean => typeof field === 'string' && TRACEPARENT.test(field);
@@ -54,4 +59,37 @@ export function parentOf(traceparent: string | undefined, isRecorded: boolean): 
   const { context, propagation } = providers() as Required<Providers>;
   const parent = propagation?.extract(context.active(), { traceparent }, ACCESS) ?? context.active();
   return isRecorded ? parent : parent.setValue(SUPPRESS_TRACING, true);
+}
+
+/** Runs the handler of a worker in a span whose parent is the span of the producer. */
+export function inConsumerSpan(
+  {
+    topic,
+    consumer,
+    offset,
+    traceparent,
+  }: { topic: string; consumer: string; offset: number; traceparent: string | undefined },
+  run: () => unknown,
+): unknown {
+  const tracer = currentTracer();
+  if (tracer === undefined || !hasContext()) {
+    return run();
+  }
+  const attributes = {
+    'messaging.system': 'aeron',
+    'messaging.destination.name': topic,
+    'messaging.consumer.group.name': consumer,
+    'aeron.offset': offset,
+  };
+  const parent = parentOf(isTraceparent(traceparent) ? traceparent : undefined, true);
+  return tracer.startActiveSpan(`process ${topic}`, { kind: SPAN.consumer, attributes }, parent, async (span) => {
+    try {
+      await run();
+    } catch (error) {
+      span.setStatus({ code: SPAN.error, message: messageOf(error) });
+      throw error;
+    } finally {
+      span.end();
+    }
+  });
 }

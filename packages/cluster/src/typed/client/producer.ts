@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Sends the messages of one client to one topic, in batches and in the order of the calls. Each batch is a command, so it
+ * is applied once, whatever happens to the leader.
+ */
+
+import { CallError, messageOf } from '../wire/call-error.ts';
+import type { TopicResult } from '../wire/topic-calls.ts';
+import type { Caller, CallOptions } from './calls.ts';
+import { hasCode, type TopicLink } from './topic-link.ts';
+
+/** With this many batches on their way, further messages collect in one. */
+const MAX_SHORT_BATCHES = 4;
+const MAX_FULL_BATCHES = 16;
+const MAX_BATCH_COUNT = 1000;
+/** A service that keeps forgetting new callers has too little memory for answers. */
+const MAX_ATTEMPTS = 3;
+
+/** What the cluster has confirmed. */
+export interface Published {
+  /** The offset of the message. For a duplicate, that of the first message with its id. */
+  readonly offset: number;
+  /** Whether the topic had a message with this id already, so that nothing was added. */
+  readonly isDuplicate: boolean;
+}
+
+interface Entry {
+  readonly record: Buffer;
+  readonly resolve: (published: Published) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Batch {
+  readonly entries: Entry[];
+  length: number;
+  attemptCount: number;
+}
+
+export class Producer {
+  readonly #link: TopicLink;
+  readonly #topic: string;
+  /** The batches that have not been sent, oldest first. */
+  #queue: Batch[] = [];
+  /** Those that have to be sent again, under a new caller. */
+  #refused: Batch[] = [];
+  #sentCount = 0;
+  /** All batches on their way have this caller. Otherwise a later one could pass one that the service refuses. */
+  #caller: Caller | undefined;
+  /** Whether a microtask or a registration will send. */
+  #isWaiting = false;
+  #onIdle: (() => void) | undefined;
+  readonly #drain = (): Promise<void> =>
+    new Promise((resolve) => {
+      this.#onIdle = resolve;
+    });
+
+  constructor(link: TopicLink, topic: string) {
+    this.#link = link;
+    this.#topic = topic;
+  }
+
+  publish(record: Buffer, options: CallOptions): Promise<Published> {
+    return new Promise((resolve, reject) => {
+      const entry = { record, resolve, reject };
+      const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
+      this.#add(hasLimits ? this.#limited(entry, options) : entry);
+    });
+  }
+
+  #add(entry: Entry): void {
+    const last = this.#queue.at(-1);
+    const { length } = entry.record;
+    if (last !== undefined && last.length + length <= this.#link.batchLength && last.entries.length < MAX_BATCH_COUNT) {
+      last.entries.push(entry);
+      last.length += length;
+    } else {
+      this.#queue.push({ entries: [entry], length, attemptCount: 0 });
+    }
+    if (!this.#isWaiting) {
+      this.#isWaiting = true;
+      this.#link.beforeClose.add(this.#drain);
+      queueMicrotask(this.#resume); // calls that are made together share a batch
+    }
+  }
+
+  /** The message keeps its place when its caller stops waiting, so the outcome is unknown. */
+  #limited({ record, resolve, reject }: Entry, { signal, timeoutMs }: CallOptions): Entry {
+    if (signal?.aborted) {
+      throw new CallError('ABORTED', `publish: ${messageOf(signal.reason)}`, {
+        outcome: 'not-applied',
+        cause: signal.reason,
+      });
+    }
+    const ending =
+      <Value>(settle: (value: Value) => void) =>
+      (value: Value): void => {
+        cancel?.();
+        signal?.removeEventListener('abort', onAbort);
+        settle(value);
+      };
+    const giveUp = (code: string, text: string, cause: unknown): void =>
+      ending(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
+    const onAbort = (): void => giveUp('ABORTED', messageOf(signal?.reason), signal?.reason);
+    const onTimeout = (): void => giveUp('TIMEOUT', `the cluster has not answered within ${timeoutMs} ms`, undefined);
+    const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
+    signal?.addEventListener('abort', onAbort);
+    return { record, resolve: ending(resolve), reject: ending(reject) };
+  }
+
+  readonly #resume = (): void => {
+    this.#isWaiting = false;
+    this.#sendMore();
+  };
+
+  #sendMore(): void {
+    if (this.#isWaiting || (this.#refused.length > 0 && this.#sentCount > 0)) {
+      return;
+    }
+    if (this.#sentCount === 0) {
+      this.#queue = this.#refused.length === 0 ? this.#queue : [...this.#refused.splice(0), ...this.#queue];
+      this.#caller = this.#link.calls.caller;
+    }
+    if (this.#queue.length === 0 && this.#sentCount === 0) {
+      this.#link.beforeClose.delete(this.#drain);
+      this.#onIdle?.();
+    } else if (this.#caller === undefined) {
+      this.#isWaiting = true;
+      this.#link.calls
+        .register(() => ({}))
+        .catch((error) => this.#failQueue(error))
+        .then(this.#resume);
+    } else {
+      while (
+        this.#queue.length > 0 &&
+        this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_SHORT_BATCHES)
+      ) {
+        this.#send(this.#queue.shift() as Batch);
+      }
+    }
+  }
+
+  #send(batch: Batch): void {
+    const { entries, length } = batch;
+    const records = entries.length === 1 ? (entries[0] as Entry).record : Buffer.concat(entries.map(recordOf), length);
+    this.#sentCount++;
+    batch.attemptCount++;
+    this.#link.command('aeron.publish', { topic: this.#topic, records }, undefined, this.#caller).then(
+      (result) => {
+        confirm(entries, result);
+        this.#onAnswered();
+      },
+      (error) => {
+        this.#onError(batch, error);
+        this.#onAnswered();
+      },
+    );
+  }
+
+  #onAnswered(): void {
+    this.#sentCount--;
+    this.#sendMore();
+  }
+
+  #onError(batch: Batch, error: CallError): void {
+    if (hasCode(error, 'CALLER_FORGOTTEN') && error.outcome === 'not-applied' && batch.attemptCount < MAX_ATTEMPTS) {
+      this.#refused.push(batch);
+      return;
+    }
+    for (const { reject } of batch.entries) {
+      reject(error);
+    }
+    // The batches that wait would each take as long to fail, or were meant for the history that has ended.
+    if (hasCode(error, 'TIMEOUT') || hasCode(error, 'HISTORY_CHANGED')) {
+      this.#failQueue(error);
+    }
+  }
+
+  #failQueue(cause: CallError): void {
+    const text = `publish: the message was not sent, because an earlier call has failed: topic=${this.#topic}`;
+    const error = new CallError(cause.code, text, { outcome: 'not-applied', cause });
+    for (const { reject } of this.#queue.splice(0).flatMap(({ entries }) => entries)) {
+      reject(error);
+    }
+  }
+}
+
+function recordOf({ record }: Entry): Buffer {
+  return record;
+}
+
+function confirm(entries: readonly Entry[], result: TopicResult<'aeron.publish'>): void {
+  let offset = result[0];
+  let next = 1;
+  for (let index = 0; index < entries.length; index++) {
+    const duplicate = result[next] as readonly [index: number, offset: number] | undefined;
+    const { resolve } = entries[index] as Entry;
+    if (duplicate?.[0] === index) {
+      next++;
+      resolve({ offset: duplicate[1], isDuplicate: true });
+    } else {
+      resolve({ offset: offset++, isDuplicate: false });
+    }
+  }
+}

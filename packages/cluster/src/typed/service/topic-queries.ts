@@ -1,0 +1,397 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Answers the queries about topics, on the leader or a standby. It changes no replicated state, and adds nothing to the log.
+ * A read at the end of a topic waits here. After a failover, its client sends it to the next leader.
+ */
+import type { ClientSession } from '../../service/client-session.ts';
+import type { StandbyQuery } from '../../service/clustered-service.ts';
+import { reject, Shares } from '../state/budgets.ts';
+import type { Batch } from '../state/topic-log.ts';
+import { locate, type Topic, topicInfo } from '../state/topics.ts';
+import { encode } from '../wire/encoding.ts';
+import { MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
+import type { Place, ReadResult, Run, TopicQueries as Signatures, TopicInput } from '../wire/topic-calls.ts';
+import type { RequestDependencies } from './executor.ts';
+import { identityOf } from './replies.ts';
+import { hasWork } from './shared-work.ts';
+import { activeConsumerOf, consumerOf, requireValid } from './topic-commands.ts';
+import { type RecordFilter, TopicGuard } from './topic-guard.ts';
+
+/** Each caller has a share of this many loops. */
+const MAX_READERS = 50_000;
+const MAX_REQUESTS_PER_READER = 8;
+/** Upper bound for the fields of a run, besides its records. */
+const RUN_LENGTH = 32;
+/** The most that one read passes over because of its filter. */
+const MAX_SKIPPED_COUNT = 2000;
+const MAX_SKIPPED_LENGTH = 1024 ** 2;
+/** What one entry sends to the waiting reads of one caller. The other reads end empty, and come again through admission. */
+const SERVED_LENGTH = 4 * 1024 ** 2;
+const SERVED_READ_LENGTH = 16 * 1024;
+/** The most rows of a list. The lag of each consumer may need a read from the disk. */
+const MAX_PAGE_COUNT = 100;
+const DONE: Outcome = { code: null, result: undefined };
+
+type Read = TopicInput<'aeron.read'>;
+
+/** One loop of a client. */
+interface Reader {
+  readonly id: number;
+  readonly session: ClientSession;
+  readonly topic: Topic;
+  /** The ids of the requests that wait, oldest first. */
+  readonly requestIds: number[];
+  /** Its `from` is where the last answer has ended. Undefined for a loop that waits for a name or for work. */
+  read: Read | undefined;
+  readonly consumer: string | null;
+}
+
+export class TopicQueries {
+  readonly #dependencies: RequestDependencies;
+  readonly #bySession = new Map<number, Map<number, Reader>>();
+  /** The readers with requests that wait, the longest waiting first. */
+  readonly #waiting = new Map<Topic, Set<Reader>>();
+  readonly #shares = new Shares();
+
+  constructor(dependencies: RequestDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** @returns undefined if the request waits, and is answered later. */
+  onQuery(session: ClientSession, id: number, name: keyof Signatures, input: unknown): Outcome | undefined {
+    return this.#attempt(session, (guard) => {
+      requireValid(name, input);
+      const { reader } = input as Read;
+      if (name === 'aeron.stop') {
+        this.#end(this.#bySession.get(session.id)?.get(reader as number), undefined);
+        return DONE;
+      }
+      if (name === 'aeron.await' || (name === 'aeron.read' && reader !== null)) {
+        this.#serve(this.#enqueue(guard, session, id, name, input as Read));
+        return undefined;
+      }
+      return { code: null, result: this.#answer(guard, name, input) };
+    });
+  }
+
+  /** The container keeps a read that waits. @returns undefined while it waits. */
+  onStandbyQuery(
+    session: ClientSession,
+    name: keyof Signatures,
+    input: unknown,
+    query: StandbyQuery,
+  ): Outcome | undefined {
+    const outcome = this.#attempt(session, (guard) => {
+      requireValid(name, input);
+      if (name === 'aeron.await' || (name === 'aeron.read' && (input as Read).consumer !== null)) {
+        reject('READ_ONLY', 'a standby serves no named consumers');
+      }
+      return { code: null, result: name === 'aeron.stop' ? undefined : this.#answer(guard, name, input) };
+    }) as Outcome;
+    const { from, reader, topic } = (
+      outcome.code === 'INVALID_INPUT' && !isAheadOf(input) ? {} : input
+    ) as Partial<Read>;
+    const nextOffset = this.#dependencies.state.topics.all.get(topic as string)?.log.nextOffset;
+    const offset = typeof from === 'object' && 'offset' in from ? from.offset : -1;
+    // A topic or a checkpoint can come from the leader. Only a state that is newer than the request proves it wrong.
+    const isAhead = query.ageMs > 0 && (outcome.code === 'UNKNOWN_TOPIC' || offset > (nextOffset ?? offset));
+    const isAtEnd = outcome.code === null && name === 'aeron.read' && reader !== null && offset === nextOffset;
+    if (query.mayWait && (isAhead || isAtEnd)) {
+      return undefined;
+    }
+    return isAhead && offset >= 0 && name === 'aeron.read' ? nothingAt(from as Place) : outcome;
+  }
+
+  /** Call it at the end of each entry. */
+  serveWaiting(): void {
+    const { cluster, replies, state } = this.#dependencies;
+    const { changed } = state.topics;
+    if (changed.size > 0 && this.#waiting.size > 0) {
+      cluster.asQuery(() => {
+        const sent = new Shares();
+        for (const topic of changed) {
+          this.#serveTopic(topic, sent);
+        }
+        replies.flush();
+      });
+    }
+    changed.clear();
+  }
+
+  onSessionClose(sessionId: number): void {
+    for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
+      this.#end(reader, undefined);
+    }
+    // The session may have been woken for work that it never took.
+    for (const topic of this.#waiting.keys()) {
+      this.#dependencies.state.topics.changed.add(topic);
+    }
+  }
+
+  /** The clients send their requests again to each new leader. */
+  onNewLeader(): void {
+    for (const readers of this.#bySession.values()) {
+      for (const reader of readers.values()) {
+        this.#end(reader, undefined);
+      }
+    }
+  }
+
+  #attempt(session: ClientSession, run: (guard: TopicGuard) => Outcome | undefined): Outcome | undefined {
+    const { executor, replies, state } = this.#dependencies;
+    let isAnswered = true;
+    const execution = executor.runBuiltIn(false, () => {
+      const outcome = run(new TopicGuard(executor, state.topics, session, false));
+      isAnswered = outcome !== undefined;
+      return { outcome: outcome ?? DONE, length: 0 };
+    });
+    return isAnswered ? replies.track(execution, 'of a permission').outcome : undefined;
+  }
+
+  #answer(guard: TopicGuard, name: keyof Signatures, input: unknown): unknown {
+    const { cluster, state } = this.#dependencies;
+    const { topics } = state;
+    const { topic: topicName, after, maxLength } = input as TopicInput<'aeron.consumers'>;
+    if (name === 'aeron.topics') {
+      const isListed = (topic: Topic): boolean => topic.log.nextOffset > 0 || !/[$/]/.test(topic.name);
+      return pageOf(topics.all, after, maxLength, (each) => isListed(each) && guard.maySee(each) && topicInfo(each));
+    }
+    const found = topics.get(topicName);
+    if (name === 'aeron.topic' && guard.maySee(found)) {
+      return topicInfo(found);
+    }
+    const topic = guard.require('read', topicName);
+    if (name === 'aeron.consumers') {
+      const nowMs = Math.max(this.#dependencies.executor.nowMs, cluster.aeron.platform.clock.epochMs());
+      return pageOf(topic.consumers, after, maxLength, (each) => topics.consumerInfo(topic, each, nowMs));
+    }
+    if (name === 'aeron.locate') {
+      return topic.log.placeAt(locate(topic, (input as TopicInput<'aeron.locate'>).from));
+    }
+    return readFrom(topic, input as Read, guard.filterOf(topic, (input as Read).only));
+  }
+
+  #enqueue(guard: TopicGuard, session: ClientSession, requestId: number, name: keyof Signatures, input: Read): Reader {
+    const { executor } = this.#dependencies;
+    const { consumer, from, maxLength, epoch } = input;
+    const id = input.reader as number;
+    const topic = guard.require('read', input.topic);
+    const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
+    let reader = readers.get(id);
+    if (reader === undefined) {
+      if (this.#shares.isFull(identityOf(session), MAX_READERS)) {
+        reject('LIMIT_REACHED', `this caller has too many loops over topics: limit=${MAX_READERS}`);
+      }
+      // Only known fields and the service's own names are kept, so that a reader takes little memory.
+      const only = name === 'aeron.read' && input.only;
+      const read = {
+        topic: topic.name,
+        from: name === 'aeron.read' && from !== 'last' ? topic.log.placeAt(locate(topic, from, consumer)) : 'now',
+        maxLength,
+        only: only ? [...executor.rules.events.keys()].filter((each) => only.includes(each)) : null,
+        reader: id,
+        consumer,
+        epoch,
+      } as const;
+      reader = { id, session, topic, requestIds: [], read: name === 'aeron.read' ? read : undefined, consumer };
+      this.#bySession.set(session.id, readers.set(id, reader));
+      this.#shares.add(identityOf(session), 1);
+    }
+    if (!reader.requestIds.includes(requestId)) {
+      if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
+        reject('LIMIT_REACHED', `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_READER}`);
+      }
+      reader.requestIds.push(requestId);
+    }
+    this.#waiting.set(reader.topic, (this.#waiting.get(reader.topic) ?? new Set()).add(reader));
+    return reader;
+  }
+
+  #serveTopic(topic: Topic, sent: Shares): void {
+    // One instance of a consumer is woken. What it then does is another change, which wakes the next.
+    const woken = new Set<string | null>();
+    for (const reader of this.#waiting.get(topic) ?? []) {
+      const identity = identityOf(reader.session);
+      if (reader.read === undefined) {
+        if (!woken.has(reader.consumer) && this.#serve(reader) > 0 && topic.consumers.has(reader.consumer as string)) {
+          woken.add(reader.consumer);
+        }
+      } else if (sent.isFull(identity, SERVED_LENGTH)) {
+        this.#end(reader, nothingAt(reader.read.from as Place));
+      } else {
+        sent.add(identity, this.#serve(reader));
+      }
+    }
+  }
+
+  /** Answers as many requests of the reader as it has news for. @returns about the bytes that this has cost. */
+  #serve(reader: Reader): number {
+    const { replies } = this.#dependencies;
+    const { session, requestIds } = reader;
+    let length = 0;
+    while (requestIds.length > 0) {
+      const outcome = this.#attempt(session, (guard) => this.#newsFor(guard, reader));
+      if (outcome === undefined) {
+        return length;
+      }
+      if (outcome.code !== null || reader.read === undefined) {
+        this.#end(reader, outcome);
+        return length + SERVED_READ_LENGTH;
+      }
+      const { runs } = outcome.result as ReadResult;
+      length += Math.max(
+        SERVED_READ_LENGTH,
+        runs.reduce((sum, [, , , records]) => sum + records.length, 0),
+      );
+      replies.answer(session, requestIds.shift() as number, outcome);
+    }
+    this.#stopWaiting(reader);
+    return length;
+  }
+
+  /** @returns undefined if there is nothing to tell. */
+  #newsFor(guard: TopicGuard, reader: Reader): Outcome | undefined {
+    const { topics } = this.#dependencies.state;
+    const { topic, read } = reader;
+    if (guard.require('read', topic.name) !== topic) {
+      reject('UNKNOWN_TOPIC', `the topic was deleted: topic=${topic.name}`);
+    }
+    if (read === undefined) {
+      const consumer = consumerOf(
+        guard.requireConsumer(topic.name, reader.consumer as string),
+        reader.consumer as string,
+      );
+      return (consumer.kind === 'single' ? consumer.sessionId === null : hasWork(topics, topic, consumer))
+        ? DONE
+        : undefined;
+    }
+    if (read.consumer !== null) {
+      activeConsumerOf(topic, read.consumer, read.epoch);
+    }
+    if ((read.from as Place).offset === topic.log.nextOffset) {
+      return undefined;
+    }
+    const result = readFrom(topic, read, guard.filterOf(topic, read.only));
+    reader.read = { ...read, from: result.next };
+    return { code: null, result };
+  }
+
+  #end(reader: Reader | undefined, outcome: Outcome | undefined): void {
+    if (reader === undefined) {
+      return;
+    }
+    const { session } = reader;
+    const readers = this.#bySession.get(session.id);
+    for (const id of reader.requestIds.splice(0)) {
+      this.#dependencies.replies.answer(session, id, outcome);
+    }
+    this.#stopWaiting(reader);
+    this.#shares.add(identityOf(session), -1);
+    if (readers?.delete(reader.id) && readers.size === 0) {
+      this.#bySession.delete(session.id);
+    }
+  }
+
+  #stopWaiting(reader: Reader): void {
+    const waiting = this.#waiting.get(reader.topic);
+    if (waiting?.delete(reader) && waiting.size === 0) {
+      this.#waiting.delete(reader.topic);
+    }
+  }
+}
+
+/** Whether the input has the form of a read or a search from an offset, so that only that offset can be wrong. */
+function isAheadOf(input: unknown): boolean {
+  return Number.isSafeInteger((input as { from?: Partial<Place> } | null | undefined)?.from?.offset);
+}
+
+function nothingAt(place: Place): Outcome<ReadResult> {
+  return { code: null, result: { runs: [], start: place, next: place } };
+}
+
+/** The rows that follow a name, in the order of their names. @param describe returns false to leave an item out. */
+function pageOf<Item>(
+  items: ReadonlyMap<string, Item>,
+  after: string,
+  maxLength: number,
+  describe: (item: Item) => object | false,
+): object[] {
+  const rows: object[] = [];
+  let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+  for (const name of [...items.keys()].filter((each) => each > after).sort()) {
+    const row = describe(items.get(name) as Item);
+    room -= row ? encode(row).length : 0;
+    if (rows.length === MAX_PAGE_COUNT || (room < 0 && rows.length > 0)) {
+      break;
+    }
+    if (row) {
+      rows.push(row);
+    }
+  }
+  return rows;
+}
+
+/**
+ * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the filter
+ * has refused all that it has seen.
+ */
+function readFrom(topic: Topic, { from, maxLength, consumer }: Read, filter: RecordFilter | undefined): ReadResult {
+  const { log } = topic;
+  if (from === 'last') {
+    return lastOf(topic, filter);
+  }
+  const start = log.placeAt(locate(topic, from, consumer));
+  const runs: Run[] = [];
+  let next: Place = start;
+  let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+  let skippedCount = 0;
+  let skippedLength = 0;
+  for (const batch of log.batchesFrom(start.offset)) {
+    // Without a filter, a run is as long as there is room. With one, it is a single record.
+    for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
+      const end = filter === undefined ? endWithin(batch, first, room - RUN_LENGTH) : first + 1;
+      const records = batch.records.subarray(batch.startOf(first), batch.startOf(end));
+      const isLong = RUN_LENGTH + records.length > room && runs.length > 0;
+      if (isLong || skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+        return { runs, start, next };
+      }
+      if (filter?.(records) === false) {
+        skippedCount++;
+        skippedLength += records.length;
+      } else {
+        room -= RUN_LENGTH + records.length;
+        runs.push([first, batch.timeMs, batch.fingerprint, records]);
+      }
+      next = { offset: end, fingerprint: batch.fingerprint };
+    }
+  }
+  return { runs, start, next };
+}
+
+/** The end of the records from `first` on that fit the room, but at least of one. */
+function endWithin(batch: Batch, first: number, room: number): number {
+  const limit = batch.startOf(first) + room;
+  let end = batch.records.length <= limit ? batch.nextOffset : first + 1;
+  while (end < batch.nextOffset && batch.startOf(end + 1) <= limit) {
+    end++;
+  }
+  return end;
+}
+
+/** The newest message that the filter lets through. @throws Rejection LIMIT_REACHED if it refuses too many. */
+function lastOf({ log, name }: Topic, filter: RecordFilter | undefined): ReadResult {
+  const next = log.placeAt(log.nextOffset);
+  let skippedLength = 0;
+  for (let offset = log.nextOffset - 1; offset >= log.firstOffset; offset--) {
+    const batch = log.batchAt(offset);
+    const record = batch.recordAt(offset);
+    if (filter?.(record) !== false) {
+      return { runs: [[offset, batch.timeMs, batch.fingerprint, record]], start: log.placeAt(offset), next };
+    }
+    skippedLength += record.length;
+    if (log.nextOffset - offset === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+      reject('LIMIT_REACHED', `the caller sees none of the newest ${log.nextOffset - offset} events: topic=${name}`);
+    }
+  }
+  return { runs: [], start: next, next };
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A replicated event log: many programs publish, several consume, and nothing that was confirmed is lost. See the guide
+ * `topics.md`.
+ *
+ * @packageDocumentation
+ */
+export {
+  CallError,
+  type ConnectOptions,
+  type ConsumeOptions,
+  type ConsumerInfo,
+  type Message,
+  type Position,
+  type Published,
+  type PublishOptions,
+  type ReadOptions,
+  type StandbyConnectOptions,
+  type Topic,
+  type TopicAccess,
+  type TopicInfo,
+  type TopicOptions,
+  type WorkOptions,
+} from '@aeron/cluster/typed';
+export {
+  type Connection,
+  connect,
+  type StandbyTopicClient,
+  serve,
+  type TopicClient,
+  type TopicServer,
+  type TopicServerOptions,
+  topicService,
+} from './server/topic-server.ts';

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The topic server is a typed service that has topics and nothing else. See ADR 239. */
+import {
+  type ClientBase,
+  type ConnectOptions,
+  connect as connectService,
+  defineService,
+  type ServedMember,
+  type ServeOptions,
+  type Shape,
+  type StandbyConnectOptions,
+  type StandbyTopicCalls,
+  serve as serveService,
+  type TopicCalls,
+} from '@aeron/cluster/typed';
+
+/** Where `serve` keeps its data, unless it is told otherwise. */
+const DEFAULT_DIRECTORY = 'aeron-topics-data';
+
+/** The definition of the topic server. Pass it to `simulateService` of `@aeron/cluster/testing` to test with topics. */
+export const topicService = defineService({ version: 1, topics: true });
+
+/** The connection, and how it ends. */
+export type Connection = Pick<ClientBase<Shape>, 'cluster' | 'close' | typeof Symbol.asyncDispose>;
+
+/** A client of a topic server. */
+export type TopicClient = TopicCalls & Connection & Pick<ClientBase<Shape>, 'setLimit'>;
+
+/** A client that reads at a standby. */
+export type StandbyTopicClient = StandbyTopicCalls & Connection;
+
+/** A member of a topic server that this process runs. */
+export interface TopicServer extends Omit<ServedMember<Shape>, 'connect'> {
+  /** Connects a client through the media driver of this member. */
+  connect(options?: ConnectOptions): Promise<TopicClient>;
+}
+
+/** The options of {@link serve}. */
+export interface TopicServerOptions extends Omit<ServeOptions, 'directory'> {
+  /** Holds all data of this member; default `aeron-topics-data`. Each member needs its own. */
+  readonly directory?: string | undefined;
+}
+
+/**
+ * Runs one member of a topic server in this process. Without options, it is the only member, at `localhost:9000`.
+ *
+ *     await serve({ self: 'a:9000', peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *
+ * @throws what `serve` of `@aeron/cluster/typed` throws.
+ */
+export function serve({ directory = DEFAULT_DIRECTORY, ...options }: TopicServerOptions = {}): Promise<TopicServer> {
+  return serveService(topicService, { directory, ...options });
+}
+
+/** Connects to a standby, which serves reads without the name of a consumer. */
+export function connect(options: StandbyConnectOptions): Promise<StandbyTopicClient>;
+/**
+ * Connects to a topic server. Without options, that is the one at `localhost:9000`.
+ *
+ *     await using client = await connect({ peers: ['a:9000', 'b:9000', 'c:9000'] });
+ *
+ * @throws what `connect` of `@aeron/cluster/typed` throws.
+ */
+export function connect(options?: ConnectOptions): Promise<TopicClient>;
+export function connect(options?: ConnectOptions): Promise<unknown> {
+  return connectService(topicService, options);
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Named consumers: one active instance, and shared work. */
+import type { Authenticator } from '@aeron/client';
+import { follow, range, run, texts } from './stage.ts';
+
+describe('a single consumer', () => {
+  it('has one active instance, and the next goes on behind the last message that was done', () =>
+    run(async ({ client, cluster, connect }) => {
+      const topic = await client.topic('t');
+      const instances = await Promise.all(range(2).map(async () => (await connect()).topic('t')));
+      const loops = instances.map((each) => follow((signal) => each.consume('journal', { signal })));
+      await Promise.all(range(100).map((n) => topic.publish(`${n}`)));
+      await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
+      const [idle, active] = loops.sort((a, b) => a.items.length - b.items.length);
+      expect([idle?.items.length, active?.items.length]).toEqual([0, 100]);
+      (await cluster.awaitLeader()).kill();
+      await topic.publish('100');
+      await cluster.until(() => active?.items.length === 101);
+      await active?.stop();
+      await topic.publish('101');
+      await cluster.until(() => idle?.items.length === 1, 500);
+      expect(idle?.items[0]?.offset).toBe(101);
+    }));
+
+  it('fences an instance whose session has ended, and gives the next one a higher epoch and its own checkpoint', () =>
+    run(async ({ client, cluster, connect, reports }) => {
+      const topic = await client.topic('t');
+      await Promise.all(range(10).map((n) => topic.publish(`${n}`)));
+      const store = { checkpoint: undefined as string | undefined, epochs: [] as number[], offsets: [] as number[] };
+      const checkpoint = ({ epoch }: { epoch: number }) => store.epochs.push(epoch) && store.checkpoint;
+      const record = (message: { offset: number; checkpoint: string }): void => {
+        store.offsets.push(message.offset);
+        store.checkpoint = message.checkpoint;
+      };
+      const [first, second] = await Promise.all([connect(), connect()]);
+      const open = async (each: typeof first) => {
+        const own = await each.topic('t');
+        return (signal: AbortSignal) => own.consume('journal', { checkpoint: checkpoint as never, signal });
+      };
+      let resume = (): void => undefined;
+      const stuck = follow(await open(first), (message) => {
+        record(message);
+        return message.offset === 3 && new Promise<void>((resolve) => (resume = resolve));
+      });
+      await cluster.until(() => stuck.items.length === 4);
+      const next = follow(await open(second), record);
+      await cluster.throughout(2000, () => expect(next.items).toEqual([]));
+      // The client connects again by itself, as it does after a pause of its process.
+      first.cluster.subscription?.close();
+      await cluster.until(() => next.items.length === 6);
+      resume();
+      await cluster.until(() => reports.some((text) => text.includes('has lost the name of its consumer')));
+      await next.stop();
+      await topic.publish('10');
+      await cluster.until(() => stuck.items.length === 5);
+      expect(store.offsets).toEqual(range(11));
+      expect(store.epochs).toEqual([...new Set(store.epochs)].sort());
+      expect(store.epochs).toHaveLength(3);
+    }));
+
+  it('belongs to its topic, keeps its kind, and can be reset and dropped', () =>
+    run(async ({ client, cluster }) => {
+      const [orders, refunds] = await Promise.all([client.topic('orders'), client.topic('refunds')]);
+      await Promise.all([orders.publish('o0'), orders.publish('o1'), refunds.publish('r0')]);
+      expect(await texts(orders.consume('books'), 2)).toEqual(['o0', 'o1']);
+      expect(await texts(refunds.consume('books'), 1)).toEqual(['r0']);
+      expect(await texts(orders.consume('books'), 1)).toEqual(['o1']);
+      await expect(orders.work('books', () => undefined)).rejects.toThrow(/was made by consume/);
+      const { checkpoint } = (await orders.last()) as { checkpoint: string };
+      expect(() => orders.consume('books', { from: checkpoint as never })).toThrow(
+        /pass consume the option checkpoint/,
+      );
+      await expect(texts(refunds.consume('books', { checkpoint: () => checkpoint }))).rejects.toMatchObject({
+        code: 'HISTORY_CHANGED',
+      });
+      const loop = follow(() => orders.consumeBatches('books'));
+      await cluster.until(() => loop.items.length === 1);
+      await orders.resetConsumer('books', 'start');
+      await cluster.until(() => loop.items.length === 2);
+      expect(loop.items.map((batch) => batch.map(({ offset }) => offset))).toEqual([[1], [0, 1]]);
+      expect([await orders.dropConsumer('books'), await orders.dropConsumer('books')]).toEqual([true, false]);
+      expect(await loop.ended).toMatchObject({ code: 'UNKNOWN_CONSUMER' });
+    }));
+});
+
+describe('shared work', () => {
+  it('is spread over four workers, in order and one at a time for each key, through a failover and a restart', () =>
+    run(async ({ client, cluster, connect, reports }) => {
+      const topic = await client.topic('t');
+      const abort = new AbortController();
+      const [held, handled, counts] = [new Set<string>(), new Map<string, number[]>(), [0, 0, 0, 0]];
+      const workers = range(4).map(async (index) =>
+        (await (await connect()).topic('t')).work('billing', { signal: abort.signal }, async ({ key = '', offset }) => {
+          expect(held.has(key)).toBe(false);
+          held.add(key);
+          await cluster.advance(cluster.random.nextInt(20));
+          handled.set(key, [...(handled.get(key) ?? []), offset]);
+          held.delete(key);
+          (counts[index] as number)++;
+        }),
+      );
+      await cluster.poll(async () => (await topic.consumers()).length === 1);
+      await Promise.all(range(1500).map((n) => topic.publish('', { key: `k${n % 50}` })));
+      await cluster.snapshot();
+      const leader = await cluster.awaitLeader();
+      leader.kill();
+      leader.start();
+      await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
+      expect(Object.fromEntries(handled)).toEqual(
+        Object.fromEntries(range(50).map((key) => [`k${key}`, range(30).map((n) => 50 * n + key)])),
+      );
+      expect(Math.min(...counts)).toBeGreaterThan(50);
+      expect(reports).toEqual([]);
+      abort.abort();
+      await Promise.all(workers);
+      await cluster.snapshot();
+    }));
+
+  it('retries with back-off, holds up only the key that fails, and keeps dead letters that can be sent back', () =>
+    run(async ({ client, cluster, reports }) => {
+      const topic = await client.topic('t');
+      await topic.publish('poison', { key: 'a', id: 'p', headers: { source: 'x' } });
+      await Promise.all(['a', 'b', 'b'].map((key, index) => topic.publish(`${key}${index}`, { key })));
+      const [seen, times] = [[] as string[], [] as number[]];
+      let isRepaired = false;
+      const working = topic.work('billing', { maxDeliveries: 3, backoff: '1s' }, ({ value, offset, deliveryCount }) => {
+        seen.push(`${value}@${offset}#${deliveryCount}`);
+        if (`${value}` === 'poison' && !isRepaired) {
+          times.push(cluster.nowMs);
+          throw new Error('no such account');
+        }
+      });
+      await cluster.until(() => seen.length === 6);
+      expect(seen).toEqual(['poison@0#1', 'b1@2#1', 'b2@3#1', 'poison@0#2', 'poison@0#3', 'a0@1#1']);
+      expect(times.slice(1).map((timeMs, index) => Math.floor((timeMs - (times[index] as number)) / 1000))).toEqual([
+        1, 2,
+      ]);
+      expect(reports.map((text) => /it will come again|it becomes a dead letter/.exec(text)?.[0])).toHaveLength(3);
+      const letter = await topic.deadLetters('billing').last();
+      const headers = { source: 'x', 'aeron-offset': '0', 'aeron-deliveries': '3', 'aeron-error': 'no such account' };
+      expect(letter).toMatchObject({ key: 'a', id: 'p', value: Buffer.from('poison'), headers });
+      await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
+      expect(await topic.consumers()).toMatchObject([{ kind: 'shared', deadLetterCount: 1 }]);
+
+      isRepaired = true;
+      expect([await topic.redeliver('billing'), await topic.redeliver('billing')]).toEqual([1, 0]);
+      await cluster.until(() => seen.length === 7);
+      expect(seen.at(-1)).toBe('poison@0#1');
+      await cluster.snapshot();
+      expect(await topic.consumers()).toMatchObject([{ lagMessages: 0, deadLetterCount: 0 }]);
+      expect(await topic.info()).toMatchObject({ nextOffset: 4 });
+      await client.close();
+      await working;
+    }));
+
+  it('gives a message to the next worker at its deadline, unless that was extended', () =>
+    run(async ({ client, cluster, reports }) => {
+      const topic = await client.topic('t');
+      await Promise.all([topic.publish('hangs'), topic.publish('slow')]);
+      const seen: string[] = [];
+      let late: Promise<unknown> | undefined;
+      void topic.work('w', { deadline: '1s', backoff: 0 }, async (message) => {
+        const text = `${message.value}#${message.deliveryCount}`;
+        seen.push(text);
+        if (text === 'hangs#1') {
+          message.signal.addEventListener('abort', () => seen.push('aborted'));
+          await cluster.advance(2000);
+          late = message.extend().catch(({ code }) => code);
+        } else if (text === 'slow#1') {
+          await message.extend('4s');
+          await cluster.advance(3000);
+        }
+      });
+      await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
+      expect(seen).toEqual(['hangs#1', 'slow#1', 'aborted', 'hangs#2']);
+      expect(await late).toBe('FENCED');
+      expect(reports).toEqual([expect.stringMatching(/offset=0 delivery=1\/5.*Raise deadline/)]);
+    }));
+
+  it('gives back at once what a worker that stops has not begun, and ends when retention has passed it', () =>
+    run(async ({ client, cluster }) => {
+      const topic = await client.topic('t');
+      await Promise.all(range(500).map((n) => topic.publish(`${n}`)));
+      const seen: string[] = [];
+      for (const count of [200, 500]) {
+        const abort = new AbortController();
+        await topic.work('w', { concurrency: 2, signal: abort.signal }, ({ offset, deliveryCount }) => {
+          if (seen.push(`${offset}#${deliveryCount}`) === count) {
+            abort.abort();
+          }
+        });
+      }
+      expect(seen.sort()).toEqual(
+        range(500)
+          .map((n) => `${n}#1`)
+          .sort(),
+      );
+      await topic.configure({ maxAge: '1s' });
+      await topic.publish('missed');
+      await cluster.poll(async () => (await topic.info()).bytes === 0);
+      await expect(topic.work('w', () => undefined)).rejects.toMatchObject({ code: 'MESSAGES_GONE' });
+      expect(await topic.resetConsumer('w', 'start')).toMatchObject({ offset: 501, hasLostMessages: false });
+    }));
+});
+
+it('each topic says who may publish, read, consume and manage it', () => {
+  const authenticator = (): Authenticator => {
+    const names = new Map<number, Uint8Array>();
+    return {
+      onConnectRequest: (id, credentials) => void names.set(id, credentials.slice()),
+      onChallengeResponse: () => undefined,
+      onConnectedSession: (session) => void session.authenticate(names.get(session.sessionId) as Uint8Array),
+      onChallengedSession: () => undefined,
+    };
+  };
+  const as = (name: string) => ({
+    credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => Buffer.alloc(0) },
+  });
+  return run(
+    async ({ cluster, connect }) => {
+      const [ann, bob, eve] = await Promise.all([connect(as('ann')), connect(as('bob')), connect(as('eve'))]);
+      const own = await ann.topic('pay', { access: { publish: ['eve'], read: ['bob'] } });
+      const [read, written] = await Promise.all([bob.topic('pay'), eve.topic('pay')]);
+      await written.publish('1');
+      const options = { maxDeliveries: 1, onError: () => undefined };
+      const worker = read.work('w', options, () => Promise.reject(new Error('no'))).catch(({ code }) => code);
+      await cluster.poll(async () => (await own.consumers())[0]?.deadLetterCount === 1);
+      const forbidden = [
+        read.publish('2'),
+        read.configure({ maxAge: '1s' }),
+        read.delete(),
+        written.last(),
+        written.consumers(),
+        texts(written.read()),
+        texts(written.consume('c')),
+        written.work('w', () => undefined),
+        written.resetConsumer('w', 'now'),
+        written.dropConsumer('w'),
+        written.redeliver('w'),
+        written.deadLetters('w').last(),
+        (own.deadLetters('w') as unknown as typeof own).publish('forged'),
+      ];
+      const codes = await Promise.all(forbidden.map((call) => call.catch(({ code }) => code)));
+      expect(codes).toEqual(forbidden.map(() => 'FORBIDDEN'));
+      const loop = follow(() => read.read());
+      await cluster.until(() => loop.items.length === 1);
+      await own.configure({ access: { read: [] } });
+      await own.publish('secret');
+      expect(await loop.ended).toMatchObject({ code: 'FORBIDDEN' });
+      expect([loop.items.length, await bob.topics(), await worker]).toEqual([1, [], 'FORBIDDEN']);
+    },
+    { ...as('member'), module: () => ({ authenticator: authenticator() }) },
+  );
+});

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A simulated topic server of three members. `SEED=2` gives other runs, and `TRACE=1` shows what happens. */
+import type { ClusterConnectOptions } from '@aeron/cluster';
+import { type ServiceSimulation, type ServiceSimulationOptions, simulateService } from '@aeron/cluster/testing';
+import type { Definition, ServiceClient } from '@aeron/cluster/typed';
+import { topicService } from '@aeron/topics';
+
+type S = typeof topicService extends Definition<infer Shape> ? Shape : never;
+
+export interface Stage extends ServiceSimulation<S> {
+  readonly client: ServiceClient<S>;
+  /** What the clients have passed to their error handlers. */
+  readonly reports: string[];
+}
+
+export function run(script: (stage: Stage) => Promise<void>, options: Partial<ServiceSimulationOptions<S>> = {}) {
+  const log = process.env['TRACE'] ? (line: string) => void process.stderr.write(`${line}\n`) : () => undefined;
+  const seed = Number(process.env['SEED'] ?? 1);
+  return simulateService({ service: topicService, nodes: 3, seed, stepMs: 4, log, ...options }, async (simulation) => {
+    const reports: string[] = [];
+    const connect = (given?: ClusterConnectOptions) =>
+      simulation.connect({ errorHandler: ({ message }) => void reports.push(message), ...given });
+    await script({ ...simulation, connect, client: await connect(), reports });
+  });
+}
+
+export const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
+
+/** The values of a loop as text, up to a count. It leaves the loop within the body of the last one. */
+export async function texts(loop: AsyncIterable<{ readonly value: Buffer }>, count = Number.POSITIVE_INFINITY) {
+  const values: string[] = [];
+  for await (const { value } of loop) {
+    if (values.push(value.toString()) === count) {
+      break;
+    }
+  }
+  return values;
+}
+
+/** Runs a loop in the background. */
+export function follow<Item>(open: (signal: AbortSignal) => AsyncIterable<Item>, each?: (item: Item) => unknown) {
+  const abort = new AbortController();
+  const items: Item[] = [];
+  const loop = async (): Promise<undefined> => {
+    for await (const item of open(abort.signal)) {
+      items.push(item);
+      await each?.(item);
+    }
+    return undefined;
+  };
+  const ended = loop().catch((error) => (error === abort.signal.reason ? undefined : error));
+  const stop = (): Promise<unknown> => {
+    abort.abort();
+    return ended;
+  };
+  return { items, ended, stop };
+}
