@@ -118,7 +118,7 @@ export const channelSettings = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the consensus module writes its snapshots to the archive.',
+      doc: 'Channel on which the consensus module writes its snapshots to the archive. Without a term length, it gets one that fits the snapshot.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',

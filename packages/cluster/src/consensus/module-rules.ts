@@ -3,8 +3,8 @@
  * Suspend, resume, snapshot and termination. An operator asks the leader; the leader appends an entry, and all members
  * change their state where they meet it in the log:
  *
- *     SNAPSHOT: entry ─▶ services write their snapshots ─▶ the module writes its own ─▶ ACTIVE
- *     SHUTDOWN: the same, and then ABORT
+ *     SNAPSHOT: entry ─▶ services copy their state ─▶ the module copies its own ─▶ ACTIVE, while the copies are stored
+ *     SHUTDOWN: the same, but ABORT follows once the copies are stored
  *     ABORT:    services end at a position ─▶ followers confirm ─▶ the leader ends last
  */
 

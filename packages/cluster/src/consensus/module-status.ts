@@ -27,7 +27,7 @@ export class ModuleStatus {
     this.#effects = effects;
   }
 
-  /** Whether the module applies the log. While services write their snapshots it must stay where they are. */
+  /** Whether the module applies the log. While services copy their state for a snapshot it must stay where they are. */
   get isReading(): boolean {
     return this.state === 'ACTIVE' || this.state === 'SUSPENDED';
   }

@@ -99,6 +99,59 @@ it('makes all of a change or none, if the power fails at any write or sync', () 
   expect([...outcomes]).toEqual([before, promisesOf(open())]);
 });
 
+describe('a change in the background', () => {
+  /** Adds a set of snapshots, and goes on until the sync of the file with this index has begun. */
+  function begin(seed: number, fileIndex: number) {
+    const stage = start(seed);
+    const { world, member } = stage;
+    member.recordingLog.appendSnapshot({ ...SNAPSHOT, logPosition: 1024, recordingId: 3, serviceId: 0 });
+    member.recordingLog.appendSnapshot({ ...SNAPSHOT, logPosition: 1024, recordingId: 4, serviceId: -1 });
+    const task = member.storeInBackground();
+    task.next();
+    for (let i = 0; i < fileIndex; i++) {
+      world.step(2e6);
+      task.next();
+    }
+    return { ...stage, task };
+  }
+
+  it.each([0, 1, 2])('is whole or absent after a power cut during the sync of file %i', (fileIndex) => {
+    for (let seed = 0; seed < 8; seed++) {
+      const { world, member, open } = begin(seed, fileIndex);
+      member.noteCommit(2048);
+      world.losePower('member');
+      expect([promisesOf(member), ...(fileIndex === 0 ? [promisesOf(start().member)] : [])]).toContain(
+        promisesOf(open()),
+      );
+    }
+  });
+
+  it.each([0, 1, 2])('keeps a commit position from the sync of file %i when the process is killed', (fileIndex) => {
+    const { member, open } = begin(1, fileIndex);
+    member.syncCommit();
+    member.noteCommit(2048);
+    expect(open().record.commitPosition).toBe(2048);
+  });
+
+  it.each([0, 1, 2])('is completed by a vote during the sync of file %i', (fileIndex) => {
+    const { world, member, open, task } = begin(1, fileIndex);
+    member.propose(7, 2048, 3000);
+    expect(task.next().done).toBe(true);
+    world.losePower('member', 'lost');
+    expect(promisesOf(open())).toBe(promisesOf(member));
+  });
+
+  it('reports a failed sync, and is written with the next change', () => {
+    const { world, member, open, task } = begin(1, 0);
+    world.host('member').disk.faults.failNext({ operation: 'sync' }, 'EIO');
+    world.step(2e6);
+    expect(() => task.next()).toThrow('EIO');
+    member.recordingLog.sync();
+    world.losePower('member', 'lost');
+    expect(promisesOf(open())).toBe(promisesOf(member));
+  });
+});
+
 it.each([[COPY_NAMES], [[COPY_NAMES[1], RECORDING_LOG_NAME]]])('needs other members without %s', (names) => {
   const { open, write } = start();
   for (const name of names) {

@@ -16,7 +16,9 @@ import {
   replaceIfUnreadable,
   syncFile,
   syncNamesAbove,
+  type Task,
   toError,
+  until,
   withOpenFile,
 } from '@aeron/core/internal';
 import type { StoredMembership } from '../consensus/addresses.ts';
@@ -50,6 +52,12 @@ const NAMES = [...COPY_NAMES, RECORDING_LOG_NAME, NODE_STATE_FILE_NAME] as const
 type Name = (typeof NAMES)[number];
 type Changes = Partial<Omit<MemberRecord, 'diskId' | 'generation' | 'latestTermId' | 'recordingLog'>>;
 
+interface PlannedChange {
+  readonly record: MemberRecord;
+  /** The files that are not on the disk yet, in the order in which they are written. */
+  readonly names: Name[];
+}
+
 export interface MemberFilesOptions {
   /** Whether other voters, if there are any, can replace what is lost. */
   readonly canRepair: boolean;
@@ -75,6 +83,8 @@ export class MemberFiles {
   #isChanging = false;
   /** The last change may have reached only some of the files. */
   #hasFailed = false;
+  /** The change that is being synced. Only its first copy is known to have its generation. */
+  #background: PlannedChange | undefined;
 
   /**
    * Verifies the files, and restores or creates them.
@@ -125,7 +135,7 @@ export class MemberFiles {
     try {
       this.#commitFile ??= this.#files.open(this.#pathOf(this.#commitCopy), 'read-write');
       if (this.#commitFile !== 'failed') {
-        const bytes = encodeCommitPosition(this.#record.generation, position);
+        const bytes = encodeCommitPosition((this.#background?.record ?? this.#record).generation, position);
         this.#commitFile.write(0, bytes, 0, bytes.length);
       }
     } catch (error) {
@@ -143,7 +153,7 @@ export class MemberFiles {
       }
     } finally {
       this.#closeCommitFile();
-      this.#commitCopy = this.#commitCopy === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
+      this.#commitCopy = this.#commitCopy === FIRST_COPY && this.#background === undefined ? SECOND_COPY : FIRST_COPY;
     }
   }
 
@@ -155,28 +165,96 @@ export class MemberFiles {
     } finally {
       this.#isChanging = false;
     }
-    this.#adoptInvalidations();
-    const old = this.#record;
-    const next = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
-    if (Object.entries(next).every(([key, value]) => value === old[key as keyof MemberRecord])) {
+    const change = this.#plan(changes);
+    if (change !== undefined) {
+      this.#hasFailed = true;
+      this.#write(change.record, change.names);
+      this.#onWritten(change.record);
+      this.#commitPosition = change.record.commitPosition;
+    }
+  }
+
+  /**
+   * As `recordingLog.sync`, without blocking the thread. Any other change completes this one first, and blocks for it.
+   *
+   * @throws Error of the disk.
+   */
+  *storeInBackground(): Task<void> {
+    yield* until('AWAIT_EARLIER_CHANGE', () => this.#background === undefined || undefined);
+    const change = this.#plan({});
+    if (change === undefined) {
       return;
     }
-    next.generation++;
-    next.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
     this.#hasFailed = true;
-    this.#write(next, [
+    this.#background = change;
+    this.#closeCommitFile();
+    this.#commitCopy = FIRST_COPY;
+    try {
+      for (let name = change.names[0]; name !== undefined; name = change.names[0]) {
+        const sync = this.#writeFile(change.record, name, (file) => file.startSync());
+        while (sync?.state === 'pending' && this.#background === change) {
+          yield 'SYNC_RECORD';
+        }
+        if (this.#background !== change) {
+          break;
+        }
+        if (sync?.error !== undefined) {
+          throw sync.error;
+        }
+        change.names.shift();
+      }
+      if (this.#background === change) {
+        this.#onWritten(change.record);
+      } else if (change.names.length > 0) {
+        throw new AeronError('FILE_ACCESS', `the record of the member can't be written: path=${this.#directory}`);
+      }
+    } catch (error) {
+      this.#background = this.#background === change ? undefined : this.#background;
+      throw error;
+    }
+  }
+
+  /** @returns undefined if nothing changes. */
+  #plan(changes: Changes): PlannedChange | undefined {
+    this.#completeBackground();
+    this.#adoptInvalidations();
+    const old = this.#record;
+    const record = { ...old, recordingLog: this.#logFile.content, commitPosition: this.#commitPosition, ...changes };
+    if (Object.entries(record).every(([key, value]) => value === old[key as keyof MemberRecord])) {
+      return undefined;
+    }
+    record.generation++;
+    record.latestTermId = Math.max(old.latestTermId, this.recordingLog.terms.at(-1)?.leadershipTermId ?? -1);
+    const names: Name[] = [
       FIRST_COPY,
-      ...(next.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
-      ...(next.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
+      ...(record.recordingLog === old.recordingLog ? [] : ([RECORDING_LOG_NAME] as const)),
+      ...(record.vote === old.vote ? [] : ([NODE_STATE_FILE_NAME] as const)),
       SECOND_COPY,
-    ]);
+    ];
+    return { record, names };
+  }
+
+  /** Nobody will learn whether the running sync fails, so its file is written again. */
+  #completeBackground(): void {
+    const change = this.#background;
+    if (change !== undefined) {
+      this.#background = undefined;
+      const record = { ...change.record, commitPosition: this.#commitPosition };
+      this.#write(record, change.names);
+      change.names.length = 0;
+      this.#onWritten(record);
+    }
+  }
+
+  #onWritten(record: MemberRecord): void {
+    this.#background = undefined;
     this.#hasFailed = false;
-    this.#record = next;
-    this.#commitPosition = next.commitPosition;
+    this.#record = record;
   }
 
   /** Compares the files with the record in memory, and restores those that differ. */
   scrub(): void {
+    this.#completeBackground();
     const names = NAMES.filter((name) => !this.#agrees(name, this.#record));
     this.#write({ ...this.#record, commitPosition: this.#commitPosition }, names);
     this.#reportRestored(names);
@@ -186,6 +264,7 @@ export class MemberFiles {
   close(): void {
     try {
       this.#closeCommitFile();
+      this.#completeBackground();
       if (!this.#hasFailed && this.#logFile.content === this.#record.recordingLog) {
         this.change({});
       }
@@ -253,27 +332,32 @@ export class MemberFiles {
   /** Writes and syncs one file after the other. A write in place takes one sync instead of two, and no free space. */
   #write(record: MemberRecord, names: readonly Name[]): void {
     for (const name of names) {
-      const length = this.#lengthOf(name);
-      const isInPlace = {
-        [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,
-        [NODE_STATE_FILE_NAME]: length === NODE_STATE_FILE_LENGTH,
-        [FIRST_COPY]: length >= 0,
-        [SECOND_COPY]: length >= 0,
-      }[name];
-      let content = name === RECORDING_LOG_NAME ? record.recordingLog : encodeRecord(record);
-      if (name === NODE_STATE_FILE_NAME) {
-        content = encodeNodeState(record.vote, isInPlace ? undefined : NODE_STATE_FILE_LENGTH);
-      }
-      if (isInPlace) {
-        this.#withFile(name, 'read-write', (file) => {
-          file.write(0, content, 0, content.length);
-          file.syncData();
-        });
-      } else {
-        this.#files.createDirectories(this.#directory);
-        replaceFile(this.#files, this.#pathOf(name), content);
-      }
+      this.#writeFile(record, name, (file) => file.syncData());
     }
+  }
+
+  /** @returns undefined if the file had to be replaced. Then it is on the disk. */
+  #writeFile<Result>(record: MemberRecord, name: Name, sync: (file: OpenFile) => Result): Result | undefined {
+    const length = this.#lengthOf(name);
+    const isInPlace = {
+      [RECORDING_LOG_NAME]: length >= 0 && length <= record.recordingLog.length,
+      [NODE_STATE_FILE_NAME]: length === NODE_STATE_FILE_LENGTH,
+      [FIRST_COPY]: length >= 0,
+      [SECOND_COPY]: length >= 0,
+    }[name];
+    let content = name === RECORDING_LOG_NAME ? record.recordingLog : encodeRecord(record);
+    if (name === NODE_STATE_FILE_NAME) {
+      content = encodeNodeState(record.vote, isInPlace ? undefined : NODE_STATE_FILE_LENGTH);
+    }
+    if (isInPlace) {
+      return this.#withFile(name, 'read-write', (file) => {
+        file.write(0, content, 0, content.length);
+        return sync(file);
+      });
+    }
+    this.#files.createDirectories(this.#directory);
+    replaceFile(this.#files, this.#pathOf(name), content);
+    return undefined;
   }
 
   /** A missing file counts as empty. */

@@ -29,8 +29,6 @@ import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
 
 const DEFAULTS = {
-  // The log waits while the terms of a snapshot are allocated. Its pieces are short.
-  'aeron.cluster.snapshot.channel': 'aeron:ipc?alias=snapshot|term-length=1m',
   ...SNAPSHOT_DEFAULTS,
   'aeron.dir.delete.on.shutdown': 'true',
 } as const;

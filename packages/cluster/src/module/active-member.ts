@@ -140,7 +140,7 @@ export class ActiveMember {
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
     this.#actions = new EffectActions(log, targets);
     const polled = { view, started, timeKeeper, changes, backups, watch: this.#watch, reserve: this.#reserve };
-    this.housekeeping = new Housekeeping(log, { ...targets, ...polled });
+    this.housekeeping = new Housekeeping(log, { ...targets, ...polled, actions: this.#actions });
     this.#addInputs(started, rules);
     extension?.start(extensionControl(sessions, clients));
   }
@@ -362,6 +362,7 @@ interface HousekeepingDependencies extends EffectTargets {
   readonly backups: BackupRequests;
   readonly watch: LogWatch;
   readonly reserve: StorageReserve;
+  readonly actions: EffectActions;
 }
 
 /** The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status. */
@@ -419,12 +420,13 @@ class Housekeeping {
   }
 
   #pollOperators(): void {
-    const { nodeControl, toggle, view } = this.#parts;
+    const { actions, nodeControl, toggle, view } = this.#parts;
     if (view.moduleState === 'ACTIVE') {
       nodeControl.poll();
     }
     const action = toggle.requested;
-    if (action !== undefined) {
+    // A new leader may still store the snapshot of the last one. The log would have to wait for its services.
+    if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
       this.#dependencies.submit({ type: 'control', action });
     }
   }

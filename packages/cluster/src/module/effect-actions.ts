@@ -2,7 +2,7 @@
 /** Steps the consensus rules, and carries out their effects, each through the responsible part of the module. */
 
 import { AgentTerminationError } from '@aeron/core';
-import { AeronError, type CycleTime, isAeronError, NS_PER_MS, type Task, toError } from '@aeron/core/internal';
+import { AeronError, type CycleTime, isAeronError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import type { ConsensusView } from '../consensus/consensus-rules.ts';
 import type {
@@ -26,7 +26,7 @@ import type { DivergenceGuard } from './operating/divergence-guard.ts';
 import type { Maintenance } from './operating/maintenance.ts';
 import type { NodeControl } from './operating/node-control.ts';
 import type { StatusDisplay } from './operating/status-display.ts';
-import { takeSnapshotSet } from './operating/take-snapshot.ts';
+import { freezeSnapshotSet } from './operating/take-snapshot.ts';
 import type { MemberLinks } from './peers/member-links.ts';
 import { AwakeClock } from './peers/time-keeper.ts';
 import type { ClientSide } from './sessions/client-side.ts';
@@ -103,7 +103,8 @@ export class EffectActions {
   readonly #targets: EffectTargets;
   readonly #operations: LogOperations;
   /** The tasks that run beside a log operation. None of them cancels another. */
-  readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminate', Task<void>>();
+  readonly #tasks = new Map<'addLiveLog' | TakeSnapshot | 'terminateServices' | 'terminate', Task<void>>();
+  #snapshotCount = 0;
 
   constructor(dependencies: LogDependencies, targets: EffectTargets) {
     this.#dependencies = dependencies;
@@ -113,6 +114,11 @@ export class EffectActions {
 
   get isIdle(): boolean {
     return this.#tasks.size === 0;
+  }
+
+  /** Whether a set of snapshots is being written, verified or compared. */
+  get isStoringSnapshot(): boolean {
+    return this.#snapshotCount > 0;
   }
 
   /** Advances the running tasks. @returns the result of a log operation that has ended. */
@@ -133,7 +139,7 @@ export class EffectActions {
   }
 
   carryOut(effect: Effect): void {
-    const { catchupReplays, config, memberFiles, platform, recording, serviceLink, streams } = this.#dependencies;
+    const { catchupReplays, config, memberFiles, platform, recording, streams } = this.#dependencies;
     const { links, status, toggle } = this.#targets;
     switch (effect.type) {
       case 'send':
@@ -206,7 +212,7 @@ export class EffectActions {
         toggle.reset();
         break;
       case 'terminateServices':
-        serviceLink.post('ServiceTerminationPosition', { logPosition: effect.logPosition, ackRequired: true });
+        this.#tasks.set('terminateServices', this.#terminateServices(effect.logPosition));
         break;
       case 'terminate':
         this.#tasks.set('terminate', this.#terminate(effect));
@@ -278,32 +284,41 @@ export class EffectActions {
     }
   }
 
+  /** The log waits only for the copy, unless the cluster shuts down. */
   *#takeSnapshot(effect: TakeSnapshot): Task<void> {
     const { onError, submit } = this.#dependencies;
-    const { toggle } = this.#targets;
+    const { divergence, state, toggle } = this.#targets;
+    const isLast = (): boolean => effect.isLast || this.#tasks.has('terminateServices');
     let isInBackground = false;
+    this.#snapshotCount++;
     try {
-      yield* takeSnapshotSet(this.#dependencies, this.#targets, effect, () => {
-        if (!effect.isLast && !isInBackground) {
-          isInBackground = true;
-          toggle.hold();
-          submit({ type: 'snapshotEnded' });
-        }
-      });
+      const storing = freezeSnapshotSet(this.#dependencies, { state, divergence, isLast }, effect);
+      if (!effect.isLast) {
+        isInBackground = true;
+        toggle.hold();
+        submit({ type: 'snapshotEnded' });
+      }
+      yield* storing;
     } catch (cause) {
-      onError(
-        new AeronError(
-          'SNAPSHOT_FAILED',
-          `taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`,
-          { cause },
-        ),
-      );
+      if (isAeronError(cause, 'TERMINATED')) {
+        throw cause;
+      }
+      const text = `taking a snapshot has failed: logPosition=${effect.logPosition}: ${toError(cause).message}`;
+      onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
+    } finally {
+      this.#snapshotCount--;
     }
     if (isInBackground) {
       toggle.release();
     } else {
       submit({ type: 'snapshotEnded' });
     }
+  }
+
+  /** A follower may learn only after its copy that the snapshot was the last one. The rules limit this wait. */
+  *#terminateServices(logPosition: number): Task<void> {
+    yield* until('AWAIT_SNAPSHOT', () => !this.isStoringSnapshot || undefined);
+    this.#dependencies.serviceLink.post('ServiceTerminationPosition', { logPosition, ackRequired: true });
   }
 
   *#terminate({ leadershipTermId, logPosition }: Terminate): Task<void> {

@@ -27,6 +27,7 @@ import {
 } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
+import { ChannelUri } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
@@ -35,6 +36,19 @@ import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './
 import { type Recording, recordPublication } from './recording.ts';
 
 const TYPE_IDS = { module: 1, service: 2 } as const;
+
+/** A service acknowledges with this in place of a recording id, if it will send `SnapshotWritten`. */
+export const WRITTEN_IN_BACKGROUND = -2;
+
+const MIN_TERM_LENGTH = 64 * 1024;
+/** Longer terms do not make a snapshot faster. */
+const STREAMING_TERM_LENGTH = 1024 ** 2;
+/** Longer terms do not allow longer messages. */
+const MAX_TERM_LENGTH = 128 * 1024 ** 2;
+/** A message may take this part of a term. */
+const MESSAGES_PER_TERM = 8;
+/** Covers the header and the fields of fixed length of each entry. */
+const MAX_FIXED_LENGTH = 128;
 
 /** A recording that should be the snapshot of this owner. */
 export interface SnapshotPlace extends ReplayPlace {
@@ -55,12 +69,20 @@ export type SnapshotEntry = {
   [Name in ClusterMessageName]: readonly [Name, ClusterMessageFields<Name>, Uint8Array?];
 }[ClusterMessageName];
 
+/** In bytes. */
+export interface MessageLengths {
+  readonly longestLength: number;
+  readonly totalLength: number;
+}
+
 export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
   readonly owner: SnapshotPlace['owner'];
   readonly timeUnit: keyof typeof ClusterTimeUnit;
   readonly channel: string;
   readonly streamId: number;
-  readonly entries: Iterable<SnapshotEntry>;
+  readonly entries: readonly SnapshotEntry[];
+  /** Undefined if they are not known before the body is written. */
+  readonly bodyLengths: MessageLengths | undefined;
   readonly writeBody: (writer: SnapshotWriter) => Task<void>;
 }
 
@@ -76,7 +98,7 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
     timeUnit: ClusterTimeUnit[timeUnit],
   };
   const { aeron, config } = archive;
-  const pending = addPublication(aeron, snapshot.channel, snapshot.streamId);
+  const pending = addPublication(aeron, fittedChannel(snapshot), snapshot.streamId);
   try {
     const publication = yield* until('ADD_SNAPSHOT_PUBLICATION', () => pending.poll(config.platform.clock.nanoTime()));
     const recording = yield* recordPublication(archive, publication);
@@ -92,6 +114,36 @@ export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): 
   } finally {
     pending.cancel(); // the recording ends with it
   }
+}
+
+/**
+ * Gives the stream terms that fit the snapshot, unless the channel names their length. The default terms of a driver
+ * make a mapping of 192 MiB, which V8 answers with a full garbage collection in each thread. See ADR 231.
+ */
+function fittedChannel({ channel, entries, bodyLengths }: NewSnapshot): string {
+  const uri = ChannelUri.parse(channel);
+  if (bodyLengths === undefined || uri.get('term-length') !== undefined) {
+    return channel;
+  }
+  let { longestLength, totalLength } = bodyLengths;
+  for (const entry of entries) {
+    const length = lengthBound(entry);
+    longestLength = Math.max(longestLength, length);
+    totalLength += length;
+  }
+  const needed = Math.max(MESSAGES_PER_TERM * longestLength, Math.min(totalLength, STREAMING_TERM_LENGTH));
+  const termLength = Math.min(2 ** Math.ceil(Math.log2(Math.max(needed, MIN_TERM_LENGTH))), MAX_TERM_LENGTH);
+  uri.put('term-length', String(termLength));
+  return uri.toString();
+}
+
+/** The encoded entry is not longer than this. */
+function lengthBound([, fields, payload]: SnapshotEntry): number {
+  let length = MAX_FIXED_LENGTH + (payload?.length ?? 0);
+  for (const value of Object.values(fields)) {
+    length += typeof value === 'string' || value instanceof Uint8Array ? Buffer.byteLength(value) : 0;
+  }
+  return length;
 }
 
 export class SnapshotWriter {

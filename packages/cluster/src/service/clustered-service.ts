@@ -23,20 +23,25 @@ export interface LeadershipTerm {
 export type SnapshotMessages = AsyncIterable<Message>;
 
 /**
- * The result of `onTakeSnapshot`: one message, or many from an array or a generator. They are read as fast as the
- * archive stores them.
+ * The result of `onTakeSnapshot`: one message, or many from an array or a generator. The container copies them, and
+ * then goes on with the log while it stores the copy.
  */
 export type SnapshotContents =
   | Iterable<MessageBytes | MessageParts>
   | AsyncIterable<MessageBytes | MessageParts>
   | MessageBytes;
 
-/** A snapshot that is written while the service goes on with the log, so that clients do not wait for it. */
+/** A snapshot whose messages are made while the service goes on with the log. Clients wait only for `onTakeSnapshot`. */
 export interface BackgroundSnapshot {
   /**
    * Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that.
    */
   readonly inBackground: SnapshotContents;
+  /**
+   * No message has more bytes than this. The container then maps a short stream. Without it, the stream has the default
+   * term length of the driver, and mapping that starts a garbage collection in each thread of the member.
+   */
+  readonly maxMessageLength?: number;
 }
 
 /** The query of a client that reads at a standby. */
@@ -134,7 +139,7 @@ export interface ClusteredService {
   /**
    * Writes a snapshot. Without this callback, snapshots are refused. A service without state returns `[]`.
    *
-   * @returns the state. The log waits until all of it is stored, except for a {@link BackgroundSnapshot}.
+   * @returns the state. The log waits until all of it is copied, except for a {@link BackgroundSnapshot}.
    */
   onTakeSnapshot?(): SnapshotContents | BackgroundSnapshot;
   /** This member has another role. The replicated state must not depend on it. */

@@ -94,7 +94,7 @@ const channels = settingsTable(
     snapshotChannel: text({
       property: 'aeron.cluster.snapshot.channel',
       default: 'aeron:ipc?alias=snapshot',
-      doc: 'Channel on which the service writes its snapshots to the archive.',
+      doc: 'Channel on which the service writes its snapshots to the archive. Without a term length, it gets one that fits the longest message, if that is known.',
     }),
     snapshotStreamId: integer({
       property: 'aeron.cluster.snapshot.stream.id',

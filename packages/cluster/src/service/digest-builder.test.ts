@@ -38,7 +38,7 @@ it('makes a digest after each period, at a snapshot, and where the log pauses', 
 
 it('makes the same digests after a start from a snapshot, with one in the background, and in any order of it', () => {
   expect(digestsOf({ start: 7 })).toEqual(digestsOf().slice(2));
-  expect(digestsOf({ snapshotEnd: 11 })).toEqual(digestsOf().filter(({ logPosition }) => logPosition !== 9));
+  expect(digestsOf({ snapshotEnd: 11 })).toEqual(digestsOf());
   expect(digestsOf({ snapshot: [2, 1] })).toEqual(digestsOf());
   expect(digestsOf({ snapshot: [2, 2] })).not.toEqual(digestsOf());
 });

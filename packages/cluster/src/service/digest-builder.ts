@@ -14,6 +14,8 @@ const PERIOD_MS = 500;
 /** Cluster time stands still after the leader's clock was set back. */
 const PERIOD_LENGTH = 16 * 1024 ** 2;
 const PAUSE_NS = 200_000_000;
+/** A digest covers all earlier ones since the snapshot, so the oldest may be dropped. */
+const MAX_WAITING_COUNT = 64;
 
 type Origin = Pick<ServiceDigest, 'serviceId' | 'appVersion'>;
 
@@ -38,6 +40,7 @@ export class DigestBuilder {
   #snapshotHash = 0;
   /** Set while a snapshot is being written. Later digests wait, so that all come in the order of their positions. */
   #beforeSnapshot: ServiceDigest | undefined;
+  readonly #waiting: ServiceDigest[] = [];
 
   constructor({ serviceId, appVersion }: Origin, state: LogState, onDigest: (digest: ServiceDigest) => void) {
     this.#origin = { serviceId, appVersion };
@@ -97,6 +100,9 @@ export class DigestBuilder {
     if (this.#beforeSnapshot !== undefined) {
       this.#onDigest({ ...this.#beforeSnapshot, hasSnapshot, snapshotHash: this.#snapshotHash });
       this.#beforeSnapshot = undefined;
+      for (const digest of this.#waiting.splice(0)) {
+        this.#onDigest(digest);
+      }
     }
   }
 
@@ -121,9 +127,13 @@ export class DigestBuilder {
   }
 
   #post(): void {
-    if (this.#logPosition > this.#postedPosition && this.#beforeSnapshot === undefined) {
+    if (this.#logPosition > this.#postedPosition) {
       this.#postedPosition = this.#logPosition;
-      this.#onDigest(this.#digest());
+      if (this.#beforeSnapshot === undefined) {
+        this.#onDigest(this.#digest());
+      } else if (this.#waiting.push(this.#digest()) > MAX_WAITING_COUNT) {
+        this.#waiting.shift();
+      }
     }
   }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 86.
+ * Takes the snapshots of a service, one at a time, and tells the consensus module how they end. See ADR 231.
  *
  * @source aeron-cluster/ServiceSnapshotTaker
  */
 
 import type { Replay } from '@aeron/archive';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import type { ExclusivePublication, Message, MessageBytes, MessageParts } from '@aeron/client';
-import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotProgressFlyweight } from '@aeron/codecs/cluster';
+import type { ExclusivePublication, Message, MessageBytes } from '@aeron/client';
+import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotWrittenFlyweight } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
@@ -17,16 +17,20 @@ import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
 import type { ReplayPlace } from '../recordings/read-recording.ts';
 import {
+  type MessageLengths,
+  type NewSnapshot,
   openSnapshot,
   type SnapshotEntry,
   type SnapshotLabel,
   type SnapshotWriter,
+  WRITTEN_IN_BACKGROUND,
   writeSnapshot,
 } from '../recordings/snapshot-format.ts';
 import type { ClusterTimeUnitName } from '../state/service-log-state.ts';
 import type { ClientSessionFacts } from './client-session.ts';
 import type { BackgroundSnapshot, SnapshotContents, SnapshotMessages } from './clustered-service.ts';
 import type { ServiceDependencies } from './service-dependencies.ts';
+import { SnapshotCopy, type SnapshotMessage, type SnapshotSequence } from './snapshot-copy.ts';
 
 const FAILED = -1;
 /** A background snapshot pauses this many times as long as it works, to leave processor time for answers. */
@@ -34,16 +38,23 @@ const REST_FACTOR = 2;
 /** A step also takes long if the thread has lost the processor. That must not slow the snapshot twice. */
 const LONGEST_REST_NS = 1_000_000;
 
+/** What is left to do after `onTakeSnapshot`. */
+interface Body {
+  /** Undefined if they are not known before the messages are written. */
+  readonly lengths: MessageLengths | undefined;
+  readonly write: (writer: BodyWriter) => Task<void>;
+}
+
 export class ServiceSnapshots {
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
   #step = '';
+  /** The step of the copy that runs beside the task; empty if there is none. */
+  #copyStep = '';
   #writtenCount = 0;
   #restUntilNs = Number.NEGATIVE_INFINITY;
-  /** Whether the log goes on meanwhile. */
-  #isInBackground = false;
-  /** The recording with which the current snapshot was acknowledged; undefined until then. */
-  #acknowledgedId: number | undefined;
+  /** Whether the current snapshot was acknowledged. From then on the log goes on. */
+  #isAcknowledged = false;
 
   constructor(dependencies: ServiceDependencies) {
     this.#dependencies = dependencies;
@@ -55,28 +66,28 @@ export class ServiceSnapshots {
 
   /** Whether it waits for a promise of the service. */
   get needsEventLoop(): boolean {
-    return this.#step === 'AWAIT_SERVICE';
+    return this.#step === 'AWAIT_SERVICE' || this.#copyStep === 'AWAIT_SERVICE';
   }
 
   /** Ends when the service may handle the next entry. */
   *take(): Task<void> {
-    this.#isInBackground = false;
+    this.#isAcknowledged = false; // an earlier snapshot stops resting
     yield* until('AWAIT_EARLIER_SNAPSHOT', () => !this.isWriting || undefined);
-    this.#acknowledgedId = undefined;
     this.#task = this.#write();
-    yield* until('AWAIT_SNAPSHOT', () => this.#acknowledgedId !== undefined || undefined);
+    yield* until('AWAIT_SNAPSHOT', () => this.#isAcknowledged || undefined);
   }
 
-  /** Call it in each duty cycle. @returns the number of messages written. */
+  /** Call it in each duty cycle. @returns the work count. */
   poll(): number {
     if (this.#task === undefined) {
       return 0;
     }
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
-    if (this.#isInBackground && startNs < this.#restUntilNs) {
+    if (this.#isAcknowledged && startNs < this.#restUntilNs) {
       return 0;
     }
+    const wasAcknowledged = this.#isAcknowledged;
     this.#writtenCount = 0;
     const { done, value } = this.#task.next();
     const endNs = clock.nanoTime();
@@ -85,7 +96,7 @@ export class ServiceSnapshots {
     if (done) {
       this.#task = undefined;
     }
-    return this.#writtenCount;
+    return this.#writtenCount + (this.#copyStep === 'COPY_STATE' || this.#isAcknowledged !== wasAcknowledged ? 1 : 0);
   }
 
   close(): void {
@@ -93,42 +104,89 @@ export class ServiceSnapshots {
   }
 
   *#write(): Task<void> {
-    const { aeron, archiveConfig, clock, config, link, onError, snapshotTracker, state } = this.#dependencies;
+    const { clock, config, link, onError, snapshotTracker, state, tap } = this.#dependencies;
     const startNs = clock.nanoTime();
-    const { service, tap } = this.#dependencies;
-    const { logPosition } = state;
+    const { logPosition, time } = state;
+    let isInBackground = false;
+    const onFrozen = (): void => {
+      // The reference treats an acknowledged snapshot as complete.
+      if (link.hasExtendedProtocol) {
+        isInBackground = this.#isAcknowledged = true;
+        link.acknowledge(logPosition, time, WRITTEN_IN_BACKGROUND);
+      }
+    };
     tap.onSnapshotBegin();
     let recordingId = FAILED;
     try {
-      if (service.onTakeSnapshot === undefined) {
-        throw new AeronError(
-          'SNAPSHOT_FAILED',
-          'the service has no onTakeSnapshot; if it has no state, let that return []',
-        );
-      }
-      recordingId = yield* withArchive(aeron, archiveConfig, (archive) => this.#record(archive));
+      recordingId = yield* this.#freezeAndRecord(onFrozen);
     } catch (cause) {
       const text = `taking a snapshot has failed: serviceId=${config.serviceId}: ${toError(cause).message}`;
       onError(new AeronError('SNAPSHOT_FAILED', text, { cause }));
     }
     tap.onSnapshotEnd(logPosition, recordingId !== FAILED);
     snapshotTracker.reportMeasurement(clock.nanoTime() - startNs);
-    if (this.#acknowledgedId === undefined) {
-      this.#acknowledge(recordingId);
+    if (isInBackground) {
+      link.post(new SnapshotWrittenFlyweight(), { logPosition, recordingId, serviceId: config.serviceId });
     } else {
-      const hasFailed = recordingId === FAILED;
-      link.post(new SnapshotProgressFlyweight(), { recordingId: this.#acknowledgedId, hasEnded: true, hasFailed });
+      this.#isAcknowledged = true;
+      link.acknowledge(logPosition, time, recordingId);
     }
   }
 
-  /** Writes an entry for each client session, and then the messages of the service. @returns the recording id. */
-  #record(archive: ArchiveSession): Task<number> {
+  /**
+   * Takes the state before it asks anything of the driver or the archive.
+   *
+   * @param onFrozen is called once the snapshot no longer depends on the state of the service.
+   * @returns the recording id.
+   */
+  *#freezeAndRecord(onFrozen: () => void): Task<number> {
+    const { archiveConfig, callbacks, service } = this.#dependencies;
+    if (service.onTakeSnapshot === undefined) {
+      throw new AeronError(
+        'SNAPSHOT_FAILED',
+        'the service has no onTakeSnapshot; if it has no state, let that return []',
+      );
+    }
+    const head = this.#head();
+    const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
+    if (isBackgroundSnapshot(snapshot)) {
+      const contents = sequenceOf(snapshot.inBackground);
+      const lengths = declaredLengths(snapshot);
+      onFrozen();
+      return yield* this.#record(head, { lengths, write: (writer) => writer.contents(contents) });
+    }
+    const copy = new SnapshotCopy(archiveConfig.platform.clock);
+    const copying = copy.fill(sequenceOf(snapshot));
+    const recording = this.#record(head, {
+      get lengths() {
+        return copy.isComplete ? copy : undefined;
+      },
+      write: (writer) => copy.drain((message) => writer.write(message)),
+    });
+    try {
+      // A copy that takes several steps is written meanwhile. That frees its memory, and shows the module its progress.
+      for (let step = copying.next(); step.done !== true; step = copying.next()) {
+        this.#copyStep = step.value;
+        yield recording.next().value as string; // it can't end before the copy
+      }
+      this.#copyStep = '';
+      onFrozen();
+      return yield* recording;
+    } finally {
+      this.#copyStep = '';
+      recording.return(FAILED);
+      copying.return();
+    }
+  }
+
+  /** The label of the snapshot, and an entry for each client session, as they are now. */
+  #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
     const { config, sessions, state } = this.#dependencies;
     const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
       const { id: clusterSessionId, responseStreamId, responseChannel, encodedPrincipal } = session;
       return ['ClientSession', { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal }];
     });
-    return writeSnapshot(archive, {
+    return {
       owner: 'service',
       channel: config.snapshotChannel,
       streamId: config.snapshotStreamId,
@@ -137,11 +195,20 @@ export class ServiceSnapshots {
       appVersion: config.appVersion,
       timeUnit: state.timeUnit ?? 'MILLIS',
       entries,
-      writeBody: (writer) => this.#writeBody(writer),
-    });
+    };
   }
 
-  #writeBody(writer: SnapshotWriter): Task<void> {
+  /** @returns the recording id. */
+  *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
+    const { aeron, archiveConfig } = this.#dependencies;
+    yield 'RELEASE_LOG'; // the module's answer to the acknowledgement goes first
+    const writeBody = (writer: SnapshotWriter): Task<void> => body.write(this.#bodyWriter(writer));
+    return yield* withArchive(aeron, archiveConfig, (archive) =>
+      writeSnapshot(archive, { ...head, bodyLengths: body.lengths, writeBody }),
+    );
+  }
+
+  #bodyWriter(writer: SnapshotWriter): BodyWriter {
     const { archiveConfig, service, tap } = this.#dependencies;
     return new BodyWriter(writer, archiveConfig.platform.clock, {
       onWritten: () => this.#writtenCount++,
@@ -152,28 +219,7 @@ export class ServiceSnapshots {
         }
         tap.onSnapshotMessage(message);
       },
-    }).contents(this.#contents(writer.recording.recordingId));
-  }
-
-  #contents(recordingId: number): SnapshotSequence {
-    const { callbacks, link, service } = this.#dependencies;
-    const snapshot = callbacks.run('onTakeSnapshot', () => service.onTakeSnapshot?.());
-    if (!isBackgroundSnapshot(snapshot)) {
-      return sequenceOf(snapshot);
-    }
-    // The reference treats an acknowledged snapshot as complete.
-    if (link.hasExtendedProtocol) {
-      link.post(new SnapshotProgressFlyweight(), { recordingId, hasEnded: false, hasFailed: false });
-      this.#acknowledge(recordingId);
-      this.#isInBackground = true;
-    }
-    return sequenceOf(snapshot.inBackground);
-  }
-
-  #acknowledge(recordingId: number): void {
-    const { link, state } = this.#dependencies;
-    this.#acknowledgedId = recordingId;
-    link.acknowledge(state.logPosition, state.time, recordingId);
+    });
   }
 }
 
@@ -186,12 +232,20 @@ const LENGTH_PER_STEP = 256 * 1024;
 /** Ends the step earlier if the service is slow to produce them, as it is until V8 has compiled that code. */
 const STEP_NS = 500_000;
 
-type WrittenMessage = MessageBytes | MessageParts;
-
-export type SnapshotSequence = Iterable<WrittenMessage> | AsyncIterable<WrittenMessage>;
-
 function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot {
   return typeof snapshot === 'object' && snapshot !== null && 'inBackground' in snapshot;
+}
+
+/** @throws AeronError INVALID_ARGUMENT. */
+function declaredLengths({ maxMessageLength }: BackgroundSnapshot): MessageLengths | undefined {
+  if (maxMessageLength === undefined) {
+    return undefined;
+  }
+  if (!Number.isSafeInteger(maxMessageLength) || maxMessageLength < 0) {
+    const facts = `maxMessageLength=${maxMessageLength}`;
+    throw new AeronError('INVALID_ARGUMENT', `the longest message of a snapshot must be a number of bytes: ${facts}`);
+  }
+  return { longestLength: maxMessageLength, totalLength: Number.POSITIVE_INFINITY };
 }
 
 /** @throws AeronError INVALID_ARGUMENT, which does not show the state. */
@@ -212,7 +266,7 @@ function sequenceOf(contents: SnapshotContents | undefined): SnapshotSequence {
 
 interface BodyListener {
   /** Sees each message of the service before it is written. */
-  readonly onMessage: (message: WrittenMessage) => void;
+  readonly onMessage: (message: SnapshotMessage) => void;
   /** Called for each message, so that the thread does not idle between them. */
   readonly onWritten: () => void;
 }
@@ -237,8 +291,7 @@ class BodyWriter {
   *contents(contents: SnapshotSequence): Task<void> {
     if (Symbol.iterator in contents) {
       for (const message of contents) {
-        this.#listener.onMessage(message);
-        yield* this.#write(message);
+        yield* this.write(message);
       }
       return;
     }
@@ -252,12 +305,17 @@ class BodyWriter {
     }
   }
 
+  write(message: SnapshotMessage): Task<void> {
+    this.#listener.onMessage(message);
+    return this.#write(message);
+  }
+
   /**
    * Each wait of the task costs a turn of the event loop, which is too much for a single message.
    *
    * @returns the first result that is not written.
    */
-  async #writeSome(iterator: AsyncIterator<WrittenMessage>): Promise<IteratorResult<WrittenMessage>> {
+  async #writeSome(iterator: AsyncIterator<SnapshotMessage>): Promise<IteratorResult<SnapshotMessage>> {
     const endPosition = this.#publication.position + LENGTH_PER_STEP;
     for (;;) {
       const next = await iterator.next();
@@ -271,7 +329,7 @@ class BodyWriter {
     }
   }
 
-  *#write(message: WrittenMessage): Task<void> {
+  *#write(message: SnapshotMessage): Task<void> {
     const isFull =
       ++this.#count % MESSAGES_PER_STEP === 0 || this.#publication.position - this.#stepPosition >= LENGTH_PER_STEP;
     if (isFull || this.#clock.nanoTime() >= this.#stepEndNs) {

@@ -23,7 +23,7 @@ export const CLUSTER_COUNTERS = {
     label: 'Consensus Module state',
     kind: 'gauge',
     owner: 'module',
-    doc: '0 starting, 1 active, 2 suspended, 3 taking a snapshot, 5 terminating, 6 closed.',
+    doc: '0 starting, 1 active, 2 suspended, 3 copying the state for a snapshot, 5 terminating, 6 closed.',
   },
   CLUSTER_NODE_ROLE: {
     typeId: 201,
@@ -168,14 +168,14 @@ export const CLUSTER_COUNTERS = {
     kind: 'gauge',
     unit: 'ns',
     owner: 'module',
-    doc: 'Longest time for a snapshot of module and services together.',
+    doc: 'Longest time for which a snapshot has held up the log.',
   },
   TOTAL_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED: {
     typeId: 235,
     label: 'Total max snapshot duration exceeded count',
     kind: 'count',
     owner: 'module',
-    doc: 'Snapshots that took longer than the threshold in the label.',
+    doc: 'Snapshots that held up the log for longer than the threshold in the label.',
   },
   CONTAINER_MAX_SNAPSHOT_DURATION: {
     typeId: 236,

@@ -106,7 +106,7 @@ export const moduleGreeting = message(
     endpoints: ascii.about('Those of the sender.'),
   },
   {
-    doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotProgress. It is repeated when a field changes.',
+    doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is repeated when a field changes.',
   },
 );
 
@@ -122,10 +122,12 @@ export const scheduleTimerAt = message(
   { doc: 'As ScheduleTimer. The position tells whether the timer has already expired further on in the log.' },
 );
 
-export const snapshotProgress = message(
+export const snapshotWritten = message(
   cluster,
   1009,
-  'SnapshotProgress',
-  { recordingId: i64.at(0), hasEnded: boolean32.at(8), hasFailed: boolean32.at(12) },
-  { doc: 'A service goes on writing a snapshot after it has acknowledged it. Sent before that, and at the end.' },
+  'SnapshotWritten',
+  { logPosition: i64.at(0), recordingId: i64.at(8).about('-1 if the snapshot has failed.'), serviceId: i32.at(16) },
+  {
+    doc: 'A service has ended a snapshot that it had acknowledged with the relevantId -2, and written beside the log.',
+  },
 );

@@ -22,9 +22,19 @@ export interface CommonAck {
   readonly relevantIds: readonly number[];
 }
 
+export interface WrittenSnapshot {
+  readonly serviceId: number;
+  readonly logPosition: number;
+  /** -1 if it has failed. */
+  readonly recordingId: number;
+}
+
+/** A service begins a snapshot only when its last one is written, so it is at most two ahead of another service. */
+const KEPT_SNAPSHOTS = 4;
+
 export class ServiceAcks {
-  /** Snapshots that were acknowledged before they were written, by recording id. */
-  readonly backgroundSnapshots = new Map<number, { readonly hasEnded: boolean; readonly hasFailed: boolean }>();
+  /** For each service, the last snapshots that it has written in the background, oldest first. */
+  readonly #written: readonly WrittenSnapshot[][];
   readonly #queues: readonly ServiceAck[][];
   #nextAckId = 0;
   /** The number of expected acknowledgements that nobody waits for any more. */
@@ -34,6 +44,24 @@ export class ServiceAcks {
 
   constructor(serviceCount: number) {
     this.#queues = Array.from({ length: serviceCount }, () => []);
+    this.#written = Array.from({ length: serviceCount }, () => []);
+  }
+
+  /** @throws AgentTerminationError if there is no such service. */
+  onSnapshotWritten(snapshot: WrittenSnapshot): void {
+    const written = this.#written[snapshot.serviceId];
+    if (written === undefined) {
+      const facts = `serviceId=${snapshot.serviceId} serviceCount=${this.#written.length}`;
+      throw new AgentTerminationError(`an unknown service has written a snapshot: ${facts}`);
+    }
+    if (written.push(snapshot) > KEPT_SNAPSHOTS) {
+      written.shift();
+    }
+  }
+
+  /** @returns the recording of a snapshot in the background; -1 if it has failed, and undefined while it is written. */
+  writtenSnapshot(serviceId: number, logPosition: number): number | undefined {
+    return this.#written[serviceId]?.find((each) => each.logPosition === logPosition)?.recordingId;
   }
 
   /** @throws AgentTerminationError if two services have the same id, or an acknowledgement is missing. */

@@ -44,7 +44,7 @@ export type ServiceRequestHandlers = Pick<
   | 'ServiceDigest'
   | 'ScheduleTimerAt'
   | 'ServicePosition'
-  | 'SnapshotProgress'
+  | 'SnapshotWritten'
   | 'ClusterMembersQuery'
 > & {
   /** A service sends a message to the cluster. */

@@ -37,7 +37,7 @@ export function serviceRequestHandlers(targets: ServiceRequestTargets): ServiceR
     ScheduleTimerAt: ({ correlationIdExact: correlationId, deadlineExact: deadline, logPosition }) =>
       state.timers.scheduleAt({ correlationId, deadline }, logPosition),
     ServicePosition: ({ serviceId, logPosition }) => state.timers.expiries.onServicePosition(serviceId, logPosition),
-    SnapshotProgress: (progress) => void serviceAcks.backgroundSnapshots.set(progress.recordingId, progress.toObject()),
+    SnapshotWritten: (written) => serviceAcks.onSnapshotWritten(written.toObject()),
     CancelTimer: ({ correlationIdExact }) => state.timers.cancel(correlationIdExact),
     ServiceAck: ({ serviceId, ackId, logPosition, relevantId, timestamp }) => {
       logEvent(targets, 'SERVICE_ACK', { serviceId, ackId, logPosition, relevantId, timestamp });

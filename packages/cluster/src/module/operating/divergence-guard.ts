@@ -141,28 +141,27 @@ export class DivergenceGuard {
   /**
    * Waits for the vote on the snapshots of the services.
    *
-   * @param onWait called if the result is not there at once.
+   * @param isLast tells whether the member ends after this snapshot. It may learn that during the vote.
    * @returns whether they may be used.
    */
-  *approves(logPosition: number, isLast: boolean, onWait: () => void): Task<boolean> {
+  *approves(logPosition: number, isLast: () => boolean): Task<boolean> {
     const { digests, links } = this.#member;
     const { clock } = this.#dependencies.platform;
     const startNs = clock.nanoTime();
     const needsNoVote = ({ isDisputed, hasAbstention }: Comparison): boolean =>
-      !isDisputed && !digests.isRebuilding && (isLast || hasAbstention || this.#member.hasReferencePeer());
+      !isDisputed && !digests.isRebuilding && (isLast() || hasAbstention || this.#member.hasReferencePeer());
     // A quorum runs, and will get here however slow it is. Without snapshots, the faster member would fill its disk.
     const awaitsSlowMember = ({ isDisputed, hasAbstention }: Comparison): boolean =>
-      !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast && digests.at(logPosition).length > 0;
+      !isDisputed && !hasAbstention && !digests.isRebuilding && !isLast() && digests.at(logPosition).length > 0;
     let open = digests.at(logPosition);
     while (this.#termination === undefined) {
       const nowNs = clock.nanoTime();
       digests.ask(open, nowNs, links);
       open = open.filter((each) => !each.isDecided && !(nowNs - startNs >= SHORT_VOTE_TIMEOUT_NS && needsNoVote(each)));
-      const isLate = nowNs - startNs >= (isLast ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
+      const isLate = nowNs - startNs >= (isLast() ? SHORT_VOTE_TIMEOUT_NS : VOTE_TIMEOUT_NS);
       if (open.length === 0 || (isLate && !open.every(awaitsSlowMember))) {
         return open.length === 0;
       }
-      onWait();
       yield 'AWAIT_VOTE';
     }
     return false;

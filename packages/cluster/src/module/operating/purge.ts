@@ -74,6 +74,7 @@ export function* purge(
   if (!isDryRun) {
     // A standby or the reference may have written the kept sets, without a sync of this log.
     yield* makeDurable(archive, recordingId, Math.max(0, ...plan.keptPositions));
+    yield* memberFiles.storeInBackground(); // the newest set may be in memory only
     yield* deleteSnapshots(dependencies, old);
     if (newStartPosition > log.startPosition) {
       yield* purgeSegments(archive, recordingId, newStartPosition);
@@ -123,12 +124,12 @@ function* usablePositions(
 
 /** The order is safe against a crash: no valid entry lacks its recording, and the next purge deletes the rest. */
 function* deleteSnapshots(dependencies: LogDependencies, old: readonly RecordingLogEntry[]): Task<void> {
-  const { archive, recordingLog } = dependencies;
+  const { archive, memberFiles, recordingLog } = dependencies;
   if (old.length === 0) {
     return;
   }
   recordingLog.invalidate((entry) => old.includes(entry));
-  recordingLog.sync();
+  yield* memberFiles.storeInBackground();
   for (const { recordingId } of old) {
     // An invalid entry may be from another archive, in which its id meant something else.
     if ([...recordingLog.terms, ...recordingLog.snapshots].some((each) => each.recordingId === recordingId)) {
@@ -139,5 +140,5 @@ function* deleteSnapshots(dependencies: LogDependencies, old: readonly Recording
     }
     recordingLog.removeSnapshot(recordingId);
   }
-  recordingLog.sync();
+  yield* memberFiles.storeInBackground();
 }

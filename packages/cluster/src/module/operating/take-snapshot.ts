@@ -4,9 +4,16 @@
 import { AeronError, assert, NS_PER_MS, type Task, until } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { TakeSnapshot } from '../../consensus/effects.ts';
-import { CONSENSUS_MODULE_ID } from '../../files/recording-log-entry.ts';
+import { CONSENSUS_MODULE_ID, type RecordingLogEntry } from '../../files/recording-log-entry.ts';
+import { copyOf } from '../../protocol/copy-of.ts';
 import { makeDurable, makeSnapshotDurable, purgeRecording } from '../../recordings/archive-calls.ts';
-import { ownerAt, verifySnapshot, writeSnapshot } from '../../recordings/snapshot-format.ts';
+import {
+  type NewSnapshot,
+  ownerAt,
+  verifySnapshot,
+  WRITTEN_IN_BACKGROUND,
+  writeSnapshot,
+} from '../../recordings/snapshot-format.ts';
 import { UNITS_PER_MS } from '../../state/cluster-clock.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
@@ -18,35 +25,38 @@ import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
 
+export interface SnapshotParts {
+  readonly state: ReplicatedState;
+  readonly divergence: DivergenceGuard;
+  /** Whether the member ends after this snapshot. */
+  readonly isLast: () => boolean;
+}
+
 /**
- * Writes the snapshot of the module, and adds it and those of the services to recording.log. They count only as a set,
- * and only if all can be read.
+ * Copies the state of the module. The log must stand at the entry of the snapshot, and may go on when this returns.
  *
- * @param onBackground called while the set waits for services or other members. The log can go on then.
+ * @returns a task that writes the copy, and adds it and the snapshots of the services to recording.log. They count only
+ * as a set, and only if all can be read.
  */
-export function* takeSnapshotSet(
+export function freezeSnapshotSet(
   dependencies: LogDependencies,
-  { state, divergence }: { readonly state: ReplicatedState; readonly divergence: DivergenceGuard },
-  { leadershipTermId, logPosition, snapshotRecordingIds, isLast }: TakeSnapshot,
-  onBackground: () => void,
+  parts: SnapshotParts,
+  effect: TakeSnapshot,
 ): Task<void> {
-  const { archive, clusterClock, config, counters, extension, recordingLog, serviceAcks } = dependencies;
+  const { clusterClock, config, extension, recordingLog } = dependencies;
+  const { leadershipTermId, logPosition } = effect;
   const term = recordingLog.terms.find((entry) => entry.leadershipTermId === leadershipTermId);
   assert(
     term !== undefined,
     `the recording log does not have the term of the snapshot: leadershipTermId=${leadershipTermId}`,
   );
-  state.onCommit(logPosition);
-  repairServiceMessages(dependencies, state);
+  parts.state.onCommit(logPosition);
+  repairServiceMessages(dependencies, parts.state);
   const { termBaseLogPosition } = term;
-  const common = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
-  const isInBackground = snapshotRecordingIds.some((id) => serviceAcks.backgroundSnapshots.has(id));
-  const entries = moduleEntries(state, leadershipTermId, logPosition);
-  if (isInBackground) {
-    onBackground();
-  }
-  const body = extension?.takeSnapshot() ?? [];
-  const moduleRecordingId = yield* writeSnapshot(archive, {
+  const place = { leadershipTermId, termBaseLogPosition, logPosition, timestamp: clusterClock.time() };
+  const entries = moduleEntries(parts.state, leadershipTermId, logPosition);
+  const body = Array.from(extension?.takeSnapshot() ?? [], (message) => copyOf(message));
+  const snapshot: NewSnapshot = {
     owner: 'module',
     channel: config.snapshotChannel,
     streamId: config.snapshotStreamId,
@@ -55,16 +65,38 @@ export function* takeSnapshotSet(
     appVersion: config.appVersion,
     timeUnit: config.timeUnit,
     entries,
+    bodyLengths: {
+      longestLength: body.reduce((longest, { length }) => Math.max(longest, length), 0),
+      totalLength: body.reduce((total, { length }) => total + length, 0),
+    },
     *writeBody(writer) {
       for (const message of body) {
         yield* writer.write(message);
       }
     },
-  });
-  if (isInBackground) {
-    yield* awaitWritten(serviceAcks, snapshotRecordingIds);
-  }
-  for (const [index, recordingId] of [moduleRecordingId, ...snapshotRecordingIds].entries()) {
+  };
+  return storeSet(dependencies, parts, { place, snapshot, acknowledgedIds: effect.snapshotRecordingIds });
+}
+
+interface FrozenSet {
+  readonly place: Pick<RecordingLogEntry, 'leadershipTermId' | 'termBaseLogPosition' | 'logPosition' | 'timestamp'>;
+  /** That of the module. */
+  readonly snapshot: NewSnapshot;
+  /** For each service, its recording or `WRITTEN_IN_BACKGROUND`. */
+  readonly acknowledgedIds: readonly number[];
+}
+
+function* storeSet(
+  dependencies: LogDependencies,
+  { divergence, isLast }: SnapshotParts,
+  { place, snapshot, acknowledgedIds }: FrozenSet,
+): Task<void> {
+  const { archive, config, counters, memberFiles, recordingLog, serviceAcks } = dependencies;
+  const { logPosition } = place;
+  const serviceRecordingIds = yield* awaitWritten(serviceAcks, logPosition, acknowledgedIds);
+  const moduleRecordingId = yield* writeSnapshot(archive, snapshot);
+  const recordingIds = [moduleRecordingId, ...serviceRecordingIds];
+  for (const [index, recordingId] of recordingIds.entries()) {
     const found = yield* verifySnapshot(archive, { ...config, recordingId, owner: ownerAt(index) }, logPosition);
     if (typeof found === 'string') {
       throw new AeronError('SNAPSHOT_FAILED', `a recording can't be read back: ${found}`);
@@ -73,34 +105,36 @@ export function* takeSnapshotSet(
   }
   // Otherwise a power cut could leave the snapshot of a log that no longer exists.
   yield* makeDurable(archive, dependencies.recording.recordingId, logPosition);
-  if (!(yield* divergence.approves(logPosition, isLast, onBackground))) {
-    for (const recordingId of [moduleRecordingId, ...snapshotRecordingIds]) {
+  if (!(yield* divergence.approves(logPosition, isLast))) {
+    for (const recordingId of recordingIds) {
       yield* purgeRecording(archive, recordingId);
     }
     const problem = 'no majority of the members has confirmed the contents of the snapshot';
     throw new AeronError('SNAPSHOT_FAILED', `${problem}: logPosition=${logPosition}`);
   }
-  for (const [serviceId, recordingId] of [...snapshotRecordingIds.entries()].reverse()) {
-    recordingLog.appendSnapshot({ ...common, serviceId, recordingId });
+  for (const [serviceId, recordingId] of [...serviceRecordingIds.entries()].reverse()) {
+    recordingLog.appendSnapshot({ ...place, serviceId, recordingId });
   }
   // The last one completes the set.
-  recordingLog.appendSnapshot({ ...common, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
-  recordingLog.sync();
+  recordingLog.appendSnapshot({ ...place, serviceId: CONSENSUS_MODULE_ID, recordingId: moduleRecordingId });
+  yield* memberFiles.storeInBackground();
   counters.snapshotCount.increment();
 }
 
-function* awaitWritten({ backgroundSnapshots }: ServiceAcks, recordingIds: readonly number[]): Task<void> {
-  yield* until(
-    'AWAIT_SERVICES',
-    () => recordingIds.every((id) => backgroundSnapshots.get(id)?.hasEnded !== false) || undefined,
-  );
-  const serviceId = recordingIds.findIndex((id) => backgroundSnapshots.get(id)?.hasFailed);
-  for (const id of recordingIds) {
-    backgroundSnapshots.delete(id);
+/** @returns the recordings of the services. */
+function* awaitWritten(acks: ServiceAcks, logPosition: number, acknowledgedIds: readonly number[]): Task<number[]> {
+  const recordingIds: number[] = [];
+  for (const [serviceId, id] of acknowledgedIds.entries()) {
+    const isWritten = id !== WRITTEN_IN_BACKGROUND;
+    recordingIds.push(
+      isWritten ? id : yield* until('AWAIT_SERVICES', () => acks.writtenSnapshot(serviceId, logPosition)),
+    );
   }
+  const serviceId = recordingIds.findIndex((id) => id < 0);
   if (serviceId !== -1) {
     throw new AeronError('SNAPSHOT_FAILED', `a service has failed to write its snapshot: serviceId=${serviceId}`);
   }
+  return recordingIds;
 }
 
 /** Lets the leader take snapshots by the length of the log and by time. */

@@ -15,6 +15,8 @@ import { ResultRecord } from './result-record.ts';
 import { NO_VERSION, nextVersion, requireRules } from './versions.ts';
 
 const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
+/** The most that a term of 1 MiB allows. */
+const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
 
@@ -112,7 +114,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     },
     onTakeSnapshot() {
       isSnapshotDue = false;
-      return { inBackground: state.snapshot() };
+      return { inBackground: state.snapshot(), maxMessageLength: MAX_SNAPSHOT_MESSAGE_LENGTH };
     },
     onTerminate() {
       for (const each of closeables) {

@@ -75,9 +75,9 @@ import { SessionMessageHeaderFlyweight } from './session-message-header.ts';
 import { SessionOpenEventFlyweight } from './session-open-event.ts';
 import { SessionQueryFlyweight } from './session-query.ts';
 import { SnapshotMarkerFlyweight } from './snapshot-marker.ts';
-import { SnapshotProgressFlyweight } from './snapshot-progress.ts';
 import { SnapshotRecordingQueryFlyweight } from './snapshot-recording-query.ts';
 import { SnapshotRecordingsFlyweight } from './snapshot-recordings.ts';
+import { SnapshotWrittenFlyweight } from './snapshot-written.ts';
 import { StandbyMarkFlyweight } from './standby-mark.ts';
 import { StandbySnapshotFlyweight } from './standby-snapshot.ts';
 import { StopCatchupFlyweight } from './stop-catchup.ts';
@@ -165,7 +165,7 @@ export const CLUSTER_SCHEMA = {
     ServicePosition: { templateId: 1006, sinceVersion: 0, Flyweight: ServicePositionFlyweight },
     ModuleGreeting: { templateId: 1007, sinceVersion: 0, Flyweight: ModuleGreetingFlyweight },
     ScheduleTimerAt: { templateId: 1008, sinceVersion: 0, Flyweight: ScheduleTimerAtFlyweight },
-    SnapshotProgress: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotProgressFlyweight },
+    SnapshotWritten: { templateId: 1009, sinceVersion: 0, Flyweight: SnapshotWrittenFlyweight },
     MemberConfiguration: { templateId: 1010, sinceVersion: 0, Flyweight: MemberConfigurationFlyweight },
     MemberRequest: { templateId: 1011, sinceVersion: 0, Flyweight: MemberRequestFlyweight },
     MemberResponse: { templateId: 1012, sinceVersion: 0, Flyweight: MemberResponseFlyweight },

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-/** SnapshotProgress, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
+/** SnapshotWritten, generated from tools/codegen/tables/cluster/own.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1009;
-const BLOCK_LENGTH = 16;
+const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** The fields of SnapshotProgress as a plain object. */
-export interface SnapshotProgressFields {
+/** The fields of SnapshotWritten as a plain object. */
+export interface SnapshotWrittenFields {
+  readonly logPosition: number;
   readonly recordingId: number;
-  readonly hasEnded: boolean;
-  readonly hasFailed: boolean;
+  readonly serviceId: number;
 }
 
 /**
- * A service goes on writing a snapshot after it has acknowledged it. Sent before that, and at the end.
+ * A service has ended a snapshot that it had acknowledged with the relevantId -2, and written beside the log.
  *
  * @source aeron-cluster-codecs.xml template 1009
  */
-export class SnapshotProgressFlyweight implements SbeFlyweight {
+export class SnapshotWrittenFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -55,33 +55,34 @@ export class SnapshotProgressFlyweight implements SbeFlyweight {
     return this;
   }
 
-  get recordingId(): number {
+  get logPosition(): number {
     return this.buffer.getInt64Unaligned(this.offset);
   }
 
-  set recordingId(value: number) {
+  set logPosition(value: number) {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  get hasEnded(): boolean {
-    return this.buffer.getInt32(this.offset + 8) === 1;
+  /** -1 if the snapshot has failed. */
+  get recordingId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 8);
   }
 
-  set hasEnded(value: boolean) {
-    this.buffer.putInt32(this.offset + 8, value ? 1 : 0);
+  set recordingId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 8, value);
   }
 
-  get hasFailed(): boolean {
-    return this.buffer.getInt32(this.offset + 12) === 1;
+  get serviceId(): number {
+    return this.buffer.getInt32(this.offset + 16);
   }
 
-  set hasFailed(value: boolean) {
-    this.buffer.putInt32(this.offset + 12, value ? 1 : 0);
+  set serviceId(value: number) {
+    this.buffer.putInt32(this.offset + 16, value);
   }
 
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 24;
+    return 28;
   }
 
   get encodedLength(): number {
@@ -90,7 +91,7 @@ export class SnapshotProgressFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 16;
+    const required = 20;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -99,23 +100,23 @@ export class SnapshotProgressFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): SnapshotProgressFields {
+  toObject(): SnapshotWrittenFields {
     return {
+      logPosition: this.logPosition,
       recordingId: this.recordingId,
-      hasEnded: this.hasEnded,
-      hasFailed: this.hasFailed,
+      serviceId: this.serviceId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: SnapshotProgressFields): this {
+  set(values: SnapshotWrittenFields): this {
+    this.logPosition = values.logPosition;
     this.recordingId = values.recordingId;
-    this.hasEnded = values.hasEnded;
-    this.hasFailed = values.hasFailed;
+    this.serviceId = values.serviceId;
     return this;
   }
 
   toString(): string {
-    return describeMessage('SnapshotProgress', this);
+    return describeMessage('SnapshotWritten', this);
   }
 }

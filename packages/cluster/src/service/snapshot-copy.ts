@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Copies the messages that a service has returned from `onTakeSnapshot`. A generator reads the live state, and the
+ * service may reuse its buffers. So the log waits until the last message is copied, but not until it is stored.
+ */
+import type { MessageBytes, MessageParts } from '@aeron/client';
+import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
+import { copyOf } from '../protocol/copy-of.ts';
+
+/** The copy may be this far ahead of the archive. With a larger state, the log waits for the archive to store the excess. */
+const MAX_COPY_LENGTH = 64 * 1024 ** 2;
+/** What a message takes in the heap besides its bytes. */
+const MESSAGE_OVERHEAD = 64;
+/** A step ends after this time or this many messages, so that the service shows that it is alive. */
+const STEP_NS = 5_000_000;
+const MESSAGES_PER_STEP = 4096;
+
+export type SnapshotMessage = MessageBytes | MessageParts;
+
+export type SnapshotSequence = Iterable<SnapshotMessage> | AsyncIterable<SnapshotMessage>;
+
+export class SnapshotCopy {
+  /** Whether the service has returned its last message. */
+  isComplete = false;
+  /** In bytes, of all messages so far. */
+  totalLength = 0;
+  longestLength = 0;
+  readonly #clock: Clock;
+  #messages: (string | Uint8Array)[] = [];
+  #heldLength = 0;
+  #stepEndNs = 0;
+  #stepCount = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Ends when the copy is complete. @throws what the service throws; AeronError INVALID_ARGUMENT. */
+  *fill(contents: SnapshotSequence): Task<void> {
+    this.#beginStep();
+    if (Symbol.iterator in contents) {
+      for (const message of contents) {
+        if (!this.#add(message)) {
+          yield* this.#endStep();
+        }
+      }
+    } else {
+      const iterator = contents[Symbol.asyncIterator]();
+      while (!(yield* settledPromise('AWAIT_SERVICE', this.#addSome(iterator)))) {
+        yield* this.#endStep();
+      }
+    }
+    this.isComplete = true;
+  }
+
+  /** Passes each message to `write`, as soon as it is copied. */
+  *drain(write: (message: SnapshotMessage) => Task<void>): Task<void> {
+    while (!this.isComplete || this.#messages.length > 0) {
+      const messages = this.#messages;
+      this.#messages = [];
+      for (let i = 0; i < messages.length; i++) {
+        const message = messages[i] as string | Uint8Array;
+        messages[i] = ''; // frees the copy
+        yield* write(message);
+        this.#heldLength -= message.length + MESSAGE_OVERHEAD;
+      }
+      if (messages.length === 0) {
+        yield 'AWAIT_COPY';
+      }
+    }
+  }
+
+  /** Each wait of the task costs a turn of the event loop, which is too much for a single message. @returns true at the end. */
+  async #addSome(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
+    for (;;) {
+      const { done, value } = await iterator.next();
+      if (done === true || !this.#add(value)) {
+        return done === true;
+      }
+    }
+  }
+
+  /** @returns whether the step may go on. */
+  #add(message: SnapshotMessage): boolean {
+    const copy = typeof message === 'string' ? message : copyOf(message);
+    const length = Buffer.byteLength(copy);
+    this.#messages.push(copy);
+    this.#heldLength += copy.length + MESSAGE_OVERHEAD;
+    this.totalLength += length;
+    this.longestLength = Math.max(this.longestLength, length);
+    return (
+      this.#heldLength < MAX_COPY_LENGTH &&
+      ++this.#stepCount < MESSAGES_PER_STEP &&
+      this.#clock.nanoTime() < this.#stepEndNs
+    );
+  }
+
+  *#endStep(): Task<void> {
+    yield 'COPY_STATE';
+    yield* until('AWAIT_ARCHIVE', () => this.#heldLength < MAX_COPY_LENGTH || undefined);
+    this.#beginStep();
+  }
+
+  #beginStep(): void {
+    this.#stepEndNs = this.#clock.nanoTime() + STEP_NS;
+    this.#stepCount = 0;
+  }
+}
