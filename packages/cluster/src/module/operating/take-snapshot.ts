@@ -25,7 +25,7 @@ import type { DivergenceGuard } from './divergence-guard.ts';
 
 const CHECK_INTERVAL_NS = 100_000_000;
 
-export interface SnapshotParts {
+export interface SetDependencies {
   readonly state: ReplicatedState;
   readonly divergence: DivergenceGuard;
   /** Whether the member ends after this snapshot. */
@@ -40,7 +40,7 @@ export interface SnapshotParts {
  */
 export function freezeSnapshotSet(
   dependencies: LogDependencies,
-  parts: SnapshotParts,
+  parts: SetDependencies,
   effect: TakeSnapshot,
 ): Task<void> {
   const { clusterClock, config, extension, recordingLog } = dependencies;
@@ -88,7 +88,7 @@ interface FrozenSet {
 
 function* storeSet(
   dependencies: LogDependencies,
-  { divergence, isLast }: SnapshotParts,
+  { divergence, isLast }: SetDependencies,
   { place, snapshot, acknowledgedIds }: FrozenSet,
 ): Task<void> {
   const { archive, config, counters, memberFiles, recordingLog, serviceAcks } = dependencies;
