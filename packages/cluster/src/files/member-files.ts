@@ -110,6 +110,11 @@ export class MemberFiles {
     return this.#record;
   }
 
+  /** Whether `recordingLog` has a change that is being synced. */
+  get isStoring(): boolean {
+    return this.#background !== undefined;
+  }
+
   /** -1 if the member has never taken part in an election. */
   get candidateTermId(): number {
     return this.#record.vote.candidateTermId;

@@ -13,6 +13,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
+import { type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
 import type { ReplayPlace } from '../recordings/read-recording.ts';
@@ -179,9 +180,9 @@ export class ServiceSnapshots {
     }
   }
 
-  /** The label of the snapshot, and an entry for each client session, as they are now. */
+  /** The label of the snapshot, and an entry for each client session and the list of the files, as they are now. */
   #head(): Omit<NewSnapshot, 'bodyLengths' | 'writeBody'> {
-    const { config, sessions, state } = this.#dependencies;
+    const { config, files, sessions, state } = this.#dependencies;
     const entries = Array.from(sessions.values(), (session): SnapshotEntry => {
       const { id: clusterSessionId, responseStreamId, responseChannel, encodedPrincipal } = session;
       return ['ClientSession', { clusterSessionId, responseStreamId, responseChannel, encodedPrincipal }];
@@ -194,18 +195,22 @@ export class ServiceSnapshots {
       logPosition: state.logPosition,
       appVersion: config.appVersion,
       timeUnit: state.timeUnit ?? 'MILLIS',
-      entries,
+      entries: [...entries, ...files.list()],
     };
   }
 
   /** @returns the recording id. */
   *#record(head: Omit<NewSnapshot, 'bodyLengths' | 'writeBody'>, body: Body): Task<number> {
-    const { aeron, archiveConfig } = this.#dependencies;
+    const { aeron, archiveConfig, files } = this.#dependencies;
     yield 'RELEASE_LOG'; // the module's answer to the acknowledgement goes first
     const writeBody = (writer: SnapshotWriter): Task<void> => body.write(this.#bodyWriter(writer));
-    return yield* withArchive(aeron, archiveConfig, (archive) =>
+    const recordingId = yield* withArchive(aeron, archiveConfig, (archive) =>
       writeSnapshot(archive, { ...head, bodyLengths: body.lengths, writeBody }),
     );
+    if (files.needsSync) {
+      yield* files.makeDurable();
+    }
+    return recordingId;
   }
 
   #bodyWriter(writer: SnapshotWriter): BodyWriter {
@@ -350,6 +355,7 @@ const timeUnitName = enumNames(ClusterTimeUnit);
 
 export interface LoadedSnapshot {
   readonly sessions: readonly ClientSessionFacts[];
+  readonly files: readonly ListedFile[];
   readonly timeUnit: ClusterTimeUnitName;
   readonly appVersion: number;
   /** Read them before the snapshot is closed. */
@@ -366,7 +372,11 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
   const sessions: ClientSessionFacts[] = [];
-  const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
+  const files: ListedFile[] = [];
+  const router = new SbeRouter(CLUSTER_SCHEMA, {
+    ClientSession: (session) => sessions.push(session.toObject()),
+    ServiceFileList: ({ lines }) => files.push(...parseFileList(lines)),
+  });
   const { label, range, replay } = yield* openSnapshot(
     archive,
     { ...place, owner: 'service' },
@@ -379,6 +389,7 @@ export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppV
   const read = { position: replay.image.position };
   return {
     sessions,
+    files,
     timeUnit: timeUnitName(label.timeUnit) ?? 'MILLIS',
     appVersion: label.appVersion,
     messages: messagesOf(replay, recordingId, stopPosition, read),
