@@ -24,8 +24,9 @@ export class FileRetention {
 
   /** Call it while a service has deleted files on the disk. */
   poll(nowNs: number): void {
-    const { config, recordingLog, serviceLink } = this.#dependencies;
-    if (nowNs < this.#checkAtNs) {
+    const { config, memberFiles, recordingLog, serviceLink } = this.#dependencies;
+    // A power cut could still bring back a snapshot that is being purged.
+    if (nowNs < this.#checkAtNs || memberFiles.isStoring) {
       return;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
