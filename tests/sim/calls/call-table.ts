@@ -64,7 +64,12 @@ const onPublication = (
 ): Row => call(async (scene) => use((await scene.stream()).publication), except);
 
 const onTyped = (use: (typed: CallScene['typed']) => unknown, except?: Row['except']): Row =>
-  call(({ typed }) => () => use(typed), except);
+  call(
+    ({ typed }) =>
+      () =>
+        use(typed),
+    except,
+  );
 /** The events have all calls of a topic, and need no answer to be opened. */
 const onTopic = (use: (topic: Topic) => unknown, except?: Row['except']): Row =>
   onTyped(({ events }) => use(events as unknown as Topic), except);
@@ -306,7 +311,9 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'ReadableTopic.info': onTopic((topic) => topic.info()),
   'ReadableTopic.consumers': onTopic((topic) => topic.consumers()),
   'ConsumableTopic.consume': onTopic((topic) => topic.consume('c'), RESUMES),
-  'ConsumableTopic.consumeBatches': onTopic((topic) => topic.consumeBatches('c'), { resumes: 'it is the loop of consume' }),
+  'ConsumableTopic.consumeBatches': onTopic((topic) => topic.consumeBatches('c'), {
+    resumes: 'it is the loop of consume',
+  }),
   'ConsumableTopic.work': onTopic((topic) => topic.work('w', () => undefined), RESUMES),
   'ConsumableTopic.resetConsumer': onTopic((topic) => topic.resetConsumer('c', 'now')),
   'ConsumableTopic.dropConsumer': onTopic((topic) => topic.dropConsumer('c')),

@@ -171,7 +171,14 @@ const RUNNING: Record<string, (history: History) => Take> = {
 };
 
 it('exercises each call that resumes from a position', () => {
-  const exercised = [...Object.keys(RUNNING), 'ArchiveClient.consume', 'ArchiveClient.replicate', 'ReadableTopic.read', 'ConsumableTopic.consume', 'ConsumableTopic.work'];
+  const exercised = [
+    ...Object.keys(RUNNING),
+    'ArchiveClient.consume',
+    'ArchiveClient.replicate',
+    'ReadableTopic.read',
+    'ConsumableTopic.consume',
+    'ConsumableTopic.work',
+  ];
   expect(exercised).toEqual(expect.arrayContaining(rowsFor('resumes').map(([name]) => name)));
 });
 

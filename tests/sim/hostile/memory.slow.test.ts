@@ -20,8 +20,8 @@ import { NO_RULES } from '../../../packages/cluster/src/typed/definition/rules.t
 import { Executor } from '../../../packages/cluster/src/typed/service/executor.ts';
 import { TopicQueries } from '../../../packages/cluster/src/typed/service/topic-queries.ts';
 import { memoryFiles } from '../../../packages/cluster/src/typed/state/fixtures/memory-files.ts';
-import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/typed/state/topics.ts';
 import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
+import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/typed/state/topics.ts';
 import { decode, encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
 
 const MIB = 1024 ** 2;
@@ -143,7 +143,9 @@ describe('a service', () => {
     const read = { topic: 't', from: 'now', maxLength: 1, consumer: null, epoch: 0 };
     const { heap } = await growthOf(() => {
       for (let reader = 0; reader < 60_000; reader++) {
-        const input = decode(encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')], junk: 'x'.repeat(1000) }));
+        const input = decode(
+          encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')], junk: 'x'.repeat(1000) }),
+        );
         codes.add(queries.onQuery(sessions[reader % 1200] as never, 1, 'aeron.read', input)?.code);
       }
     });

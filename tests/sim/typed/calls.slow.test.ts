@@ -316,11 +316,9 @@ describe('events', () => {
           await client.transfer(pay(0, 0n));
         }
       };
-      const read = offsets(name === undefined ? client.events.read() : client.events.consume(name), 30).finally(
-        () => {
-          isOver = true;
-        },
-      );
+      const read = offsets(name === undefined ? client.events.read() : client.events.consume(name), 30).finally(() => {
+        isOver = true;
+      });
       const [seen] = await Promise.all([read, write()]);
       expect(seen).toEqual(seen.map((_, index) => (seen[0] as number) + index));
       expect(seen[0]).toBeGreaterThan(0);

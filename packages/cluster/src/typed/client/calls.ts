@@ -33,7 +33,7 @@ import { activeTraceparent } from '../wire/tracing.ts';
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
-const MAX_ATTEMPTS = 3;
+export const MAX_REGISTRATIONS = 3;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
@@ -199,7 +199,7 @@ export class Calls {
       }
       this.#caller = this.#caller === caller ? undefined : this.#caller;
       // An earlier copy may have been applied before the service forgot this caller.
-      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_ATTEMPTS) {
+      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }

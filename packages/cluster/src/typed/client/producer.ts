@@ -6,15 +6,13 @@
 
 import { CallError, messageOf } from '../wire/call-error.ts';
 import type { TopicResult } from '../wire/topic-calls.ts';
-import type { Caller, CallOptions } from './calls.ts';
+import { type Caller, type CallOptions, MAX_REGISTRATIONS } from './calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /** With this many batches on their way, further messages collect in one. */
 const MAX_SHORT_BATCHES = 4;
 const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
-/** A service that keeps forgetting new callers has too little memory for answers. */
-const MAX_ATTEMPTS = 3;
 
 /** What the cluster has confirmed. */
 export interface Published {
@@ -162,7 +160,11 @@ export class Producer {
   }
 
   #onError(batch: Batch, error: CallError): void {
-    if (hasCode(error, 'CALLER_FORGOTTEN') && error.outcome === 'not-applied' && batch.attemptCount < MAX_ATTEMPTS) {
+    if (
+      hasCode(error, 'CALLER_FORGOTTEN') &&
+      error.outcome === 'not-applied' &&
+      batch.attemptCount < MAX_REGISTRATIONS
+    ) {
       this.#refused.push(batch);
       return;
     }

@@ -332,8 +332,8 @@ describe('the members', () => {
 
   it('note in their hash what the permission for consumers decides', () => {
     const hashes = [true, false].map((isAllowed) => {
-      const { call, state } = start(base.allow('consumers', () => isAllowed));
-      call('aeron.acquire', consumerOf('name'));
+      const { callerOf, state } = start(base.allow('consumers', () => isAllowed));
+      callerOf('ada')('aeron.acquire', consumerOf('name'));
       return state.scalars.resultHash;
     });
     expect(hashes[0]).not.toBe(hashes[1]);

@@ -264,7 +264,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['f5a9c7dd5e821c67', 'f5a9c7dd5e821c67']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['113c372e300ee90c', '113c372e300ee90c']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

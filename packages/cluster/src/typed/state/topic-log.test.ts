@@ -26,14 +26,23 @@ describe('a record', () => {
         const letter = withOwnHeaders(withOwnHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
         expect(decodeRecord(record, 0)).toEqual(given);
         expect(decodeRecord(letter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
-        expect([countRecords(Buffer.concat([record, letter])), countRecords(record.subarray(0, -1))]).toEqual([2, undefined]);
+        expect([countRecords(Buffer.concat([record, letter])), countRecords(record.subarray(0, -1))]).toEqual([
+          2,
+          undefined,
+        ]);
         expect(keyHashOf(record, 0) === NO_KEY).toBe(given.key === undefined);
       }),
     );
   });
 
   it('is refused if a header reaches into the value', () => {
-    const record = encodeRecord({ key: 'k', id: undefined, headers: { a: 'b' }, value: Buffer.from('value'), isPacked: false });
+    const record = encodeRecord({
+      key: 'k',
+      id: undefined,
+      headers: { a: 'b' },
+      value: Buffer.from('value'),
+      isPacked: false,
+    });
     record[10] = 2;
     expect(countRecords(record)).toBeUndefined();
   });
@@ -74,7 +83,12 @@ describe('the log of a topic', () => {
         const { timeMs, length } = model[offset] as (typeof model)[0];
         const { value } = decodeRecord(log.batchAt(offset).recordAt(offset), 0);
         expect([value.length, value[0]]).toEqual([length, offset % 256]);
-        expect(log.offsetAt(timeMs)).toBe(Math.max(firstOffset, model.findIndex((each) => each.timeMs >= timeMs)));
+        expect(log.offsetAt(timeMs)).toBe(
+          Math.max(
+            firstOffset,
+            model.findIndex((each) => each.timeMs >= timeMs),
+          ),
+        );
       }
     });
     fc.assert(property, { numRuns: 25 });
@@ -98,7 +112,10 @@ describe('the log of a topic', () => {
 });
 
 it('deliveries end each message once, in the order of its key, and never give a key to two workers', () => {
-  const action = fc.tuple(fc.constantFrom('add', 'add', 'hold', 'done', 'failed', 'returned', 'late', 'wait', 'load'), fc.nat());
+  const action = fc.tuple(
+    fc.constantFrom('add', 'add', 'hold', 'done', 'failed', 'returned', 'late', 'wait', 'load'),
+    fc.nat(),
+  );
   const property = fc.property(fc.array(action, { size: 'large' }), (actions) => {
     const keys: number[] = [];
     const ended: number[] = [];

@@ -377,11 +377,11 @@ export class TopicLog {
       if (last.length < maxLength && nowMs - last.firstTimeMs < maxSpanMs) {
         return last;
       }
-      const sealed = Buffer.concat([scalars.index], scalars.index.length + CHECKSUM_LENGTH);
-      sealed.writeUInt32LE(crc32(scalars.index), scalars.index.length);
-      this.#files.append(this.#nameOf(last), sealed);
-      last.indexLength = sealed.length;
-      this.length += sealed.length;
+      const trailer = Buffer.concat([scalars.index], scalars.index.length + CHECKSUM_LENGTH);
+      trailer.writeUInt32LE(crc32(scalars.index), scalars.index.length);
+      this.#files.append(this.#nameOf(last), trailer);
+      last.indexLength = trailer.length;
+      this.length += trailer.length;
     }
     const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;
     const segment = { firstOffset, firstTimeMs: nowMs, fingerprint, lastTimeMs: nowMs, length: 0, indexLength: 0 };

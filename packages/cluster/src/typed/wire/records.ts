@@ -11,7 +11,7 @@
  */
 import { mix } from './frozen-copier.ts';
 
-export const RECORD_HEADER_LENGTH = 8;
+const PREFIX_LENGTH = 8;
 /** It leaves room for the headers of a dead letter within the longest answer. */
 export const MAX_RECORD_LENGTH = 480 * 1024;
 export const MAX_KEY_LENGTH = 255;
@@ -27,7 +27,7 @@ const FIELD_HEADER_LENGTH = 3;
 /** The headers of a message: texts by name. */
 export type MessageHeaders = Readonly<Record<string, string>>;
 
-export interface RecordParts {
+export interface RecordFields {
   readonly key: string | undefined;
   readonly id: string | undefined;
   readonly headers: MessageHeaders;
@@ -36,7 +36,7 @@ export interface RecordParts {
   readonly isPacked: boolean;
 }
 
-export interface DecodedRecord extends RecordParts {
+export interface DecodedRecord extends RecordFields {
   readonly value: Buffer;
 }
 
@@ -52,17 +52,17 @@ export function headersLengthOf(headers: MessageHeaders): number {
   return length;
 }
 
-export function recordLengthOf({ key, id, headers, value }: RecordParts): number {
+function recordLengthOf({ key, id, headers, value }: RecordFields): number {
   const textLength = (key === undefined ? 0 : Buffer.byteLength(key)) + (id === undefined ? 0 : Buffer.byteLength(id));
-  return RECORD_HEADER_LENGTH + textLength + headersLengthOf(headers) + value.length;
+  return PREFIX_LENGTH + textLength + headersLengthOf(headers) + value.length;
 }
 
 /** The parts must be within their limits, and the target must have room. @returns the position behind the record. */
-export function writeRecord(target: Buffer, start: number, parts: RecordParts): number {
+function writeRecord(target: Buffer, start: number, parts: RecordFields): number {
   const { key, id, headers, value, isPacked } = parts;
-  const keyLength = key === undefined ? 0 : target.write(key, start + RECORD_HEADER_LENGTH);
-  const idLength = id === undefined ? 0 : target.write(id, start + RECORD_HEADER_LENGTH + keyLength);
-  const headersStart = start + RECORD_HEADER_LENGTH + keyLength + idLength;
+  const keyLength = key === undefined ? 0 : target.write(key, start + PREFIX_LENGTH);
+  const idLength = id === undefined ? 0 : target.write(id, start + PREFIX_LENGTH + keyLength);
+  const headersStart = start + PREFIX_LENGTH + keyLength + idLength;
   let position = headersStart;
   for (const name in headers) {
     const nameLength = target.write(name, position + FIELD_HEADER_LENGTH);
@@ -79,7 +79,7 @@ export function writeRecord(target: Buffer, start: number, parts: RecordParts): 
   return position + value.length;
 }
 
-export function encodeRecord(parts: RecordParts): Buffer {
+export function encodeRecord(parts: RecordFields): Buffer {
   const record = Buffer.allocUnsafe(recordLengthOf(parts));
   writeRecord(record, 0, parts);
   return record;
@@ -87,7 +87,7 @@ export function encodeRecord(parts: RecordParts): Buffer {
 
 const uint16At = (bytes: Uint8Array, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
 const idStartOf = (records: Uint8Array, start: number): number =>
-  start + RECORD_HEADER_LENGTH + (records[start + 6] as number);
+  start + PREFIX_LENGTH + (records[start + 6] as number);
 const headersStartOf = (records: Uint8Array, start: number): number =>
   idStartOf(records, start) + (records[start + 7] as number);
 const valueStartOf = (records: Uint8Array, start: number): number =>
@@ -102,7 +102,7 @@ export function recordEndOf(records: Uint8Array, start: number): number {
 export function countRecords(records: Uint8Array): number | undefined {
   let count = 0;
   for (let start = 0; start < records.length; count++) {
-    if (start + RECORD_HEADER_LENGTH > records.length) {
+    if (start + PREFIX_LENGTH > records.length) {
       return undefined;
     }
     const end = recordEndOf(records, start);
@@ -124,7 +124,7 @@ export function countRecords(records: Uint8Array): number | undefined {
 
 /** The value is a view of `records`. */
 export function decodeRecord(records: Buffer, start: number): DecodedRecord {
-  const keyStart = start + RECORD_HEADER_LENGTH;
+  const keyStart = start + PREFIX_LENGTH;
   const idStart = idStartOf(records, start);
   const headersStart = headersStartOf(records, start);
   const valueStart = valueStartOf(records, start);
@@ -163,7 +163,7 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
     position = end;
   }
   const own = encodeRecord({ key: undefined, id: undefined, headers, value: new Uint8Array(0), isPacked: false });
-  const copy = Buffer.concat([...parts, own.subarray(RECORD_HEADER_LENGTH), record.subarray(valueStart)]);
+  const copy = Buffer.concat([...parts, own.subarray(PREFIX_LENGTH), record.subarray(valueStart)]);
   copy.writeUInt16LE(copy.length - (record.length - valueStart) - headersStartOf(record, 0), 4);
   return copy;
 }
@@ -180,9 +180,9 @@ export function keyHashOf(records: Uint8Array, start: number): number {
   const end = idStartOf(records, start);
   let low = 1;
   let high = 2;
-  for (let position = start + RECORD_HEADER_LENGTH; position < end; position++) {
+  for (let position = start + PREFIX_LENGTH; position < end; position++) {
     low = mix(low, records[position] as number);
     high = mix(high, low);
   }
-  return end === start + RECORD_HEADER_LENGTH ? NO_KEY : 1 + (high >>> 12) * 2 ** 32 + (low >>> 0);
+  return end === start + PREFIX_LENGTH ? NO_KEY : 1 + (high >>> 12) * 2 ** 32 + (low >>> 0);
 }

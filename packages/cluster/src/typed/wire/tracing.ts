@@ -3,8 +3,6 @@
  * OpenTelemetry, if the application has set it up. All versions 1.x of its API share their providers through one
  * global, so this package needs no dependency on it.
  */
-import { messageOf } from './call-error.ts';
-
 const API = Symbol.for('opentelemetry.js.api.1');
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
 const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}$/;
@@ -86,7 +84,7 @@ export function inConsumerSpan(
     try {
       await run();
     } catch (error) {
-      span.setStatus({ code: SPAN.error, message: messageOf(error) });
+      span.setStatus({ code: SPAN.error, message: String((error as Error | undefined)?.message) });
       throw error;
     } finally {
       span.end();

@@ -91,8 +91,8 @@ describe('the envelope', () => {
     [[0, 1, 1]],
     [[1, 1, 1, 1, 1, null]],
     [[1, 1, 1, 1, 1, '', 'a']],
-    [[3, 1, -1, 1]],
-    [[3, 1, 0.5, 1]],
+    [[5, 1, -1]],
+    [[5, 1, 0.5]],
     [['length']],
     [{ 0: 5, 1: 1 }],
   ])('is not followed by %j', (message) => expect(decodeRequest(message)).toBeUndefined());
@@ -112,12 +112,10 @@ describe('the envelope', () => {
     [[1, 9, 2, 3, 4, null, 'a'], { ...command, idempotencyKey: null }],
     [[1, 9, 2, 3, 4, 'k', ['a', traceparent], 7], { ...command, idempotencyKey: 'k', traceparent, input: 7 }],
     [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', traceparent, input: null }],
-    [[3, 9, 2, 100, ['e'], 5], { type: 3, id: 9, position: 2, maxLength: 100, names: ['e'], fingerprint: 5 }],
-    [[4, 9, 'c', 2, 5], { type: 4, id: 9, name: 'c', position: 2, fingerprint: 5 }],
-    [[5, 9], { type: 5, id: 9 }],
-    [[6, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 6, announcement, secret: 's' }],
-    [[7, 9, 2], { type: 7, id: 9, version: 2 }],
-    [[8, 9, 'c', 'shop'], { type: 8, id: 9, name: 'c', identity: 'shop' }],
+    [[3, 9], { type: 3, id: 9 }],
+    [[4, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 4, announcement, secret: 's' }],
+    [[5, 9, 2], { type: 5, id: 9, version: 2 }],
+    [[6, 9, 'limit', null], { type: 6, id: 9, name: 'limit', length: null }],
   ])('names the fields of the request %j, and writes them back', (fields, named) => {
     expect(decodeRequest(fields)).toEqual(named);
     expect(requestFields(named as never)).toStrictEqual(fields);
