@@ -7,7 +7,7 @@ import { outlineOf } from '../definition/rules.ts';
 import { table } from '../definition/shape.ts';
 import { type Definition, defineService } from '../service-definition.ts';
 import { ServiceState } from '../state/service-state.ts';
-import { decode } from '../wire/encoding.ts';
+import { decode, encode } from '../wire/encoding.ts';
 import { Requests } from './requests.ts';
 
 const TIME_MS = 1_700_000_000_000;
