@@ -37,6 +37,8 @@ import { activeTraceparent } from '../wire/tracing.ts';
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
 const MAX_ATTEMPTS = 3;
+/** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
+const MIN_ITEM_LENGTH = 64;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
@@ -167,7 +169,7 @@ export class Calls {
           isRepeatable: true,
           isQuery: false,
           onSent: () => sendCount++,
-          itemLength: command.length,
+          itemLength: Math.max(command.length, MIN_ITEM_LENGTH),
         });
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);

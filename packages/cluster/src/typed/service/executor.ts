@@ -316,7 +316,10 @@ export class Executor {
 
   #addToResultHash(resultHash: number): void {
     const { scalars } = this.#state;
-    scalars.resultHash = mix(mix(mix(scalars.resultHash, resultHash), this.#tables.hash), this.#effects?.hash ?? 0);
+    scalars.resultHash = mix(mix(scalars.resultHash, resultHash), this.#tables.hash);
+    if (this.#effects !== undefined) {
+      scalars.resultHash = mix(scalars.resultHash, this.#effects.hash);
+    }
   }
 
   #failed(thrown: unknown): Execution {

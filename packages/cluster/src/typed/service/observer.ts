@@ -82,7 +82,12 @@ export class Observer {
     }
     (tally.buckets[bucket] as number)++;
     const { code } = execution.outcome;
-    if (name !== '?' && !isJunk(execution.outcome) && code !== 'NOT_STARTED' && execution.isRepeated !== true) {
+    if (
+      name !== '?' &&
+      (code === null || !isJunk(execution.outcome)) &&
+      code !== 'NOT_STARTED' &&
+      execution.isRepeated !== true
+    ) {
       this.#cluster.noteCall(name, durationNs);
     }
     if (code !== null) {

@@ -8,7 +8,6 @@
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { messageOf } from '../wire/call-error.ts';
-import { mix } from '../wire/frozen-copier.ts';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
@@ -101,7 +100,7 @@ export function newestNote(view: DataView): { logPosition: number; time: number;
 function checksumOf(view: DataView, offset: number): number {
   let checksum = 0;
   for (let field = 0; field < CHECKSUM; field += Int32Array.BYTES_PER_ELEMENT) {
-    checksum = mix(checksum, view.getInt32(offset + field, true));
+    checksum = (Math.imul(checksum ^ view.getInt32(offset + field, true), 0x9e3779b1) + 1) | 0;
   }
   return checksum;
 }

@@ -52,7 +52,8 @@ export interface PackedOutcome {
 
 export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
   const bytes = encodeOutcome(outcomeFields(outcome));
-  return { code: outcome.code, bytes, length: isRefusal(outcome.code) ? length : bytes.length };
+  const { code } = outcome;
+  return { code, bytes, length: code !== null && STORED_REFUSALS.has(code) ? length : bytes.length };
 }
 
 /** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
@@ -68,10 +69,6 @@ export function restored(bytes: Uint8Array): PackedOutcome {
 /** @param bytes from `storable`. */
 export function unpacked(bytes: Uint8Array): Outcome {
   return decodeOutcome(decode(bytes) as unknown[]);
-}
-
-function isRefusal(code: string | null): boolean {
-  return code !== null && STORED_REFUSALS.has(code);
 }
 
 /** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */

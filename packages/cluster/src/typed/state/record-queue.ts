@@ -12,6 +12,8 @@ import { randomInt } from 'node:crypto';
 
 /** Short, because each caller has a queue, and its first and last page are only partly used. */
 const PAGE_LENGTH = 2048;
+/** The operator `&` keeps the low bits of any safe integer, so this also suits positions beyond 32 bits. */
+const OFFSET_MASK = PAGE_LENGTH - 1;
 /** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
 export const QUEUE_LENGTH = 4096;
 /** A steady flow of answers reuses pages, and so leaves no garbage. */
@@ -23,7 +25,7 @@ const MIN_RECORDS_PER_BUCKET = 0.5;
 const MAX_UNINDEXED_COUNT = 2048;
 const NONE = -1;
 
-// The header of a record. Its key and its value follow. Records are aligned, so no field spans two pages.
+// The header of a record. Its key and its value follow, and may span pages. A header never does.
 const PREVIOUS = 0;
 const RANK = 8;
 const HASH = 16;
@@ -31,7 +33,6 @@ const TAG = 20;
 /** The length of the value, and in the low bits that of the key. */
 const LENGTHS = 24;
 const HEADER_LENGTH = 28;
-const ALIGNMENT = 8;
 const KEY_BITS = 10;
 const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
 /** Up to this length, a loop copies faster than a view can be made. */
@@ -61,26 +62,19 @@ class Pages {
     return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] as Buffer;
   }
 
-  int(position: number): number {
-    return this.at(position).readInt32LE(offsetOf(position));
+  /** @param field of the header of the record at this position. */
+  int(position: number, field: number): number {
+    return this.at(position).readInt32LE((position & OFFSET_MASK) + field);
   }
 
-  float(position: number): number {
-    return this.at(position).readDoubleLE(offsetOf(position));
-  }
-
-  setInt(position: number, value: number): void {
-    this.at(position).writeInt32LE(value, offsetOf(position));
-  }
-
-  setFloat(position: number, value: number): void {
-    this.at(position).writeDoubleLE(value, offsetOf(position));
+  float(position: number, field: number): number {
+    return this.at(position).readDoubleLE((position & OFFSET_MASK) + field);
   }
 
   write(position: number, bytes: Uint8Array, length: number): void {
     for (let done = 0; done < length; ) {
       const page = this.at(position + done);
-      const offset = offsetOf(position + done);
+      const offset = (position + done) & OFFSET_MASK;
       const count = Math.min(length - done, PAGE_LENGTH - offset);
       if (count === bytes.length) {
         page.set(bytes, offset);
@@ -99,24 +93,23 @@ class Pages {
   read(position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     for (let done = 0; done < length; ) {
-      done += this.at(position + done).copy(bytes, done, offsetOf(position + done));
+      done += this.at(position + done).copy(bytes, done, (position + done) & OFFSET_MASK);
     }
     return bytes;
   }
 
   keyAt(position: number): Buffer {
-    return this.read(position + HEADER_LENGTH, this.int(position + LENGTHS) & MAX_KEY_LENGTH);
+    return this.read(position + HEADER_LENGTH, this.int(position, LENGTHS) & MAX_KEY_LENGTH);
   }
 
   recordAt(position: number): StoredRecord {
-    const lengths = this.int(position + LENGTHS);
+    const lengths = this.int(position, LENGTHS);
     const value = this.read(position + HEADER_LENGTH + (lengths & MAX_KEY_LENGTH), lengths >>> KEY_BITS);
-    return [this.float(position + RANK), this.int(position + TAG), value];
+    return [this.float(position, RANK), this.int(position, TAG), value];
   }
 
   lengthAt(position: number): number {
-    const lengths = this.int(position + LENGTHS);
-    return recordLength(lengths & MAX_KEY_LENGTH, lengths >>> KEY_BITS);
+    return recordLength(this.int(position, LENGTHS));
   }
 }
 
@@ -146,8 +139,8 @@ export class RecordQueue {
     }
     const keyLength = putKey(key);
     const hash = hashOfKey(keyLength);
-    for (let at = this.#newest(this.#bucketOf(hash)); at >= this.#head; at = pages.float(at + PREVIOUS)) {
-      if (pages.int(at + HASH) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
+    for (let at = this.#newest(this.#bucketOf(hash)); at >= this.#head; at = pages.float(at, PREVIOUS)) {
+      if (pages.int(at, HASH) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
         return pages.recordAt(at);
       }
     }
@@ -159,16 +152,18 @@ export class RecordQueue {
     const pages = this.#pages;
     const keyLength = putKey(key);
     const hash = hashOfKey(keyLength);
-    const length = recordLength(keyLength, value.length);
+    const length = HEADER_LENGTH + keyLength + value.length;
     const position = this.#tail;
-    this.#tail += length;
+    this.#tail = behind(position, length);
     while (pages.start + pages.list.length * PAGE_LENGTH < this.#tail) {
       pages.list.push(freePages.pop() ?? Buffer.allocUnsafeSlow(PAGE_LENGTH));
     }
-    pages.setFloat(position + RANK, rank);
-    pages.setInt(position + HASH, hash);
-    pages.setInt(position + TAG, tag);
-    pages.setInt(position + LENGTHS, (value.length << KEY_BITS) | keyLength);
+    const page = pages.at(position);
+    const offset = position & OFFSET_MASK;
+    page.writeDoubleLE(rank, offset + RANK);
+    page.writeInt32LE(hash, offset + HASH);
+    page.writeInt32LE(tag, offset + TAG);
+    page.writeInt32LE((value.length << KEY_BITS) | keyLength, offset + LENGTHS);
     pages.write(position + HEADER_LENGTH, keyBytes, keyLength);
     pages.write(position + HEADER_LENGTH + keyLength, value, value.length);
     this.memoryLength += memoryOf(length);
@@ -180,13 +175,14 @@ export class RecordQueue {
 
   /** @returns false, and drops nothing, unless the oldest record has a lower rank. */
   dropOldest(belowRank: number): boolean {
-    const pages = this.#pages;
     const position = this.#head;
-    if (this.size === 0 || pages.float(position + RANK) >= belowRank) {
+    const offset = position & OFFSET_MASK;
+    const page = this.size === 0 ? undefined : this.#pages.at(position);
+    if (page === undefined || page.readDoubleLE(offset + RANK) >= belowRank) {
       return false;
     }
-    const length = pages.lengthAt(position);
-    this.#head += length;
+    const length = recordLength(page.readInt32LE(offset + LENGTHS));
+    this.#head = behind(position, length);
     this.size--;
     if (position < this.#indexedEnd) {
       this.#indexedCount--;
@@ -194,7 +190,7 @@ export class RecordQueue {
       this.#indexedEnd = this.#head;
     }
     this.memoryLength -= memoryOf(length);
-    for (let start = position - offsetOf(position); start + PAGE_LENGTH <= this.#head; start += PAGE_LENGTH) {
+    for (let start = position - offset; start + PAGE_LENGTH <= this.#head; start += PAGE_LENGTH) {
       this.#release(start);
     }
     while (this.#bucketCount > BUCKETS_PER_SEGMENT && this.#indexedCount < MIN_RECORDS_PER_BUCKET * this.#bucketCount) {
@@ -227,7 +223,7 @@ export class RecordQueue {
 
   #indexNext(): void {
     const position = this.#indexedEnd;
-    this.#indexedEnd += this.#pages.lengthAt(position);
+    this.#indexedEnd = behind(position, this.#pages.lengthAt(position));
     this.#link(position);
     if (++this.#indexedCount > MAX_RECORDS_PER_BUCKET * this.#bucketCount) {
       this.#resize(1);
@@ -248,8 +244,8 @@ export class RecordQueue {
   }
 
   #link(position: number): void {
-    const bucket = this.#bucketOf(this.#pages.int(position + HASH));
-    this.#pages.setFloat(position + PREVIOUS, this.#newest(bucket));
+    const bucket = this.#bucketOf(this.#pages.int(position, HASH));
+    this.#pages.at(position).writeDoubleLE(this.#newest(bucket), (position & OFFSET_MASK) + PREVIOUS);
     this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
   }
 
@@ -274,7 +270,7 @@ export class RecordQueue {
 
   /** Empties a bucket. @param positions gets its records, and stays sorted. */
   #unlink(bucket: number, positions: number[]): void {
-    for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at + PREVIOUS)) {
+    for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at, PREVIOUS)) {
       let index = positions.length;
       for (; index > 0 && (positions[index - 1] as number) > at; index--) {
         positions[index] = positions[index - 1] as number;
@@ -286,23 +282,25 @@ export class RecordQueue {
 }
 
 function* rowsOf(pages: Pages, head: number, tail: number): Generator<readonly [Uint8Array, StoredRecord]> {
-  for (let position = head; position < tail; position += pages.lengthAt(position)) {
+  for (let position = head; position < tail; position = behind(position, pages.lengthAt(position))) {
     yield [pages.keyAt(position), pages.recordAt(position)];
   }
 }
 
-/** The operator keeps the low bits of any safe integer, so it also suits positions beyond 32 bits. */
-function offsetOf(position: number): number {
-  return position & (PAGE_LENGTH - 1);
+function recordLength(lengths: number): number {
+  return HEADER_LENGTH + (lengths & MAX_KEY_LENGTH) + (lengths >>> KEY_BITS);
 }
 
-function recordLength(keyLength: number, valueLength: number): number {
-  return (HEADER_LENGTH + keyLength + valueLength + ALIGNMENT - 1) & -ALIGNMENT;
+/** The position of the record that follows one of this length. */
+function behind(position: number, length: number): number {
+  const end = position + length;
+  const restLength = PAGE_LENGTH - (end & OFFSET_MASK);
+  return restLength < HEADER_LENGTH ? end + restLength : end;
 }
 
 /** A page costs an eighth more than its bytes, and a record has about one bucket. `heap.slow.test.ts` checks the sum. */
-function memoryOf(recordLength: number): number {
-  return recordLength + recordLength / 8 + 16;
+function memoryOf(length: number): number {
+  return length + (length >> 3) + 16;
 }
 
 function newSegment(): Float64Array {

@@ -235,6 +235,8 @@ class Callers {
   readonly #callers = new Map<number, Caller>();
   /** The same for each identity, so that finding its silent callers does not visit those of others. */
   readonly #idsByIdentity = new Map<string, Set<number>>();
+  /** The caller that was appended last, so it need not move. */
+  #last: Caller | undefined;
 
   constructor(work: Work) {
     this.#work = work;
@@ -275,11 +277,11 @@ class Callers {
     if (caller === undefined) {
       return undefined;
     }
-    if (caller.timeMs !== nowMs) {
-      caller.timeMs = nowMs;
+    if (caller.timeMs !== nowMs && caller !== this.#last) {
       this.#remove(callerId, caller);
       this.#append(callerId, caller);
     }
+    caller.timeMs = nowMs;
     caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
     // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that long.
     const { answers } = caller;
@@ -320,11 +322,13 @@ class Callers {
         return;
       }
       this.#remove(callerId, caller);
+      this.#last = undefined; // it must not keep the answers alive
       this.shares.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
     }
   }
 
   #append(callerId: number, caller: Caller): void {
+    this.#last = caller;
     this.#callers.set(callerId, caller);
     const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
     this.#idsByIdentity.set(caller.identity, ids.add(callerId));

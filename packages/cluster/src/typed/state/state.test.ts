@@ -317,18 +317,18 @@ it('identities that have gone leave room for new ones', () => {
   expect(admitted.indexOf(false)).toBe(-1);
 });
 
-it('the default limits carry 5,000 keys a second for good, each for two minutes', () => {
+it('the default limits carry 10,000 keys a second for good, each for two minutes', () => {
   const { keyMemoryLength, keyTtlMs } = NO_RULES.limits;
   const { keys } = newState();
   // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.
   const scaled = { ...NO_RULES.limits, keyMemoryLength: keyMemoryLength / 100 };
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
-  for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 20) {
+  for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 10) {
     if (keys.makeRoom('', timeMs, scaled)) {
       keys.add('', keyAt(timeMs), { outcome: new Uint8Array(100), callHash: 0, timeMs });
     }
   }
-  const held = Array.from({ length: keyTtlMs / 20 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 20 * age)));
+  const held = Array.from({ length: keyTtlMs / 10 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 10 * age)));
   expect([keyTtlMs, held.includes(undefined), keys.get('', keyAt(0))]).toEqual([120_000, false, undefined]);
 });
 

@@ -80,9 +80,8 @@ export class PackedWriter {
     }
   }
 
-  /** Leaves room for the header of a list. @returns where its items begin. */
+  /** Leaves room for the header of a list, which must get an item. @returns where its items begin. */
   beginList(): number {
-    this.#reserve(LIST_HEADER_LENGTH);
     this.length += LIST_HEADER_LENGTH;
     return this.length;
   }

@@ -17,7 +17,7 @@ const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
 /** Up to this length, a loop hashes faster than a call into zlib, which also moves short bytes out of the heap. */
 const MAX_LOOP_LENGTH = 64;
 const FIRST_SURROGATE = 0xd800;
-/** Mixed into the hash, so that 0, an empty text and an empty object differ. */
+/** Added to the hash, so that 0, an empty text and an empty object differ. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
 const float = new DataView(new ArrayBuffer(8));
 /** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
@@ -41,10 +41,13 @@ const MIN_SLICE_LENGTH = 13;
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
+const MULTIPLIER = 0x9e3779b1;
+const INCREMENT = 0x7f4a7c15;
+
 /** One step of a 32-bit hash. It finds mistakes, not attacks. */
 export function mix(hash: number, word: number): number {
-  const mixed = Math.imul(hash ^ word, 0x9e3779b1);
-  return ((mixed ^ (mixed >>> 15)) + 0x7f4a7c15) | 0;
+  const mixed = Math.imul(hash ^ word, MULTIPLIER);
+  return ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
 }
 
 export function mixText(hash: number, text: string): number {
@@ -139,7 +142,7 @@ export class FrozenCopier {
       case 'number':
         return this.#number(value);
       case 'boolean':
-        this.hash = mix(mix(this.hash, TAGS.boolean), Number(value));
+        this.hash = mix(this.hash + TAGS.boolean, Number(value));
         return value;
       case 'bigint':
         if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
@@ -165,7 +168,7 @@ export class FrozenCopier {
     if (Array.isArray(value)) {
       const copy: unknown[] = [];
       this.heapLength += HEAP.array + HEAP.item * value.length;
-      this.hash = mix(mix(this.hash, TAGS.array), value.length);
+      this.hash = mix(this.hash + TAGS.array, value.length);
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
@@ -176,7 +179,7 @@ export class FrozenCopier {
       this.hasBytes = true;
       this.heapLength += HEAP.bytes + value.length;
       if (this.#isHashed) {
-        this.hash = mix(mix(mix(this.hash, TAGS.bytes), value.length), hashOfBytes(value));
+        this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes(value));
       }
       return this.#isPassing ? value : new Uint8Array(value);
     }
@@ -212,7 +215,7 @@ export class FrozenCopier {
         sum = (sum + this.hash) | 0;
       }
     }
-    this.hash = mix(mix(before, TAGS.record), sum);
+    this.hash = mix(before + TAGS.record, sum);
     this.heapLength += HEAP.record + HEAP.item * indexCapacity;
     return this.#sealed(copy, depth);
   }
@@ -223,19 +226,19 @@ export class FrozenCopier {
 
   #number(value: number): number {
     if ((value | 0) === value) {
-      this.hash = mix(mix(this.hash, TAGS.integer), value);
+      this.hash = mix(this.hash + TAGS.integer, value);
       return value | 0;
     }
     this.heapLength += HEAP.number;
     const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
     float.setFloat64(0, canonical);
-    this.hash = mix(mix(mix(this.hash, TAGS.float), float.getInt32(0)), float.getInt32(4));
+    this.hash = mix(mix(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
     return canonical;
   }
 
   #text(text: string): string {
     this.#count(text.length);
-    let hash = mix(mix(this.hash, TAGS.text), text.length);
+    let hash = mix(this.hash + TAGS.text, text.length);
     let bits = 0;
     if (text.length > MAX_LOOP_LENGTH) {
       bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
@@ -244,7 +247,8 @@ export class FrozenCopier {
       for (let i = 0; i < text.length; i++) {
         const code = text.charCodeAt(i);
         bits |= code;
-        hash = mix(hash, code);
+        const mixed = Math.imul(hash ^ code, MULTIPLIER); // `mix`, without a call for each character
+        hash = ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
       }
     }
     this.hash = hash;
