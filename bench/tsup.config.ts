@@ -25,6 +25,7 @@ const PROGRAMS = [
   'streams',
   'subscriber',
   'sweep',
+  'tail',
   'turns',
   'typed-member',
   'typed-pause',
@@ -42,5 +43,5 @@ export default defineConfig({
     ...Object.fromEntries(PROGRAMS.map((name) => [name, `src/programs/${name}.ts`])),
   }),
   splitting: false,
-  external: ['zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom'],
+  external: ['zeromq', /^@nats-io/, '@observablehq/plot', 'linkedom', 'hdr-histogram-js'],
 });

@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and charts. A test compares the tables. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OverloadResults } from './overload.ts';
-import { writeEverydayChart, writeHeadlinesChart, writeOverloadChart, writeSweepChart } from './report/chart.ts';
+import {
+  writeEverydayChart,
+  writeHeadlinesChart,
+  writeOverloadChart,
+  writeSweepChart,
+  writeTailCharts,
+} from './report/chart.ts';
 import { comparisonsPart } from './report/comparisons.ts';
 import {
   allRowsPart,
@@ -15,6 +21,7 @@ import {
   targetsPart,
 } from './report/docs-tables.ts';
 import { readResults } from './report/results.ts';
+import { type TailResults, tailPart } from './report/tail-part.ts';
 import type { SweepResults } from './sweep.ts';
 
 const END = '<!-- end of what is generated -->';
@@ -23,7 +30,11 @@ const END = '<!-- end of what is generated -->';
 export function pagesWithFigures(root: string): [path: string, content: string][] {
   const runs = runsOf(root);
   const pages = {
-    'docs/performance.md': { everyday: everydayPart(runs), headlines: headlinesPart(runs) },
+    'docs/performance.md': {
+      everyday: everydayPart(runs),
+      tail: tailPart(latestTail(root)),
+      headlines: headlinesPart(runs),
+    },
     'docs/reference/benchmarks.md': { rows: allRowsPart(runs) + comparisonsPart(root) },
     'bench/targets.md': { targets: targetsPart(runs) },
   };
@@ -51,13 +62,18 @@ export async function writeDocs(root: string): Promise<string[]> {
     await writeSweepChart(root, 'streams', curves),
     await writeOverloadChart(root, 'answeredPerSecond', points),
     await writeOverloadChart(root, 'lightP99Ms', points),
+    ...(await writeTailCharts(join(root, 'docs', 'images'), latestTail(root))),
   ];
 }
 
 /** The names of the records begin with their dates. */
-function latest<Results>(root: string, kind: 'sweeps' | 'overloads'): Results {
+function latest<Results>(root: string, kind: 'sweeps' | 'overloads' | 'tails'): Results {
   const folder = join(root, 'bench', 'results', kind);
   return JSON.parse(readFileSync(join(folder, readdirSync(folder).sort().at(-1) ?? ''), 'utf8'));
+}
+
+function latestTail(root: string): TailResults {
+  return existsSync(join(root, 'bench', 'results', 'tails')) ? latest(root, 'tails') : {};
 }
 
 /** Sorted by time. */

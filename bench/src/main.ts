@@ -17,6 +17,7 @@ import { Samples } from './report/samples.ts';
 import { textTable } from './report/table.ts';
 import { runAll } from './run.ts';
 import { sweep } from './sweep.ts';
+import { tail } from './tail.ts';
 import { WORKLOADS } from './workloads/all.ts';
 import { headlineWorkloads } from './workloads/headlines.ts';
 import type { Workload } from './workloads/workload.ts';
@@ -31,6 +32,7 @@ const COMMANDS = {
   node: (options: Options) => compareNodes(ROOT, fileURLToPath(import.meta.url), options),
   sweep: (options: Options) => sweep(ROOT, options),
   overload: (options: Options) => overload(ROOT, options),
+  tail: (options: Options) => tail(ROOT, options),
   run,
 } as const satisfies Record<Options['command'], (options: Options) => number | Promise<number>>;
 

@@ -8,6 +8,8 @@ export const HELP = `npm run bench -- [options]
   --headlines     only what docs/performance.md compares with the reference
   --sweep         looks for cliffs over lengths of messages and numbers of streams; --only takes ways, such as udp or udp.length
   --overload      offers a typed service 0.5 to 10 times its capacity: answered calls, and the p99 of another client
+  --tail          latency at fixed rates, with snapshots, beside NATS and the reference; --only takes rows, such as cluster.typed or archive
+  --seconds N     how long each run of --tail lasts; default 36
   --only TEXT     only workloads of which a name, id or group contains one of these texts (several: separated by commas)
   --ours          leaves the reference and the peers out
   --rounds N      how often each is measured
@@ -30,7 +32,8 @@ export interface Options {
   readonly node: readonly string[] | undefined;
   readonly micro: string | undefined;
   readonly chart: string | undefined;
-  readonly command: 'run' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro' | 'sweep' | 'overload';
+  readonly seconds: number | undefined;
+  readonly command: 'run' | 'tail' | 'chart' | 'help' | 'list' | 'docs' | 'node' | 'micro' | 'sweep' | 'overload';
 }
 
 /** @throws Error with the name of the invalid option. */
@@ -51,6 +54,8 @@ export function parseOptions(args: readonly string[]): Options {
       micro: { type: 'boolean', default: false },
       sweep: { type: 'boolean', default: false },
       overload: { type: 'boolean', default: false },
+      tail: { type: 'boolean', default: false },
+      seconds: { type: 'string' },
       docs: { type: 'boolean', default: false },
       list: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -62,11 +67,14 @@ export function parseOptions(args: readonly string[]): Options {
   if (values.record !== undefined && !/^[\w.-]+$/.test(values.record)) {
     throw new Error(`--record must be a name of letters, digits, dots and dashes: ${values.record}`);
   }
+  if (values.seconds !== undefined && !values.tail) {
+    throw new Error(`--seconds needs --tail: ${values.seconds}`);
+  }
   const base = values.quick ? QUICK : FULL;
-  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload'] as const;
+  const flags = ['help', 'list', 'docs', 'chart', 'micro', 'sweep', 'overload', 'tail'] as const;
   const command = flags.find((flag) => values[flag]) ?? (values.node === undefined ? 'run' : 'node');
   return {
-    scale: values.rounds === undefined ? base : { ...base, rounds: roundsOf(values.rounds) },
+    scale: values.rounds === undefined ? base : { ...base, rounds: countOf('--rounds', values.rounds) },
     isQuick: values.quick,
     isHeadlines: values.headlines,
     only: listOf(values.only ?? ''),
@@ -76,6 +84,7 @@ export function parseOptions(args: readonly string[]): Options {
     record: values.record,
     node: values.node === undefined ? undefined : listOf(values.node),
     micro: values.micro ? (positionals[0] ?? '') : undefined,
+    seconds: values.seconds === undefined ? undefined : countOf('--seconds', values.seconds),
     command,
   };
 }
@@ -84,10 +93,10 @@ function listOf(text: string): string[] {
   return text.split(',').filter((part) => part !== '');
 }
 
-function roundsOf(text: string): number {
-  const rounds = Number(text);
-  if (!Number.isInteger(rounds) || rounds < 1) {
-    throw new Error(`--rounds must be a whole number above 0: ${text}`);
+function countOf(option: string, text: string): number {
+  const count = Number(text);
+  if (!Number.isInteger(count) || count < 1) {
+    throw new Error(`${option} must be a whole number above 0: ${text}`);
   }
-  return rounds;
+  return count;
 }

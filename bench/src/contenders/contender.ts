@@ -21,6 +21,7 @@ export type ProgramName =
   | 'first-message'
   | 'churn'
   | 'everyday'
+  | 'tail'
   | 'web-server'
   | 'cluster-calls'
   | 'cluster-client'

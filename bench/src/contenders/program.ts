@@ -15,6 +15,8 @@ export interface Command {
   readonly args: readonly string[];
   /** Stopped by SIGTERM instead of the end of its input. */
   readonly endsBySignal?: boolean;
+  /** How long it is meant to run, if that is more than some seconds. */
+  readonly plannedMs?: number;
 }
 
 /** Running programs. They are stopped when this process exits. */
@@ -28,14 +30,16 @@ process.once('exit', () => {
 export class Program {
   readonly #child: ChildProcess;
   readonly #endsBySignal: boolean;
+  readonly #limitMs: number;
   readonly #ended: Promise<void>;
   #output = '';
   #errors = '';
 
-  constructor({ command, args, endsBySignal = false }: Command) {
+  constructor({ command, args, endsBySignal = false, plannedMs = 0 }: Command) {
     const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
     this.#child = child;
     this.#endsBySignal = endsBySignal;
+    this.#limitMs = plannedMs + END_LIMIT_MS;
     running.add(child);
     child.stdout.on('data', (chunk) => {
       this.#output += chunk;
@@ -97,7 +101,7 @@ export class Program {
   }
 
   async #untilEnd(): Promise<void> {
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), END_LIMIT_MS);
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), this.#limitMs);
     try {
       await this.#ended;
     } finally {

@@ -11,14 +11,20 @@ export interface CallTimes {
 
 let nextId = 0;
 
+/** It begins with a number that no other has. */
+export function nextMessage(length: number): Buffer {
+  const message = Buffer.alloc(length);
+  message.writeUInt32LE(nextId++);
+  return message;
+}
+
 /** @param pauseMs after each call. */
 export async function timeCalls(call: Call, inFlight: number, durationMs: number, pauseMs = 0): Promise<CallTimes> {
   const timesMs: number[] = [];
   const startMs = performance.now();
   const caller = async (): Promise<void> => {
     while (performance.now() - startMs < durationMs) {
-      const message = Buffer.alloc(32);
-      message.writeUInt32LE(nextId++);
+      const message = nextMessage(32);
       const sentMs = performance.now();
       await call(message);
       timesMs.push(performance.now() - sentMs);

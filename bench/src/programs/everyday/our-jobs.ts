@@ -5,18 +5,30 @@ import { Aeron } from '@aeron/client';
 import { ClusterClient } from '@aeron/cluster';
 import * as typedCluster from '@aeron/cluster/typed';
 import * as v from 'valibot';
-import { aeronArchive, ours } from '../../contenders/contender.ts';
+import { aeronArchive, type Contender, type DriverProperties, ours } from '../../contenders/contender.ts';
 import { freePort } from '../../contenders/places.ts';
 import { connect, text } from '../arguments.ts';
 import { type Call, onceStarted, type Site } from './site.ts';
 
 const STREAMS = { requestStreamId: 1, responseStreamId: 2 };
 const ENDPOINTS_PER_MEMBER = 5;
+const ROWS_PER_CALL = 1000;
 /** `serve` also uses the ports after its own, so these can't be chosen by the system. */
 const TYPED_PEERS = ['localhost:19340', 'localhost:19350', 'localhost:19360'];
 
 const echo = typedCluster
-  .defineService({ version: 1, state: { last: typedCluster.table<Uint8Array, number>() } })
+  .defineService({
+    version: 1,
+    state: {
+      last: typedCluster.table<Uint8Array, number>(),
+      accounts: typedCluster.table<{ balance: bigint; held: bigint }>(),
+    },
+  })
+  .command('open', v.number(), ({ state }, first) => {
+    for (let id = first; id < first + ROWS_PER_CALL; id++) {
+      state.accounts.set(`account-${id}`, { balance: BigInt(1000 + id), held: 0n });
+    }
+  })
   .command('echo', v.instance(Uint8Array), ({ state }, bytes) => {
     state.last.set(0, bytes);
     return bytes;
@@ -63,24 +75,32 @@ async function archive(site: Site): Promise<Call> {
   return async (message) => client.awaitRecorded(recording.recordingId, await publication.offerAsync(message));
 }
 
-async function cluster(site: Site): Promise<Call> {
+/** @returns their ingress endpoints. */
+export async function startMembers(site: Site, contender: Contender, properties: DriverProperties): Promise<string> {
   const members = await Promise.all(
     [0, 1, 2].map(() => Promise.all(Array.from({ length: ENDPOINTS_PER_MEMBER }, freeEndpoint))),
   );
-  for (const id of members.keys()) {
+  for (const [id, own] of members.entries()) {
+    site.clusterDirectories.push(`${site.disk}/cluster${id}`);
     site.start(
-      ours.clusterNode({
+      contender.clusterNode({
+        ...properties,
         'aeron.dir': `${site.memory}/driver${id}`,
         'aeron.archive.dir': `${site.disk}/archive${id}`,
+        'aeron.archive.control.channel': `aeron:udp?endpoint=${own.at(-1)}`,
         'aeron.cluster.dir': `${site.disk}/cluster${id}`,
         'aeron.cluster.members': members.map((endpoints, memberId) => [memberId, ...endpoints].join()).join('|'),
         'aeron.cluster.member.id': id,
       }),
     );
   }
+  return members.map(([ingress], id) => `${id}=${ingress}`).join();
+}
+
+async function cluster(site: Site): Promise<Call> {
   const client = await ClusterClient.connect({
+    ingressEndpoints: await startMembers(site, ours, {}),
     aeronDirectoryName: site.startDriver('client'),
-    ingressEndpoints: members.map(([ingress], id) => `${id}=${ingress}`).join(),
     messageTimeoutNs: '30s',
     keyOf: ({ data }) => data.readUInt32LE(),
   });
@@ -88,14 +108,19 @@ async function cluster(site: Site): Promise<Call> {
   return (message) => client.request(message, message.readUInt32LE());
 }
 
-async function typed(site: Site): Promise<Call> {
+/** @param rowCount rows that the calls do not touch, but a snapshot has to write. */
+async function typed(site: Site, rowCount = 0): Promise<Call> {
   for (const [id, self] of TYPED_PEERS.entries()) {
+    site.clusterDirectories.push(`${site.disk}/member${id}/cluster`);
     site.startResponder({ system: 'typed', self, data: `${site.disk}/member${id}` });
   }
   const client = site.own(await onceStarted(() => typedCluster.connect(echo, { peers: TYPED_PEERS })));
+  for (let first = 0; first < rowCount; first += ROWS_PER_CALL) {
+    await client.open(first);
+  }
   return (message) => client.echo(new Uint8Array(message));
 }
 
-async function freeEndpoint(): Promise<string> {
+export async function freeEndpoint(): Promise<string> {
   return `127.0.0.1:${await freePort()}`;
 }

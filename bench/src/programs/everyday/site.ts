@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ours, type ProgramArguments } from '../../contenders/contender.ts';
+import { type Contender, ours, type ProgramArguments } from '../../contenders/contender.ts';
 import { type Footprint, processFootprint } from '../../contenders/footprint.ts';
 import { newDirectory } from '../../contenders/places.ts';
 import { type Command, Program } from '../../contenders/program.ts';
@@ -12,13 +12,15 @@ import { type Command, Program } from '../../contenders/program.ts';
 const START_ATTEMPTS = 60;
 const START_PAUSE_MS = 300;
 
-/** Sends 32 bytes, and waits until the job is done with them. They begin with a number that no other call has. */
+/** Sends the bytes, and waits until the job is done with them. They begin with a number that no other call has. */
 export type Call = (message: Buffer) => Promise<unknown>;
 
 export class Site {
   /** For data that is meant to last. */
   readonly disk = mkdtempSync(join(tmpdir(), 'aeron-bench-'));
   readonly memory = newDirectory('everyday');
+  /** Those of our members or of the reference's, if the job has any. */
+  readonly clusterDirectories: string[] = [];
   readonly #programs: Program[] = [];
   readonly #clients: { close(): Promise<void> }[] = [];
 
@@ -26,14 +28,16 @@ export class Site {
     mkdirSync(this.memory);
   }
 
-  start(command: Command): void {
-    this.#programs.push(new Program(command));
+  start(command: Command): Program {
+    const program = new Program(command);
+    this.#programs.push(program);
+    return program;
   }
 
   /** @returns its directory. */
-  startDriver(name: string): string {
+  startDriver(name: string, contender: Contender = ours): string {
     const directory = join(this.memory, name);
-    this.start(ours.driver(directory, {}, false));
+    this.start(contender.driver(directory, {}, false));
     return directory;
   }
 
@@ -46,9 +50,12 @@ export class Site {
     return client;
   }
 
-  /** The sum over all processes, this one included. */
-  total(name: keyof Footprint): number {
-    return [process, ...this.#programs].reduce((sum, { pid }) => sum + processFootprint(pid)[name], 0);
+  /** The sum over all processes. */
+  total(name: keyof Footprint, includesThis = true): number {
+    return [...(includesThis ? [process] : []), ...this.#programs].reduce(
+      (sum, { pid }) => sum + processFootprint(pid)[name],
+      0,
+    );
   }
 
   async close(): Promise<void> {

@@ -29,6 +29,7 @@ public final class Programs
             case "recording" -> Recording.run(arguments);
             case "cluster-node" -> ClusterNode.run();
             case "cluster-client" -> ClusterClient.run(arguments);
+            case "tail" -> Tail.run(arguments);
             default -> throw new IllegalArgumentException(args[0]);
         }
     }

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `npm run bench -- --tail`: latency at fixed rates, beside NATS and the reference. See ADR 235. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ours } from './contenders/contender.ts';
+import { missingPeer } from './contenders/peers.ts';
+import { Program } from './contenders/program.ts';
+import type { Options } from './options.ts';
+import type { TailFigures } from './programs/tail/tail-figures.ts';
+import { prepareReference, type Reference } from './reference/maven.ts';
+import { writeTailCharts } from './report/chart.ts';
+import { describeMachine } from './report/machine.ts';
+import { TAIL_ROWS, type TailResults, type TailRow, tailTables } from './report/tail-part.ts';
+
+/** Three snapshots at the distance at which our members would take them by themselves. */
+const DEFAULT_SECONDS = 36;
+const WARM_UP_MS = 2000;
+/** For one call at a time, and for 1,000 in flight. */
+const WINDOW_MS = 1500;
+
+/** @returns the exit status: 1 if a run has failed. The other runs go on. */
+export async function tail(root: string, options: Options): Promise<number> {
+  const { only, isOursAlone, seconds = DEFAULT_SECONDS, scale, record } = options;
+  const chosen = TAIL_ROWS.filter(
+    ({ id, system }) =>
+      (only.length === 0 || only.some((text) => id.includes(text))) && (system === 'ours' || !isOursAlone),
+  );
+  if (chosen.length === 0) {
+    throw new Error(`--only matches no row: only=${only.join()} rows=${TAIL_ROWS.map(({ id }) => id).join()}`);
+  }
+  const reference = chosen.some(({ system }) => system === 'java')
+    ? prepareReference()
+    : { missing: 'it is not needed' };
+  const rows = chosen.filter((row) => isPossible(row, reference));
+  const path = record === undefined ? undefined : join(root, 'bench', 'results', 'tails', `${record}.json`);
+  const earlier: TailResults = path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+  const machine = describeMachine();
+  const measured: Record<string, NonNullable<TailResults[string]>> = {};
+  let status = 0;
+  console.log(machine);
+  for (let round = 1; round <= scale.rounds; round++) {
+    for (const row of rows) {
+      try {
+        const figures = await measure(row, seconds, reference);
+        measured[row.id] = { machine, seconds, rounds: [...(measured[row.id]?.rounds ?? []), figures] };
+        const values = Object.entries(figures.values).map(([name, value]) => `${name}=${Number(value.toPrecision(3))}`);
+        console.log(`round=${round} ${row.id} ${values.join(' ')}`);
+      } catch (error) {
+        console.error(`round=${round} ${row.id} has failed: ${(error as Error).message}`);
+        status = 1;
+      }
+      if (path !== undefined) {
+        // After each run, so that an interrupted command keeps what it has measured.
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, `${JSON.stringify({ ...earlier, ...measured })}\n`);
+      }
+    }
+  }
+  const results = { ...earlier, ...measured };
+  const folder = join(root, '.build', 'tail');
+  mkdirSync(folder, { recursive: true });
+  console.log(`\n${tailTables(results).join('\n\n')}\n`);
+  console.log(`wrote ${(await writeTailCharts(folder, results)).join(', ') || 'no chart'}`);
+  return status;
+}
+
+function isPossible({ id, system }: TailRow, reference: Reference): boolean {
+  const ofJava = 'missing' in reference ? reference.missing : undefined;
+  const reason = system === 'nats' ? missingPeer('NATS') : system === 'java' ? ofJava : undefined;
+  if (reason !== undefined) {
+    console.log(`${id} is left out: ${reason}`);
+  }
+  return reason === undefined;
+}
+
+async function measure(row: TailRow, seconds: number, reference: Reference): Promise<TailFigures> {
+  const { system, job, rowCount = 0, load } = row;
+  const times = { warmUpMs: WARM_UP_MS, durationMs: 1000 * seconds, windowMs: row.group === 'cluster' ? WINDOW_MS : 0 };
+  const args = { reference: JSON.stringify(reference), ...load, ...times, rowCount, system, job };
+  const program = new Program({ ...ours.program('tail', args, {}), plannedMs: times.durationMs });
+  return (await program.result()) as unknown as TailFigures;
+}
