@@ -40,6 +40,7 @@ import type { MemberProgresses } from './log/service-requests.ts';
 import { LeaderWork } from './log/service-requests.ts';
 import { MemberSchedule, RULES_TICK_NS } from './member-schedule.ts';
 import { DivergenceGuard } from './operating/divergence-guard.ts';
+import { FileRetention } from './operating/file-retention.ts';
 import { Maintenance } from './operating/maintenance.ts';
 import { MemberChanges } from './operating/member-changes.ts';
 import { NodeControl } from './operating/node-control.ts';
@@ -140,7 +141,7 @@ export class ActiveMember {
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
     this.#actions = new EffectActions(log, targets);
     const polled = { view, started, timeKeeper, changes, backups, watch: this.#watch, reserve: this.#reserve };
-    this.housekeeping = new Housekeeping(log, { ...targets, ...polled });
+    this.housekeeping = new Housekeeping(log, { ...targets, ...polled, actions: this.#actions });
     this.#addInputs(started, rules);
     extension?.start(extensionControl(sessions, clients));
   }
@@ -362,6 +363,7 @@ interface HousekeepingDependencies extends EffectTargets {
   readonly backups: BackupRequests;
   readonly watch: LogWatch;
   readonly reserve: StorageReserve;
+  readonly actions: EffectActions;
 }
 
 /** The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status. */
@@ -372,10 +374,12 @@ class Housekeeping {
   readonly #parts: HousekeepingDependencies;
   readonly #snapshotSchedule: SnapshotSchedule;
   readonly #snapshotProgress: SnapshotProgress;
+  readonly #fileRetention: FileRetention;
 
   constructor(dependencies: LogDependencies, parts: HousekeepingDependencies) {
     this.#dependencies = dependencies;
     this.#parts = parts;
+    this.#fileRetention = new FileRetention(dependencies, () => parts.toggle.tryRequest('SNAPSHOT'));
     this.#snapshotProgress = new SnapshotProgress(dependencies);
     this.#snapshotSchedule = new SnapshotSchedule(dependencies, parts.view, () => parts.toggle.tryRequest('SNAPSHOT'));
   }
@@ -392,6 +396,9 @@ class Housekeeping {
     parts.changes.poll(nowNs);
     parts.started.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);
+    if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
+      this.#fileRetention.poll(nowNs);
+    }
     parts.backups.poll(nowNs);
     parts.state.onCommit(parts.view.commitPosition);
     this.#checkServicesAndLog(nowNs);
@@ -419,12 +426,13 @@ class Housekeeping {
   }
 
   #pollOperators(): void {
-    const { nodeControl, toggle, view } = this.#parts;
+    const { actions, nodeControl, toggle, view } = this.#parts;
     if (view.moduleState === 'ACTIVE') {
       nodeControl.poll();
     }
     const action = toggle.requested;
-    if (action !== undefined) {
+    // A new leader may still store the snapshot of the last one. The log would have to wait for its services.
+    if (action !== undefined && !(action === 'SNAPSHOT' && actions.isStoringSnapshot)) {
       this.#dependencies.submit({ type: 'control', action });
     }
   }
