@@ -25,10 +25,11 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
       const homeOf = (account: string) => shards[shardOf(account, 2)] as Shard;
       const expected = new Map(ACCOUNTS.map((account) => [account, DEPOSIT]));
       await Promise.all(ACCOUNTS.map((to) => homeOf(to).deposit({ to, amount: DEPOSIT })));
-      const counts = { crossing: 0, delivered: 0 };
+      const counts = { crossing: 0 };
+      const delivered: [Shard, Parameters<Shard['receive']>[0]][] = [];
       const counted = shards.map((shard): Shard => {
         const receive: Shard['receive'] = (payment, options) => {
-          counts.delivered++;
+          delivered.push([shard, payment]);
           return shard.receive(payment, options);
         };
         return { ...shard, receive };
@@ -75,7 +76,9 @@ it.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
 
       expect(await balances()).toEqual(expected);
       expect(counts.crossing).toBeGreaterThan(5);
-      expect(counts.delivered).toBeGreaterThan(counts.crossing);
+      // Only one relay is active, but one that has been replaced can still deliver.
+      await Promise.all(delivered.map(([shard, payment]) => shard.receive(payment)));
+      expect(await balances()).toEqual(expected);
 
       const stranger = ACCOUNTS.find((account) => shardOf(account, 2) === 1) as string;
       const [first, second] = shards as [Shard, Shard];

@@ -5,7 +5,7 @@
  */
 import { AeronError } from '@aeron/core';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
-import { type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-calls.ts';
+import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
 import { invalid } from './calls.ts';
 import type { MessageDecoder, MessageFacts } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
@@ -359,12 +359,17 @@ export function untilAborted<Result>(
   });
 }
 
-async function startOf({ checkpoint }: ConsumePlan, grant: { epoch: number; offset: number; initialOffset: number }) {
-  if (checkpoint === undefined) {
-    return { offset: grant.offset };
+async function startOf(
+  { checkpoint, from }: ConsumePlan,
+  grant: NonNullable<TopicResult<'aeron.acquire'>>,
+): Promise<Start> {
+  const stored = await checkpoint?.({ epoch: grant.epoch });
+  if (stored === undefined || stored === null) {
+    const offset = checkpoint === undefined ? grant.offset : grant.initialOffset;
+    // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
+    return grant.isNew && from === 'start' ? from : { offset };
   }
-  const stored = await checkpoint({ epoch: grant.epoch });
-  const place = stored === undefined || stored === null ? { offset: grant.initialOffset } : parseCheckpoint(stored);
+  const place = parseCheckpoint(stored);
   if (place === undefined) {
     throw invalid(`the function checkpoint must return the checkpoint of a message, or undefined: returned=${stored}`);
   }

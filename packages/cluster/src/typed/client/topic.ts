@@ -273,7 +273,7 @@ class TopicHandle {
         refuseUnknown('publish', options, PUBLISH_NAMES);
       }
       this.#link.requireLeader('publish');
-      const record = recordOf(this.#contents as Schema | undefined, value, options);
+      const record = recordOf(isSchema(this.#contents) ? this.#contents : undefined, value, options);
       return turns.pass(this.#producerOf(this.name).publish(record, options));
     } catch (error) {
       return turns.pass(Promise.reject(error));

@@ -68,6 +68,11 @@ export class Observer {
   readonly #warned = new Set<string>();
   #counters = new Map<string, Promise<Counter | undefined>>();
   #timer: unknown;
+  #lagTimer: unknown;
+  readonly #onLagTimer = (): void => {
+    this.#lagTimer = undefined;
+    this.onChange();
+  };
   /** The rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
@@ -116,12 +121,13 @@ export class Observer {
   }
 
   /** The counters follow soon. An idle service has no timer. */
-  onChange(intervalMs = INTERVAL_MS): void {
-    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(intervalMs, () => this.#publish(), false);
+  onChange(): void {
+    this.#timer ??= this.#cluster.aeron.platform.scheduler.after(INTERVAL_MS, () => this.#publish(), false);
   }
 
   close(): void {
     this.#cluster.aeron.platform.scheduler.cancel(this.#timer);
+    this.#cluster.aeron.platform.scheduler.cancel(this.#lagTimer);
   }
 
   /** All members run each command, and again at a restart. Only the leader's run is recorded. */
@@ -232,7 +238,7 @@ export class Observer {
         yield [labelOf('consumer_dead_letters', labels), deadLetterCount];
       }
       if (lagMessages > 0) {
-        this.onChange(LAG_INTERVAL_MS);
+        this.#lagTimer ??= this.#cluster.aeron.platform.scheduler.after(LAG_INTERVAL_MS, this.#onLagTimer, false);
       }
     }
   }

@@ -114,13 +114,14 @@ export class TopicCommands {
     'aeron.acquire': ({ guard, session }, { topic: topicName, consumer: name, from, instance }) => {
       const { topics } = this.#dependencies.state;
       const topic = guard.requireConsumer(topicName, name);
+      const isNew = !topic.consumers.has(name);
       const consumer = this.#existing(topic, name, 'single') ?? this.#addSingle(topic, name, guard.caller, from);
       if (consumer.sessionId !== null && consumer.instance !== instance) {
         return null;
       }
       Object.assign(consumer, { epoch: topics.nextToken(this.#moment.nowMs), instance, sessionId: session.id });
       topics.changed.add(topic);
-      return { epoch: consumer.epoch, offset: consumer.offset, initialOffset: consumer.initialOffset };
+      return { epoch: consumer.epoch, offset: consumer.offset, initialOffset: consumer.initialOffset, isNew };
     },
     'aeron.commit': ({ guard, session }, { topic: topicName, consumer: name, epoch, offset, isLast }) => {
       const { topics } = this.#dependencies.state;

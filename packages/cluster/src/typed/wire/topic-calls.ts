@@ -138,7 +138,7 @@ export interface TopicCommands {
   /** The result is null while another instance has the name. */
   'aeron.acquire': [
     OfConsumer<{ readonly from: Start; readonly instance: number }>,
-    { readonly epoch: number; readonly offset: number; readonly initialOffset: number } | null,
+    { readonly epoch: number; readonly offset: number; readonly initialOffset: number; readonly isNew: boolean } | null,
   ];
   'aeron.commit': [
     OfConsumer<{ readonly epoch: number; readonly offset: number; readonly isLast: boolean }>,
