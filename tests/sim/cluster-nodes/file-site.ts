@@ -12,14 +12,16 @@ export function pathOf(name: string): string {
   return `${FILES_DIRECTORY}/${name}.dat`;
 }
 
-class FileSite {
+export class FileSite {
   readonly cluster: SimulatedCluster<FileService>;
   readonly leader: FileNode;
   readonly followers: readonly [FileNode, FileNode];
   readonly lengths = new Map<string, number>();
   readonly #client: ClusterClient;
+  readonly #trace: readonly string[];
 
-  constructor(cluster: SimulatedCluster<FileService>, client: ClusterClient) {
+  constructor(cluster: SimulatedCluster<FileService>, client: ClusterClient, trace: readonly string[]) {
+    this.#trace = trace;
     this.cluster = cluster;
     this.leader = cluster.leader as FileNode;
     this.followers = cluster.nodes.filter((node) => node !== this.leader) as [FileNode, FileNode];
@@ -46,11 +48,21 @@ class FileSite {
     expect(await this.call(`delete ${name}`)).toBe('undefined');
   }
 
+  /** Moves the log on by more than a segment. */
+  async fillLog(): Promise<void> {
+    await Promise.all(Array.from({ length: 75 }, (_, index) => this.call(`delete none ${index} ${'x'.repeat(3500)}`)));
+  }
+
+  /** The lines of the trace that match. */
+  notes(pattern: RegExp): string[] {
+    return this.#trace.filter((line) => pattern.test(line));
+  }
+
   has(node: FileNode, name: string): boolean {
     return node.disk.files().includes(pathOf(name));
   }
 
-  /** Notes the calls of one kind that a node makes to the service's files from now on. @returns their file names. */
+  /** Notes the calls of one kind that a node makes to the service's files until its next start. @returns their file names. */
   watch(node: FileNode, operation: string): string[] {
     const names: string[] = [];
     node.host.disk.faults.onCall = (each, path) => {
@@ -82,8 +94,9 @@ export function onFileSite(
   script: (site: FileSite) => Promise<void>,
 ): Promise<unknown> {
   const seed = Number(process.env.SEED ?? 1);
-  const log = process.env.TRACE === undefined ? {} : { log: (line: string) => void process.stderr.write(`${line}\n`) };
-  return simulate({ service: createService, seed, ...log, ...options }, async (cluster) =>
-    script(new FileSite(cluster, await cluster.connect())),
+  const trace: string[] = [];
+  const log = (line: string): void => void trace.push(line);
+  return simulate({ service: createService, seed, log, ...options }, async (cluster) =>
+    script(new FileSite(cluster, await cluster.connect(), trace)),
   );
 }

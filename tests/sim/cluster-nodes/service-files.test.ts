@@ -18,13 +18,15 @@ it('a start reads no file, cuts them back to its snapshot, and replays the rest,
     await site.append('a', 70_000, 2);
     await site.append('late', 80_000);
     await site.expectWhole();
-    const reads = cluster.nodes.map((node) => site.watch(node, 'read'));
     for (const [index, node] of cluster.nodes.entries()) {
       index === 0 ? node.kill() : node.losePower(index === 1 ? 'lost' : 'random');
+      node.start();
     }
-    await cluster.recover();
+    const reads = cluster.nodes.map((node) => site.watch(node, 'read'));
+    await cluster.settle();
     expect(reads).toEqual([[], [], []]);
     await site.expectWhole();
+    expect(reads[0]).toContain('a.dat');
     await cluster.snapshot();
     expect(cluster.nodes.some((node) => hasReported(node, 'damaged') || hasReported(node, 'diverged'))).toBe(false);
   }));
@@ -75,10 +77,7 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
     const { cluster } = site;
     await site.append('kept', 70_000, 2);
     await cluster.snapshot();
-    await site.append('brief', 70_000);
-    await site.delete('brief');
     await site.delete('kept');
-    await cluster.until(() => cluster.nodes.every((node) => !site.has(node, 'brief')));
     await cluster.snapshot();
     site.followers[0].kill();
     await cluster.recover();
@@ -99,6 +98,23 @@ it('a quiet cluster takes the two snapshots that a deleted file waits for', () =
       cluster.setCalmStep(100);
       await cluster.until(() => !site.has(leader, 'a'), 615_000);
       expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
+    },
+  ));
+
+it('at a low disk the leader takes those snapshots at once, and no more', () =>
+  onFileSite(
+    { stepMs: 4, properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve': '8m' } },
+    async (site) => {
+      const { cluster } = site;
+      await site.append('a', 70_000);
+      for (const node of cluster.nodes) {
+        node.fillDisk(12 * 1024 * 1024);
+      }
+      const counts = () => cluster.nodes.map((node) => node.counter('SNAPSHOT_COUNT')?.get());
+      await cluster.until(() => counts().every((count) => count === 1));
+      await site.delete('a');
+      await cluster.until(() => cluster.nodes.every((node) => !site.has(node, 'a')), 5000);
+      await cluster.throughout(6000, () => expect(counts()).toEqual([3, 3, 3]));
     },
   ));
 

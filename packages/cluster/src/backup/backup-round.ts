@@ -11,13 +11,17 @@ import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '
 import { addSubscription } from '@aeron/client/internal';
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, isAeronError, type Task, until, watchProgress, within } from '@aeron/core/internal';
-import type { ClusterMember } from '../config/cluster-members.ts';
+import { AeronError, isAeronError, type Task, toError, until, watchProgress, within } from '@aeron/core/internal';
+import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
-import { snapshotSets } from '../files/recording-log-entry.ts';
+import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
+import type { FileLists } from '../files/service-file-list.ts';
 import { recordedPosition } from '../recordings/archive-calls.ts';
+import { copiedText, FileCopier } from '../recordings/copy-files.ts';
+import { ArchiveFileSource } from '../recordings/file-sources.ts';
 import { Recording } from '../recordings/recording.ts';
-import { copySnapshots, sweepCopies } from '../recordings/replicate.ts';
+import { type CopySource, copySnapshots, sweepCopies } from '../recordings/replicate.ts';
+import { readFileLists } from '../recordings/snapshot-format.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
 import { findSource } from './find-source.ts';
@@ -26,6 +30,8 @@ import { type RecordedLog, resumePosition } from './resume-position.ts';
 /** The interval at which a silent source is asked for more data. */
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const NO_TIMESTAMP = -1;
+/** Where the backup reads the lists of files from its own snapshots. */
+const REPLAY_PLACE = { replayChannel: 'aeron:ipc', replayStreamId: 103 };
 
 export class BackupRound {
   readonly #dependencies: BackupDependencies;
@@ -33,6 +39,7 @@ export class BackupRound {
   readonly #log: LiveLog;
   readonly #task: Task<void>;
   #sourceArchive: ArchiveSession | undefined;
+  #hasCheckedFiles = false;
 
   /** @param endpoints in the order in which to try them. */
   constructor(dependencies: BackupDependencies, archive: ArchiveSession, endpoints: readonly string[]) {
@@ -119,22 +126,33 @@ export class BackupRound {
   *#retrieveSnapshots({ config: source }: ArchiveSession, { snapshots }: BackupResponseFields): Task<void> {
     const { config, counters, enter, recordingLog } = this.#dependencies;
     const position = snapshots[0]?.logPosition;
-    if (
-      position === undefined ||
-      snapshotSets(recordingLog.entries, snapshots.length - 1).some(([{ logPosition }]) => logPosition === position)
-    ) {
+    const stored = snapshotSets(recordingLog.entries, snapshots.length - 1).find(
+      ([{ logPosition }]) => logPosition === position,
+    );
+    if (position === undefined || (stored !== undefined && this.#hasCheckedFiles)) {
       return;
     }
-    enter('SNAPSHOT_RETRIEVE');
     const from = {
       controlChannel: source.channels.request,
       controlStreamId: source.settings.controlRequestStreamId,
       responseChannel: source.settings.controlResponseChannel,
-      encodedCredentials: source.credentialsSupplier.encodedCredentials(),
+      credentialsSupplier: source.credentialsSupplier,
       replicationChannel: config.catchupChannel,
       progressTimeoutNs: config.replicationProgressTimeoutNs,
     };
+    if (stored !== undefined) {
+      // This replaces a file that the operator has deleted because it was damaged.
+      const lists = yield* this.#storedLists(stored);
+      yield* this.#copyFiles(from, lists, lists);
+      return;
+    }
+    enter('SNAPSHOT_RETRIEVE');
     const copies = yield* copySnapshots(this.#archive, from, snapshots, this.#dependencies.memberFiles);
+    const wanted = yield* readFileLists(this.#archive, REPLAY_PLACE, copies);
+    if (wanted.some(({ length }) => length > 0)) {
+      yield* this.#copyFiles(from, wanted, yield* this.#storedLists(latestSnapshots(recordingLog.entries) ?? []));
+    }
+    this.#hasCheckedFiles = true;
     // Stored at once, so that a later failure does not cause a second copy. The module's entry comes last and completes
     // the set.
     for (const copy of copies.sort((a, b) => b.serviceId - a.serviceId)) {
@@ -142,6 +160,32 @@ export class BackupRound {
     }
     recordingLog.sync();
     counters.snapshots.increment();
+  }
+
+  /** A damaged snapshot in the backup must not keep it from getting newer ones. */
+  *#storedLists(set: readonly RecordingLogEntry[]): Task<FileLists> {
+    try {
+      return yield* readFileLists(this.#archive, REPLAY_PLACE, set);
+    } catch (cause) {
+      const text = `a snapshot in the backup can't be read: ${toError(cause).message}`;
+      this.#dependencies.onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
+      return [];
+    }
+  }
+
+  /** Files are equal on all members, so the others help out if the source has a damaged one. */
+  *#copyFiles(from: CopySource, wanted: FileLists, known: FileLists): Task<void> {
+    const { config, memberFiles, notice, platform } = this.#dependencies;
+    const others = (memberFiles.record.backedUpConfiguration?.members ?? [])
+      .map((member) => withEndpoint(from.controlChannel, memberWith(member).archiveEndpoint))
+      .filter((controlChannel) => controlChannel !== from.controlChannel)
+      .map((controlChannel) => ({ ...from, controlChannel }));
+    const sources = [from, ...others].map((each) => new ArchiveFileSource(this.#archive, each, config.clusterId));
+    const copied = yield* new FileCopier(platform, config.clusterDirectoryName, known).copy(wanted, sources);
+    if (copied.fileCount > 0) {
+      notice(`the backup has copied files of the services: ${copiedText(copied)}`);
+    }
+    this.#hasCheckedFiles = true;
   }
 
   /** They are stored before the log that they have committed, so that no restore finds that log with fewer voters. */

@@ -17,6 +17,9 @@ export interface ListedFile {
   readonly checksum: number;
 }
 
+/** The files of a set of snapshots, by service id. */
+export type FileLists = readonly (readonly ListedFile[])[];
+
 export interface LackingFile {
   readonly file: ListedFile;
   readonly problem: string;
@@ -28,6 +31,7 @@ const NAME = /^[\w.-]{1,100}$/;
 const LINE = /^([\w.-]{1,100}) (\d{1,15}) (\d{1,10})$/;
 /** A piece of the list fits a message at the shortest term length. */
 const PIECE_LENGTH = 4000;
+const DAMAGE_TEXT = 'a file of a service is damaged';
 const FILES_PER_STEP = 200;
 /** The bytes that are read in one duty cycle. */
 const STEP_LENGTH = 256 * 1024;
@@ -37,7 +41,7 @@ export function isFileName(name: unknown): name is string {
 }
 
 /** The directory with the files of all services. */
-function serviceFilesRoot(clusterDirectory: string): string {
+export function serviceFilesRoot(clusterDirectory: string): string {
   return `${clusterDirectory}/service-files`;
 }
 
@@ -46,7 +50,7 @@ export function serviceFilesDirectory(clusterDirectory: string, serviceId: numbe
 }
 
 /** The suffix makes `..` harmless. Capital letters are spelled out for file systems that ignore case. */
-function storedName(name: string, kind: FileKind = 'dat'): string {
+export function storedName(name: string, kind: FileKind = 'dat'): string {
   return `${name.replace(/[A-Z]/g, (letter) => `+${letter.toLowerCase()}`)}.${kind}`;
 }
 
@@ -118,7 +122,7 @@ export function parseFileList(lines: string): ListedFile[] {
  * @param checksum of the bytes before `from`.
  * @returns the checksum up to `to`. @throws Error if the file is shorter, or the disk fails.
  */
-function* checksumOfRange(file: OpenFile, from: number, to: number, checksum: number): Task<number> {
+export function* checksumOfRange(file: OpenFile, from: number, to: number, checksum: number): Task<number> {
   const buffer = new Uint8Array(Math.min(STEP_LENGTH, to - from));
   let result = checksum;
   for (let position = from; position < to; position += buffer.length) {
@@ -178,9 +182,14 @@ export function lackText(directory: string, lacking: readonly LackingFile[]): st
 }
 
 export function fileDamageText(directory: string, name: string, problem: string): string {
-  return `a file of a service is damaged: path=${filePath(directory, name)}: ${problem}`;
+  return `${DAMAGE_TEXT}: path=${filePath(directory, name)}: ${problem}`;
 }
 
 /** What an operator can do if no member delivers a file. */
 export const FILE_REMEDY =
   'The files of a service are equal on all members and in backups, so you can also stop this member and put an intact copy of that file in its place';
+
+/** A sentence to append to an error that no other member can remedy. It is empty unless the reason is a file. */
+export function fileRemedyFor(reason: string): string {
+  return reason.includes(DAMAGE_TEXT) ? `. ${FILE_REMEDY}` : '';
+}

@@ -249,7 +249,7 @@ export class ActiveMember {
     let workCount = this.#pollTasks();
     const { isAppending } = view;
     if (isAppending) {
-      workCount += this.#reserve.isReached ? 0 : this.#leaderWork.poll() + this.#clients.connecting.poll(nowNs);
+      workCount += this.#reserve.isClosed ? 0 : this.#leaderWork.poll() + this.#clients.connecting.poll(nowNs);
     } else {
       workCount += reader.poll(view.pollLimit);
       workCount += view.role === 'LEADER' ? 0 : this.#clients.connecting.poll(nowNs);
@@ -327,7 +327,7 @@ export class ActiveMember {
   }
 
   #pollIngress(): number {
-    const isOpen = this.view.isAppending ? !this.#reserve.isReached : this.view.role !== 'LEADER';
+    const isOpen = this.view.isAppending ? !this.#reserve.isClosed : this.view.role !== 'LEADER';
     const fragmentCount = isOpen ? this.#clients.ingress.poll(this.#now.ns) : 0;
     this.housekeeping.hasHeardClient ||= fragmentCount > 0;
     return fragmentCount;
@@ -396,7 +396,7 @@ class Housekeeping {
     parts.started.configurations.poll(nowNs);
     parts.maintenance.poll(nowNs);
     if (this.#dependencies.serviceLink.deletedFilePositions.size > 0) {
-      this.#fileRetention.poll(nowNs);
+      this.#fileRetention.poll(nowNs, parts.reserve.isNear);
     }
     parts.backups.poll(nowNs);
     parts.state.onCommit(parts.view.commitPosition);
@@ -436,9 +436,11 @@ class Housekeeping {
   }
 
   #pollClients(nowNs: number): void {
-    const { clients, reserve, state, view } = this.#parts;
-    reserve.poll(nowNs);
-    if (reserve.isReached) {
+    const { clients, maintenance, reserve, state, view } = this.#parts;
+    reserve.poll(nowNs, clients.admission.screensCalls);
+    clients.admission.isDiskFull = reserve.isReached;
+    maintenance.isDiskLow = reserve.isNear;
+    if (reserve.isClosed) {
       state.sessions.refresh(nowNs / NS_PER_MS, false); // their keep-alives are not read
     }
     if (view.isAppending) {

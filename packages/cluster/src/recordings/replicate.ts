@@ -4,6 +4,7 @@
 import type { RecordingDescriptor } from '@aeron/archive';
 import { replicationFields, settled } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
+import type { CredentialsSupplier } from '@aeron/client';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, ignoring, type Task, watchProgress, within } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';
@@ -22,7 +23,7 @@ export interface CopySource {
   readonly progressTimeoutNs: number;
   /** The channel on which the other archive answers. By default it is a setting of the local archive. */
   readonly responseChannel?: string | undefined;
-  readonly encodedCredentials?: Uint8Array | undefined;
+  readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Called after each recording, also if its copy failed. */
   readonly onEnded?: ((copy: Readonly<Copy>) => void) | undefined;
 }
@@ -97,7 +98,7 @@ export function* replicate(
       replicationChannel: source.replicationChannel,
       // A new session id keeps the data of an earlier attempt out.
       replicationSessionId: sessionId ?? aeron.nextCorrelationId() | 0,
-      encodedCredentials: source.encodedCredentials,
+      encodedCredentials: source.credentialsSupplier?.encodedCredentials(),
       srcResponseChannel: source.responseChannel,
     }),
   };

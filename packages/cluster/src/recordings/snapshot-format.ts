@@ -29,6 +29,7 @@ import { addPublication } from '@aeron/client/internal';
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotMark, type SnapshotMarkerFields } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, isAeronError, type Task, until } from '@aeron/core/internal';
+import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
 import { snapshotLength } from './archive-calls.ts';
 import { openRange, type RecordingRange, type ReplayPlace, readReplay } from './read-recording.ts';
@@ -131,6 +132,8 @@ export interface HeadReader {
 
 export interface OpenSnapshot {
   readonly label: SnapshotLabel;
+  /** The files of the service that belong to it. */
+  readonly files: readonly ListedFile[];
   readonly range: RecordingRange;
   /** It stands at the start of the body. The caller closes it. */
   readonly replay: Replay;
@@ -156,6 +159,8 @@ export function* openSnapshot(
   const markers = markerRouter();
   let label: SnapshotLabel | undefined;
   let isComplete = false;
+  const files: ListedFile[] = [];
+  const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => files.push(...parseFileList(lines)) });
   const replay = yield* openRange(archive, range);
   try {
     yield* readReplay(replay, range, (buffer, offset, length) => {
@@ -165,6 +170,7 @@ export function* openSnapshot(
         throw unusable(`the recording is not the snapshot of a ${owner}`);
       }
       if (marker === undefined) {
+        lists.route(buffer, offset, length, undefined);
         reader.onEntry?.(buffer, offset, length);
       } else if (isBegin) {
         label = marker;
@@ -178,12 +184,27 @@ export function* openSnapshot(
     if (label === undefined || !isComplete) {
       throw unusable('the snapshot is incomplete');
     }
-    return { label, range, replay };
+    return { label, files, range, replay };
   } finally {
     if (!isComplete) {
       replay.close();
     }
   }
+}
+
+/** The files that the snapshots of the services name. @param set in any order. @throws as `openSnapshot`. */
+export function* readFileLists(
+  archive: ArchiveSession,
+  place: Omit<ReplayPlace, 'recordingId'>,
+  set: readonly { readonly serviceId: number; readonly recordingId: number }[],
+): Task<FileLists> {
+  const lists: (readonly ListedFile[])[] = [];
+  for (const { serviceId, recordingId } of set.filter((each) => each.serviceId >= 0)) {
+    const { files, replay } = yield* openSnapshot(archive, { ...place, recordingId, owner: 'service' });
+    replay.close();
+    lists[serviceId] = files;
+  }
+  return lists;
 }
 
 export interface StoredSnapshot {
@@ -225,13 +246,13 @@ function markerRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, void, Snapsho
  * The one check of a snapshot: after it was written, at a start, and in a backup. It covers all frames and the markers.
  *
  * @param logPosition where the snapshot was taken. One at position 0 is from an earlier log, and names any position.
- * @returns its label, or a text that says what is wrong with it.
+ * @returns its label and the files that it names, or a text that says what is wrong with it.
  */
 export function* verifySnapshot(
   archive: ArchiveSession,
   place: SnapshotPlace,
   logPosition: number,
-): Task<SnapshotLabel | string> {
+): Task<(SnapshotLabel & Pick<OpenSnapshot, 'files'>) | string> {
   const damage = yield* verifyRecording(archive, place.recordingId);
   if (damage !== undefined) {
     return damageText('a snapshot', damage);
@@ -240,14 +261,14 @@ export function* verifySnapshot(
   let snapshot: OpenSnapshot | undefined;
   try {
     snapshot = yield* openSnapshot(archive, place);
-    const { label, range, replay } = snapshot;
+    const { label, files, range, replay } = snapshot;
     if (logPosition > 0 && label.logPosition !== logPosition) {
       return `${problem}: recordingId=${place.recordingId} logPosition=${label.logPosition} expected=${logPosition}`;
     }
     if (!(yield* canVerify(archive))) {
       yield* readReplay(replay, range); // an archive of the reference checks frames only while it replays them
     }
-    return label;
+    return { ...label, files };
   } catch (error) {
     if (isAeronError(error, 'SNAPSHOT_UNUSABLE') || isAeronError(error, 'INVALID_MESSAGE')) {
       return `${problem}: ${error.message}`;

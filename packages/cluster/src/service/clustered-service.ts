@@ -112,9 +112,13 @@ export interface ClusteredService {
    * only if the member has one service and the cluster no member of the reference. So `onSessionMessage` must still check
    * each message.
    *
+   * With `hasTypedCalls` it is also called for every message while the leader is below its storage reserve. If it admits a
+   * list then, it is asked again for each call of the list.
+   *
+   * @param isDiskFull whether the leader is below its storage reserve. Then admit only what frees space, or needs next to none.
    * @returns false to drop the message.
    */
-  onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): boolean;
+  onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number, isDiskFull: boolean): boolean;
   /**
    * Like `onQuery`, which the service must have too, but on a standby. The client has connected with `readsStandby`.
    * Its session is not in the log, so no other callback sees it, and neither does `Cluster`.

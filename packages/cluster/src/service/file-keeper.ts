@@ -138,7 +138,6 @@ export class FileKeeper {
     this.#changed = [];
     for (const file of this.store.live.values()) {
       const { name, length, buffer, bufferedLength, writtenChecksum } = file;
-      file.isListed = true;
       const checksum = extendChecksum(
         writtenChecksum,
         bufferedLength === 0 ? NO_BYTES : buffer.subarray(0, bufferedLength),

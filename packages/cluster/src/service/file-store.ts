@@ -20,8 +20,6 @@ export class StoredFile {
   /** Holds the bytes after `writtenLength`. */
   buffer = NO_BYTES;
   bufferedLength = 0;
-  /** Whether a snapshot may name the file. */
-  isListed = false;
   /** Whether its contents are given up. */
   isDiscarded = false;
 
@@ -100,11 +98,8 @@ export class FileStore {
     const file = this.live.get(name);
     if (file !== undefined) {
       this.live.delete(name);
-      // A snapshot that is still being taken needs the buffer of a listed file.
-      this.deleted.set(name, { logPosition: file.isListed ? logPosition : -1, file });
-      if (!file.isListed) {
-        this.#discard(file);
-      }
+      // Its buffer is still written, because a snapshot that is being taken, here or on a standby, may name it.
+      this.deleted.set(name, { logPosition, file });
     }
   }
 
@@ -125,7 +120,7 @@ export class FileStore {
 
   /** Adds a file of the snapshot that is being loaded. The disk has exactly these bytes. */
   add({ name, length, checksum }: ListedFile): void {
-    const facts = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, isListed: true };
+    const facts = { writtenLength: length, syncedLength: length, writtenChecksum: checksum };
     this.live.set(name, Object.assign(new StoredFile(name), facts));
     this.isUsed = true;
   }

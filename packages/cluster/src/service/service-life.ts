@@ -358,13 +358,15 @@ export class ServiceLife {
 
   /** Tells the service, once, that the node ends. */
   terminate(): void {
-    const { service, callbacks, cluster, onError } = this.#dependencies;
+    const { service, callbacks, cluster, onError, tap } = this.#dependencies;
     if (!this.#hasTerminated) {
       this.#hasTerminated = true;
       try {
         callbacks.attempt('onTerminate', () => service.onTerminate?.(cluster));
       } catch (error) {
-        onError(toError(error));
+        if (error !== tap.termination) {
+          onError(toError(error));
+        }
       }
     }
   }

@@ -43,7 +43,7 @@ export class ServiceQueries {
     return true;
   }
 
-  screen({ clusterSessionId, logPosition, queryId, isLast, payload }: ScreeningRequestFlyweight): boolean {
+  screen({ clusterSessionId, logPosition, queryId, isLast, isDiskFull, payload }: ScreeningRequestFlyweight): boolean {
     const { service, callbacks, link, meter, sessions, state } = this.#dependencies;
     const isLeader = state.role === 'LEADER';
     if (isLeader && (state.logPosition < logPosition || callbacks.isWithinEntry)) {
@@ -63,7 +63,7 @@ export class ServiceQueries {
       // After a failure the message is admitted, so that the log decides as without screening.
       const isAdmitted =
         session === undefined ||
-        callbacks.attempt('onScreen', () => service.onScreen?.(session, buffer, 0, length)) !== false;
+        callbacks.attempt('onScreen', () => service.onScreen?.(session, buffer, 0, length, isDiskFull)) !== false;
       link.post(new ScreeningResultFlyweight(), { clusterSessionId, queryId, isAdmitted });
     }
     return true;

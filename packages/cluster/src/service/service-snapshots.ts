@@ -13,7 +13,7 @@ import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
-import { type ListedFile, parseFileList } from '../files/service-file-list.ts';
+import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { withArchive } from '../recordings/archive-calls.ts';
 import type { ReplayPlace } from '../recordings/read-recording.ts';
@@ -319,12 +319,8 @@ export interface LoadedSnapshot {
  */
 export function* loadSnapshot(archive: ArchiveSession, place: ReplayPlace & AppVersionRule): Task<LoadedSnapshot> {
   const sessions: ClientSessionFacts[] = [];
-  const files: ListedFile[] = [];
-  const router = new SbeRouter(CLUSTER_SCHEMA, {
-    ClientSession: (session) => sessions.push(session.toObject()),
-    ServiceFileList: ({ lines }) => files.push(...parseFileList(lines)),
-  });
-  const { label, range, replay } = yield* openSnapshot(
+  const router = new SbeRouter(CLUSTER_SCHEMA, { ClientSession: (session) => sessions.push(session.toObject()) });
+  const { label, files, range, replay } = yield* openSnapshot(
     archive,
     { ...place, owner: 'service' },
     {

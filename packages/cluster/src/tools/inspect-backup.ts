@@ -4,13 +4,16 @@
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, type AtomicBuffer, SCHEMA_ID_OFFSET } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, isAeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
 import type { NewTerm } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { latestSnapshots, type SnapshotEntries } from '../files/recording-log-entry.ts';
+import { type FileLists, fileDamageText, serviceFilesDirectory, verifyFile } from '../files/service-file-list.ts';
+import { FileCopier } from '../recordings/copy-files.ts';
+import { directorySource } from '../recordings/file-sources.ts';
 import { readRecording } from '../recordings/read-recording.ts';
 import { ownerAt, verifySnapshot } from '../recordings/snapshot-format.ts';
-import { type ClusterToolCall, runTask } from './tool-call.ts';
+import { type ClusterToolCall, runDiskTask, runTask } from './tool-call.ts';
 
 export interface BackupContents {
   readonly logRecordingId: number;
@@ -22,6 +25,8 @@ export interface BackupContents {
   readonly snapshots: readonly RecordingLogEntry[];
   /** The snapshots that a member loads. */
   readonly latest: SnapshotEntries | undefined;
+  /** The files that these snapshots name. */
+  readonly files: FileLists;
   readonly appVersion: number;
 }
 
@@ -51,6 +56,7 @@ export async function inspectBackup(
     );
   }
   let { appVersion } = log;
+  const files: FileLists[number][] = [];
   for (const [index, entry] of (latest ?? []).entries()) {
     const place = { ...call.settings, recordingId: entry.recordingId, owner: ownerAt(index) };
     const found = await runTask(call, archive, verifySnapshot(archive.session, place, entry.logPosition));
@@ -58,11 +64,47 @@ export async function inspectBackup(
       throw new AeronError('SNAPSHOT_UNUSABLE', `${found}; use invalidate-latest-snapshot to go without it`);
     }
     appVersion = found.appVersion;
+    files.push(found.files);
   }
   // The term of a snapshot may have begun before the log does.
   const terms = [...log.terms, ...snapshots.map((entry) => ({ ...entry, recordingId: logRecordingId }))];
   terms.sort((a, b) => a.leadershipTermId - b.leadershipTermId);
-  return { logRecordingId, logPosition, terms, snapshots, latest, appVersion };
+  return { logRecordingId, logPosition, terms, snapshots, latest, files: files.slice(1), appVersion };
+}
+
+/**
+ * Reads all files of the services that the newest snapshots name.
+ *
+ * @param target a cluster directory that gets a copy of them.
+ * @throws AeronError SNAPSHOT_UNUSABLE if one is damaged.
+ */
+export async function readBackupFiles(
+  call: ClusterToolCall,
+  { files: lists }: BackupContents,
+  target?: string,
+): Promise<void> {
+  const { directory, platform } = call;
+  function* verifyAll(): Task<void> {
+    for (const [serviceId, list] of lists.entries()) {
+      const place = serviceFilesDirectory(directory, serviceId);
+      for (const file of list.filter(({ length }) => length > 0)) {
+        const problem = yield* verifyFile(platform.files, place, file);
+        if (problem !== undefined) {
+          throw new AeronError('SNAPSHOT_UNUSABLE', fileDamageText(place, file.name, problem));
+        }
+      }
+    }
+  }
+  const sources = [directorySource(platform.files, directory)];
+  try {
+    await runDiskTask<unknown>(
+      call,
+      target === undefined ? verifyAll() : new FileCopier(platform, target).copy(lists, sources),
+    );
+  } catch (error) {
+    const advice = 'If the cluster still runs, delete that file in the backup, and run backup again';
+    throw isAeronError(error, 'SNAPSHOT_UNUSABLE') ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
+  }
 }
 
 export function contentsText({ latest, logPosition }: BackupContents): string {

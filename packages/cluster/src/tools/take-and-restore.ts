@@ -11,7 +11,7 @@ import { MemberFiles } from '../files/member-files.ts';
 import { readNewestCopy } from '../files/member-record.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots, type RecordingLogEntry } from '../files/recording-log-entry.ts';
-import { type BackupContents, contentsText, inspectBackup } from './inspect-backup.ts';
+import { type BackupContents, contentsText, inspectBackup, readBackupFiles } from './inspect-backup.ts';
 import { whileStopped } from './mark-files.ts';
 import { describeHistory, prepareHistory } from './new-history.ts';
 import { backupArchiveDirectory, withOwnArchive } from './own-archive.ts';
@@ -107,6 +107,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
       }
       return found;
     });
+    await readBackupFiles(call, contents, clusterDirectory);
     const history = { sourceId: sourceIdOf(contents, configuration), configuration, logPosition: contents.logPosition };
     prepareHistory(call, memberFiles, history, () => {
       for (const snapshot of contents.snapshots) {

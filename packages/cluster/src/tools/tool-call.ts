@@ -19,6 +19,7 @@ export const SUCCESS = 0;
 /** The reference exits with -1. */
 export const FAILURE = 255;
 
+const DISK_STEPS_PER_TURN = 64;
 const POLL_INTERVAL_MS = 2;
 
 export interface ClusterToolCall {
@@ -76,6 +77,23 @@ export async function runTask<Result>(
     return end?.value as Result;
   } finally {
     steps.return(undefined as never);
+  }
+}
+
+/** Runs a task that reads and writes files. It pauses only for syncs, and now and then for signals. */
+export async function runDiskTask<Result>({ platform, signal }: ClusterToolCall, task: Task<Result>): Promise<Result> {
+  try {
+    for (let step = task.next(), count = 1; ; step = task.next(), count++) {
+      if (step.done === true) {
+        return step.value;
+      }
+      if (platform.files.pendingSyncCount > 0 || count % DISK_STEPS_PER_TURN === 0) {
+        await delay(platform.scheduler, 1, signal);
+        signal.throwIfAborted();
+      }
+    }
+  } finally {
+    task.return(undefined as never);
   }
 }
 

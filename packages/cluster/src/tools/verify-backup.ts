@@ -8,7 +8,7 @@ import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
-import { type BackupContents, contentsText, inspectBackup } from './inspect-backup.ts';
+import { type BackupContents, contentsText, inspectBackup, readBackupFiles } from './inspect-backup.ts';
 import { uniqueName, withOwnArchive } from './own-archive.ts';
 import { copyBackup } from './take-and-restore.ts';
 import { type ClusterToolCall, fail, SUCCESS, waitFor } from './tool-call.ts';
@@ -22,6 +22,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
     const entries = await copyBackup(call, `${scratch}/archive`);
     return await withOwnArchive(call, `${scratch}/archive`, async (archive, aeronDirectoryName) => {
       const contents = await inspectBackup(call, archive, entries);
+      await readBackupFiles(call, contents, serviceModules.length === 0 ? undefined : scratch);
       if (serviceModules.length === 0) {
         call.print(`backup is readable: ${contentsText(contents)}; name the modules of your services to replay it`);
         return SUCCESS;

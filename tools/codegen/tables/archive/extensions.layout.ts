@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Layout tables of messages that only this project knows. Archives and clients of the reference ignore them. */
-import { ascii, boolean32, i32, i64, message } from '../../sbe-rows.ts';
+import { ascii, boolean32, i32, i64, message, varBytes } from '../../sbe-rows.ts';
 import { archive, RECORDING, SESSION } from './common.layout.ts';
 
 export const durablePositionRequest = message(
@@ -128,4 +128,39 @@ export const recordingDamage = message(
     reason: ascii,
   },
   { doc: 'Confirmed data of a recording that is not intact any more.' },
+);
+
+export const shareFilesRequest = message(
+  archive,
+  1170,
+  'ShareFilesRequest',
+  SESSION,
+  { clusterId: i32.at(16), directory: varBytes.about('UTF-8. Its last part must be service-files.') },
+  {
+    doc: 'A member lets others read the files of its services. The answer has the ms since the last such read, or -1.',
+  },
+);
+
+export const readFileRequest = message(
+  archive,
+  1171,
+  'ReadFileRequest',
+  SESSION,
+  {
+    position: i64.at(16),
+    length: i32.at(24).about('At most 512 KiB.'),
+    clusterId: i32.at(28),
+    serviceId: i32.at(32),
+    fileName: ascii.about('As in the directory of the service.'),
+  },
+  { doc: 'Reads a range of a shared file. Answered by FileChunks, then OK.' },
+);
+
+export const fileChunk = message(
+  archive,
+  1172,
+  'FileChunk',
+  SESSION,
+  { payload: varBytes },
+  { doc: 'The next bytes of the range that a ReadFileRequest names.' },
 );

@@ -82,6 +82,8 @@ export class ArchiveSession {
       RetentionResult: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, retentionResultOf(message)),
       RecordingDamage: (message) => isOwn(message) && this.#onDescriptor(message.correlationId, damageOf(message)),
+      FileChunk: (message) =>
+        isOwn(message) && this.#onDescriptor(message.correlationId, new Uint8Array(message.payload)),
       StorageSpaceEvent: (message) => isOwn(message) && this.#onStorageSpace(message),
       RecordingSignalEvent: (message) => isOwn(message) && this.#onSignal(signalEventOf(message)),
     });

@@ -7,6 +7,7 @@ import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './rec
 import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
+  ReadFileRequest: Uint8Array;
   ListDamageRequest: RecordingDamage;
   VerifyRecordingRequest: RecordingDamage;
   RetentionRequest: RetentionResult;
@@ -30,6 +31,7 @@ const MOST_DESCRIPTORS: {
     Math.max(maxAgeMs, maxBytes, maxCount) < 0 ? undefined : Number.POSITIVE_INFINITY,
   ListDamageRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
   VerifyRecordingRequest: () => Number.POSITIVE_INFINITY,
+  ReadFileRequest: ({ length }) => Math.max(length, 1) + 1, // a chunk has at least one byte
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 

@@ -63,6 +63,8 @@ const REQUIRED_ACTIONS: ReadonlyMap<number, readonly number[]> = new Map([
   [MESSAGES.AwaitDurableRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
   [MESSAGES.CutCountRequest.templateId, [MESSAGES.StopPositionRequest.templateId]],
   [MESSAGES.VerifyRecordingRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
+  [MESSAGES.ShareFilesRequest.templateId, []],
+  [MESSAGES.ReadFileRequest.templateId, [MESSAGES.ReplayRequest.templateId]],
   [MESSAGES.ListDamageRequest.templateId, [MESSAGES.ListRecordingRequest.templateId]],
 ]);
 

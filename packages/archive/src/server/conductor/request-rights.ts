@@ -15,9 +15,10 @@ import { ownedOf, type Rights, subjectOf } from '../rules/rights.ts';
  * - `selects`: its operation leaves out what the client may not read, change or stop.
  * - `read`, `change`: that right to each recording that it names.
  * - `record`: the client may own recordings.
- * - `readsAll`, `unlimited`: see `Rights`.
+ * - `readsAll`, `unlimited`, `local`: see `Rights`.
+ * - `readsFiles`: as `readsAll`. No grant gives it.
  */
-type Need = 'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'unlimited';
+type Need = 'session' | 'selects' | 'read' | 'change' | 'record' | 'readsAll' | 'readsFiles' | 'unlimited' | 'local';
 
 const { RetentionRequest, PurgeRecordingRequest, PurgeSegmentsRequest } = ARCHIVE_SCHEMA.messages;
 /** Retention deletes, so a policy that forbids purging forbids it too. */
@@ -76,6 +77,9 @@ export const NEEDS = {
   CutCountRequest: 'read',
   VerifyRecordingRequest: 'read',
   PositionAtTimeRequest: 'read',
+
+  ShareFilesRequest: 'local',
+  ReadFileRequest: 'readsFiles',
 } as const satisfies Record<string, Need>;
 
 /** The fields by which requests name recordings, streams and channels. */
@@ -104,6 +108,9 @@ function namedIds({
 
 /** @throws ArchiveError UNAUTHORISED_ACTION, UNKNOWN_RECORDING. */
 export function checkRights(need: Need, message: NamingFields, rights: Rights, catalog: Catalog): void {
+  if (need === 'local' && !rights.isLocal) {
+    rights.refuse("only a client on the archive's machine may share files");
+  }
   if (rights.isUnlimited) {
     return;
   }
@@ -111,6 +118,8 @@ export function checkRights(need: Need, message: NamingFields, rights: Rights, c
     rights.refuse("only a member or a client on the archive's machine may replicate");
   } else if (need === 'readsAll' && !rights.readsAll) {
     rights.refuse("it can't bound a replay by a counter of the archive's machine");
+  } else if (need === 'readsFiles' && !rights.readsAll) {
+    rights.refuse('only a member or a replica may read the files of a service');
   } else if (need === 'record' && !rights.mayRecord) {
     rights.refuse('the key of a replica may only read');
   } else if (need === 'read' || need === 'change') {

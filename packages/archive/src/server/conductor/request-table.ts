@@ -174,6 +174,10 @@ export const REQUESTS = {
     const endPosition = recordings.find(recordingId)?.position ?? recording.stopPosition;
     return positionAtTime(dependencies.store, recording, endPosition, timestamp);
   },
+
+  ShareFilesRequest: ({ clusterId, directory }, { sharedFiles }) =>
+    sharedFiles.share(clusterId, Buffer.from(directory).toString()),
+  ReadFileRequest: (message, { sharedFiles }, request) => sharedFiles.read(request, message.toObject()),
 } satisfies RequestTable;
 
 function answeredLater<Message>(handle: RequestHandler<Message, void>): RequestHandler<Message, typeof ANSWERED_LATER> {

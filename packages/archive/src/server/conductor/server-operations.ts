@@ -11,6 +11,7 @@ import { ReplayTokens } from '../replay/replay-tokens.ts';
 import { Replays } from '../replay/replays.ts';
 import { Replications } from '../replication/replications.ts';
 import { Segments, SegmentTimes } from './segments.ts';
+import { SharedFiles } from './shared-files.ts';
 
 export interface ServerOperations {
   readonly dependencies: ConductorDependencies;
@@ -23,6 +24,7 @@ export interface ServerOperations {
   readonly listings: Listings;
   readonly segments: Segments;
   readonly segmentTimes: SegmentTimes;
+  readonly sharedFiles: SharedFiles;
 }
 
 export function createOperations(dependencies: ConductorDependencies): ServerOperations {
@@ -45,6 +47,7 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
     replications: new Replications(dependencies, recordings),
     listings: new Listings(dependencies, recordings),
     segments: new Segments(dependencies, { recordings, replays, deletions }),
+    sharedFiles: new SharedFiles(platform),
     segmentTimes: new SegmentTimes(dependencies.store, platform.clock),
   });
 }

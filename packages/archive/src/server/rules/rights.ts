@@ -50,6 +50,11 @@ export class Rights {
     return this.name === undefined;
   }
 
+  /** Whether the client uses the media driver of the archive. Only then may it name a directory of that machine. */
+  get isLocal(): boolean {
+    return this.#identity.startsWith('local:');
+  }
+
   /** Whether the client may read every recording, and so bound a replay by a counter of the archive's machine. */
   get readsAll(): boolean {
     return this.isUnlimited || this.#isReplica;

@@ -8,13 +8,15 @@ import type { LogDependencies } from '../log/log-dependencies.ts';
 const CHECK_INTERVAL_NS = 250e6;
 /** While deleted files wait, the leader takes a snapshot after this time without one. */
 const SNAPSHOT_INTERVAL_NS = 300e9;
+/** At a low disk it takes them at once. One that has failed is tried again after this time. */
+const LOW_DISK_RETRY_NS = 5e9;
 
 export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
   /** The position of the newest snapshot, and when this member first saw files wait after it, or asked for another one. */
-  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number } | undefined;
+  #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasAsked: boolean } | undefined;
 
   /** @param trySnapshot returns false if the member does not lead, or is busy. */
   constructor(dependencies: LogDependencies, trySnapshot: () => boolean) {
@@ -23,7 +25,7 @@ export class FileRetention {
   }
 
   /** Call it while a service has deleted files on the disk. */
-  poll(nowNs: number): void {
+  poll(nowNs: number, isDiskLow: boolean): void {
     const { config, recordingLog, serviceLink } = this.#dependencies;
     if (nowNs < this.#checkAtNs) {
       return;
@@ -35,16 +37,17 @@ export class FileRetention {
     if (positions.length > 0 && oldestPosition >= deletedPosition) {
       serviceLink.send('ReleaseFiles', { logPosition: oldestPosition }); // the next check repeats it if it is needed
     } else if (positions.filter((position) => position >= deletedPosition).length < config.retentionSnapshotCount) {
-      this.#askForSnapshot(nowNs, Math.max(0, ...positions));
+      this.#askForSnapshot(nowNs, Math.max(0, ...positions), isDiskLow);
     }
   }
 
-  #askForSnapshot(nowNs: number, snapshotPosition: number): void {
+  #askForSnapshot(nowNs: number, snapshotPosition: number, isDiskLow: boolean): void {
     if (this.#waiting?.snapshotPosition !== snapshotPosition) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs };
+      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: false };
     }
-    if (nowNs - this.#waiting.sinceNs >= SNAPSHOT_INTERVAL_NS && this.#trySnapshot()) {
-      this.#waiting = { snapshotPosition, sinceNs: nowNs };
+    const lowDiskWaitNs = this.#waiting.hasAsked ? LOW_DISK_RETRY_NS : 0;
+    if (nowNs - this.#waiting.sinceNs >= (isDiskLow ? lowDiskWaitNs : SNAPSHOT_INTERVAL_NS) && this.#trySnapshot()) {
+      this.#waiting = { snapshotPosition, sinceNs: nowNs, hasAsked: true };
     }
   }
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The work of a running member beside consensus: it ends its term on request, and purges old data. */
 
+import { settled } from '@aeron/archive/internal';
 import { AeronError, ConfigurationError, isAeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import type { Configuration } from '../../consensus/configuration.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
+import { serviceFilesRoot } from '../../files/service-file-list.ts';
 import type { MemberAnswer, MemberRequest } from '../../protocol/member-request.ts';
 import { requestOf } from '../../protocol/member-request.ts';
+import { shareFiles } from '../../recordings/file-sources.ts';
 import type { ServiceLink, ToolRequestHandlers } from '../base/service-link.ts';
 import { type Outcome, TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
@@ -13,7 +16,15 @@ import { RecoveryWatch } from '../recovery/recovery-watch.ts';
 import type { StartedMember } from '../recovery/start-member.ts';
 import { type PurgeOptions, type PurgeResult, purge, purgeLines } from './purge.ts';
 
+/** A copy of the services' files counts as running for this time after its last read. */
+const COPY_PAUSE_MS = 5000;
+/** Copies that follow each other must not stop retention for good. */
+const LONGEST_COPY_HOLD_NS = 600e9;
+const LOW_DISK_RETENTION_INTERVAL_NS = 1e9;
+
 export class Maintenance {
+  /** Retention then runs soon after each snapshot, and waits for no copy. */
+  isDiskLow = false;
   readonly recovery: RecoveryWatch;
   readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
@@ -21,7 +32,9 @@ export class Maintenance {
   readonly #transfers = new TaskQueue();
   readonly #diskTasks = new TaskQueue();
   #transferFailure: string | undefined;
-  #retentionAtNs = 0;
+  #retainedNs = Number.NEGATIVE_INFINITY;
+  /** Since when retention has waited for a copy. */
+  #heldSinceNs: number | undefined;
   /** Value of the snapshot counter when retention last left nothing to do. */
   #purgedSnapshotCount = -1;
 
@@ -131,16 +144,19 @@ export class Maintenance {
   }
 
   #retain(nowNs: number): void {
-    const { config, counters, notice } = this.#dependencies;
+    const { config, counters, notice, platform, syncLevel } = this.#dependencies;
     const snapshotCount = counters.snapshotCount.get();
+    const intervalNs = this.isDiskLow
+      ? Math.min(LOW_DISK_RETENTION_INTERVAL_NS, config.retentionIntervalNs)
+      : config.retentionIntervalNs;
     if (
       config.retentionSnapshotCount === 0 ||
       snapshotCount === this.#purgedSnapshotCount ||
-      nowNs < this.#retentionAtNs
+      nowNs < this.#retainedNs + intervalNs
     ) {
       return;
     }
-    this.#retentionAtNs = nowNs + config.retentionIntervalNs;
+    this.#retainedNs = nowNs;
     const resolve = (result: PurgeResult): void => {
       if (result.awaitedMemberIds.length === 0) {
         this.#purgedSnapshotCount = snapshotCount;
@@ -149,7 +165,27 @@ export class Maintenance {
         notice(`retention ${purgeLines(result, false).join('; ')}`);
       }
     };
-    this.purge({}, { resolve, reject: this.#report });
+    const run = (): void => this.purge({}, { resolve, reject: this.#report });
+    if (
+      this.isDiskLow ||
+      syncLevel === undefined ||
+      platform.files.kind(serviceFilesRoot(config.servicesDirectoryName)) === 'none'
+    ) {
+      run();
+    } else {
+      this.#diskTasks.add(this.#unlessCopied(nowNs, run), { reject: this.#report });
+    }
+  }
+
+  /** Whoever copies the files of a snapshot needs them until the end, and then the log after that snapshot. */
+  *#unlessCopied(nowNs: number, run: () => void): Task<void> {
+    const { archive, config } = this.#dependencies;
+    const { relevantId: pauseMs } = yield* settled('ASK_FOR_COPIES', shareFiles(archive, config));
+    this.#heldSinceNs ??= nowNs;
+    if (pauseMs < 0 || pauseMs >= COPY_PAUSE_MS || nowNs - this.#heldSinceNs >= LONGEST_COPY_HOLD_NS) {
+      this.#heldSinceNs = undefined;
+      run();
+    }
   }
 
   readonly #report = (error: Error): void => {

@@ -10,7 +10,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import { CLUSTER_SCHEMA, NewLeadershipTermEventFlyweight } from '@aeron/codecs/cluster';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { Task } from '@aeron/core/internal';
+import type { Platform, Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import type { LogTerm } from '../../consensus/log-terms.ts';
 import {
@@ -22,6 +22,7 @@ import {
 } from '../../consensus/plan-recovery.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
+import { type FileLists, findLacking, lackText, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { readRecording } from '../../recordings/read-recording.ts';
 import { damageText, ownerAt, verifySnapshot } from '../../recordings/snapshot-format.ts';
@@ -36,12 +37,20 @@ interface Range extends LogExtent {
 interface Disk {
   readonly archive: ArchiveSession;
   readonly config: ConsensusModuleConfig;
+  readonly platform: Pick<Platform, 'files'>;
   readonly memberFiles: Pick<MemberFiles, 'record'>;
   readonly recordingLog: Pick<RecordingLog, 'entries' | 'terms'>;
 }
 
+export interface InspectedDisk extends DiskFacts {
+  /** The files of the services that were found as a snapshot names them. */
+  readonly intactFiles: FileLists;
+  /** Set if only files of the services keep a newer set of snapshots from being the base. */
+  readonly lackingFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
+}
+
 /** The recordings must have stopped. */
-export function* inspectDisk(disk: Disk): Task<DiskFacts> {
+export function* inspectDisk(disk: Disk): Task<InspectedDisk> {
   const { entries, terms } = disk.recordingLog;
   const { record } = disk.memberFiles;
   const recordingId = terms.at(-1)?.recordingId;
@@ -53,16 +62,31 @@ export function* inspectDisk(disk: Disk): Task<DiskFacts> {
       : undefined;
   const unusable: DiskFacts['unusable'][number][] = [];
   const isImported = record.historyId === undefined && record.origin === undefined;
-  const facts = { ...record, entries, isImported, log, logOrigins, base: undefined, unusable, terms: [] };
+  const facts = {
+    ...record,
+    entries,
+    isImported,
+    log,
+    logOrigins,
+    base: undefined,
+    unusable,
+    terms: [],
+    intactFiles: [],
+  };
+  let files: Pick<InspectedDisk, 'intactFiles' | 'lackingFiles'> | undefined;
   for (const base of log === undefined ? [] : recoveryBases(entries, log, disk.config.serviceCount)) {
-    const reason = yield* checkSnapshots(disk, base);
+    const lists = yield* checkSnapshots(disk, base);
+    const found = typeof lists === 'string' ? undefined : yield* checkFiles(disk, lists);
+    const reason = typeof lists === 'string' ? lists : found?.lackingFiles?.reason;
+    files ??= found;
     if (reason === undefined) {
       const tail = { startPosition: base.logPosition, stopPosition: log?.stopPosition ?? 0 };
-      return { ...facts, base, ...(recordingId !== undefined && (yield* checkLog(disk, { ...tail, recordingId }))) };
+      const logFacts = recordingId !== undefined && (yield* checkLog(disk, { ...tail, recordingId }));
+      return { ...facts, ...files, base, ...logFacts };
     }
     unusable.push({ logPosition: base.logPosition, reason });
   }
-  return facts;
+  return { ...facts, ...files };
 }
 
 /** When a recording was created, and the random session id of its first stream. An extension changes neither. */
@@ -70,11 +94,12 @@ export function originOf({ originalChannel, startTimestamp }: RecordingDescripto
   return `${startTimestamp}/${/session-id=(-?\d+)/.exec(originalChannel)?.[1] ?? ''}`;
 }
 
-/** @returns the first problem. */
+/** @returns the first problem, or else the files that the snapshots name. */
 function* checkSnapshots(
   { archive, config }: Disk,
   { logPosition, recordingIds }: RecoveryBase,
-): Task<string | undefined> {
+): Task<string | FileLists> {
+  const lists: FileLists[number][] = [];
   for (const [index, recordingId] of recordingIds.entries()) {
     const found =
       (yield* describeRecording(archive, recordingId))?.startPosition !== 0
@@ -83,8 +108,25 @@ function* checkSnapshots(
     if (typeof found === 'string') {
       return found;
     }
+    lists.push(found.files);
   }
-  return undefined;
+  return lists.slice(1);
+}
+
+function* checkFiles(
+  { config, platform }: Disk,
+  lists: FileLists,
+): Task<Pick<InspectedDisk, 'intactFiles' | 'lackingFiles'>> {
+  const intactFiles: FileLists[number][] = [];
+  let reason: string | undefined;
+  for (const [serviceId, list] of lists.entries()) {
+    const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
+    const lacking = yield* findLacking(platform.files, directory, list);
+    const lackingFiles = new Set(lacking.map(({ file }) => file));
+    intactFiles.push(list.filter((file) => !lackingFiles.has(file)));
+    reason ??= lackText(directory, lacking);
+  }
+  return { intactFiles, lackingFiles: reason === undefined ? undefined : { lists, reason } };
 }
 
 /** @param log the part behind the snapshots to load. */

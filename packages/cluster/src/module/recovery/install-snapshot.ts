@@ -10,7 +10,15 @@
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addPublication } from '@aeron/client/internal';
-import { AeronError, type AgentTerminationError, NS_PER_MS, type Task, toError, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AgentTerminationError,
+  ConfigurationError,
+  NS_PER_MS,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
 import { type DiskQuery, type DiskReport, NULL_VALUE, type ReportedSnapshot } from '../../consensus/messages.ts';
 import type { RepairCause } from '../../consensus/plan-recovery.ts';
 import { historyText, NO_HISTORY, planRejoin, type RejoinPlan, type Survey } from '../../consensus/plan-rejoin.ts';
@@ -25,10 +33,12 @@ import {
 import type { LogEnd } from '../../consensus/quorum.ts';
 import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
 import { randomId } from '../../files/member-record.ts';
+import { type FileLists, fileRemedyFor } from '../../files/service-file-list.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
 import { Recording } from '../../recordings/recording.ts';
 import { copySnapshots, memberSource } from '../../recordings/replicate.ts';
+import { readFileLists } from '../../recordings/snapshot-format.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { consensusSettings } from '../log/consensus-settings.ts';
 import { type LogFormat, localLogChannel, publicationChannel } from '../log/log-channels.ts';
@@ -37,6 +47,8 @@ import type { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import type { MemberInbox } from '../peers/member-inbox.ts';
 import type { MemberLinks } from '../peers/member-links.ts';
 import { type DiskSurvey, ofHistory } from './disk-survey.ts';
+import type { InspectedDisk } from './inspect-disk.ts';
+import { FileRepair } from './repair-files.ts';
 
 /** The subject of `Readiness` from the discovery of a repair cause until the member has caught up. */
 export const REPAIR_SUBJECT = 'repair';
@@ -241,8 +253,13 @@ export class Installer {
    * @param logEnd covers all that the member has confirmed. Undefined if that is unknown.
    * @returns false if an outdated disk is to be used after all. With any other cause, the member waits for a repair.
    */
-  *install(repairCause: RepairCause, logEnd: LogEnd | undefined): Task<boolean> {
+  *install(
+    repairCause: RepairCause,
+    logEnd: LogEnd | undefined,
+    { intactFiles, lackingFiles }: InspectedDisk,
+  ): Task<boolean> {
     const { memberFiles } = this.#disk;
+    const files = new FileRepair(this.#disk, intactFiles);
     const own = { kind: repairCause.kind, logEnd, commitPosition: memberFiles.record.commitPosition };
     this.#ownFacts = { hasLostData: repairCause.kind !== 'EMPTY' };
     const nextSurvey = this.#surveys(repairCause);
@@ -250,13 +267,24 @@ export class Installer {
       this.#checkDirectory(repairCause);
       const survey = yield* nextSurvey();
       checkHasSource(this.#disk, repairCause);
+      // The others may all wait for repairs, and offer no snapshots. Their archives still serve their files.
+      const lacksOnlyFiles =
+        lackingFiles !== undefined && memberFiles.record.repairCause === undefined && repairCause.kind !== 'LOST';
+      if (
+        lacksOnlyFiles &&
+        survey.waitedMs > 0 &&
+        survey.disks.length > 0 &&
+        (yield* files.complete(lackingFiles.lists, survey.disks[0]?.memberId))
+      ) {
+        return true;
+      }
       const settings = consensusSettings(this.#disk, ANY_FORMAT, () => 0);
       const { historyId } = this.#decide(survey, repairCause.kind) ?? {};
       const disks = ofHistory(survey.disks, historyId);
       // A member that is still founding has data, but does not offer it yet.
       if (historyId !== undefined && !disks.some(({ isFounding }) => isFounding)) {
         const plan = planRejoin(settings, { ...survey, disks }, own);
-        if (plan !== undefined && (yield* this.#carryOut(repairCause, plan, disks, historyId))) {
+        if (plan !== undefined && (yield* this.#carryOut(repairCause, plan, disks, historyId, files))) {
           return true;
         }
       }
@@ -347,7 +375,7 @@ export class Installer {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
       readiness.report(REPAIR_SUBJECT, problem);
       const advice = repairCause.isForeign ? 'Give each member its own archive directory' : REMEDIES.RESTORE;
-      onError(new AeronError('CLUSTER', `${problem}. ${advice}`));
+      onError(new AeronError('CLUSTER', `${problem}. ${advice}${fileRemedyFor(repairCause.reason)}`));
     }
   }
 
@@ -357,6 +385,7 @@ export class Installer {
     plan: RejoinPlan,
     disks: readonly DiskReport[],
     historyId: number,
+    files: FileRepair,
   ): Task<boolean> {
     const { memberFiles, platform, recordingLog } = this.#disk;
     if (repairCause.kind !== 'EMPTY') {
@@ -364,7 +393,7 @@ export class Installer {
     }
     const oldIds = [...memberFiles.record.retiredRecordingIds, ...namedRecordings(this.#disk)];
     const retiredRecordingIds = repairCause.isForeign ? [] : yield* ofCluster(this.#disk, oldIds);
-    const start = yield* this.#fetch(disks, plan.logPosition);
+    const start = yield* this.#fetch(disks, plan.logPosition, files);
     if (start === undefined) {
       return false;
     }
@@ -393,13 +422,14 @@ export class Installer {
   }
 
   /** Position 0 has snapshots only if the log was seeded with them. */
-  *#fetch(disks: readonly DiskReport[], logPosition: number): Task<NewStart | undefined> {
+  *#fetch(disks: readonly DiskReport[], logPosition: number, files: FileRepair): Task<NewStart | undefined> {
     const { archive, config, notice, onError, roster } = this.#disk;
     const sources = disks.filter(({ snapshots }) => snapshots.some((each) => each.logPosition === logPosition));
     for (const source of sources) {
       const { memberId } = source;
       const set = source.snapshots.filter((snapshot) => snapshot.logPosition === logPosition);
       let snapshots: ReportedSnapshot[];
+      let lists: FileLists;
       try {
         snapshots = yield* copySnapshots(
           archive,
@@ -407,10 +437,14 @@ export class Installer {
           set,
           this.#disk.memberFiles,
         );
+        lists = yield* readFileLists(archive, config, snapshots);
       } catch (cause) {
         const text = `the snapshots of member ${memberId} can't be copied; the member tries again: ${toError(cause).message}`;
         onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
         continue;
+      }
+      if (!(yield* files.complete(lists, memberId))) {
+        return undefined;
       }
       const logRecordingId = yield* createLog(this.#disk, logPosition, source);
       notice(
@@ -423,10 +457,16 @@ export class Installer {
 }
 
 /** The only voter of a cluster that has had other members must not begin again with nothing. */
-export function checkHasSource({ config, roster }: ModuleDependencies, { kind, reason }: RepairCause): void {
+export function checkHasSource(dependencies: ModuleDependencies, { kind, reason }: RepairCause): void {
+  const { roster } = dependencies;
   if (roster.voters.otherIds.length === 0 && roster.configuration.changeTermId !== NULL_VALUE && kind !== 'OUTDATED') {
-    throw refusalError(refuse('NO_SOURCE', `${reason}; voterIds=${roster.voters.ids}`), config.clusterDirectoryName);
+    throw noSourceError(dependencies, reason, ` voterIds=${roster.voters.ids}`);
   }
+}
+
+export function noSourceError({ config }: ModuleDependencies, reason: string, facts: string): ConfigurationError {
+  const { message } = refusalError(refuse('NO_SOURCE', `${reason};${facts}`), config.clusterDirectoryName);
+  return new ConfigurationError(`${message}${fileRemedyFor(reason)}`);
 }
 
 /** Records a publication of the same kind as that of a leader, on which nothing is published. @returns the recording. */

@@ -2,14 +2,20 @@
 /** The snapshots that standby nodes take for this member: their announcement, and their copy. */
 
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, type Task, toError } from '@aeron/core/internal';
+import { AeronError, ignoring, type Task, toError, until } from '@aeron/core/internal';
 import type { RecordingLogEntry } from '../../files/recording-log-entry.ts';
-import { standbyCandidates } from '../../files/recording-log-entry.ts';
+import { latestSnapshots, standbyCandidates } from '../../files/recording-log-entry.ts';
+import { FileCopier } from '../../recordings/copy-files.ts';
+import { ArchiveFileSource } from '../../recordings/file-sources.ts';
 import { type CopySource, copySnapshots, sourceAt } from '../../recordings/replicate.ts';
+import { readFileLists } from '../../recordings/snapshot-format.ts';
 import { logEvent } from '../base/member-events.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
 const MAX_WAITING = 64;
+/** A running service writes its buffers every two seconds. */
+const WRITE_WAIT_NS = 1e9;
+const WRITE_WAIT_COUNT = 10;
 /** An endpoint becomes part of a channel, so it must not contain further parameters. */
 const ENDPOINT = /^[\w.:%[\]-]{1,255}:\d{1,5}$/;
 
@@ -81,9 +87,14 @@ function isWellFormed(snapshot: StandbySnapshot): boolean {
  * Copies the newest snapshots that a standby has announced, and makes them snapshots of this member. A standby that
  * fails is reported and skipped.
  *
+ * @param isStarting whether the services have yet to load their snapshots.
  * @source aeron-cluster/StandbySnapshotReplicator
  */
-export function* fetchStandbySnapshots(dependencies: ModuleDependencies, archive: ArchiveSession): Task<void> {
+export function* fetchStandbySnapshots(
+  dependencies: ModuleDependencies,
+  archive: ArchiveSession,
+  isStarting = false,
+): Task<void> {
   const { config, counters, onError, recordingLog } = dependencies;
   for (const set of config.acceptStandbySnapshots ? standbyCandidates(recordingLog.entries, config.serviceCount) : []) {
     const [{ archiveEndpoint }] = set;
@@ -91,6 +102,7 @@ export function* fetchStandbySnapshots(dependencies: ModuleDependencies, archive
     try {
       const source = standbySource(dependencies, archive, archiveEndpoint);
       copies = yield* copySnapshots(archive, source, set, dependencies.memberFiles);
+      yield* completeFiles(dependencies, archive, copies, isStarting ? source : undefined);
     } catch (cause) {
       const text = `standby snapshots can't be copied: archiveEndpoint=${archiveEndpoint}: ${toError(cause).message}`;
       onError(new AeronError('CLUSTER', text, { category: 'WARN', cause }));
@@ -103,6 +115,29 @@ export function* fetchStandbySnapshots(dependencies: ModuleDependencies, archive
     counters.snapshotCount.increment();
     return;
   }
+}
+
+/** @param source undefined while the services run. They write the same bytes, so the member only waits for those and syncs them. */
+function* completeFiles(
+  { config, platform, recordingLog }: ModuleDependencies,
+  archive: ArchiveSession,
+  set: readonly RecordingLogEntry[],
+  source: CopySource | undefined,
+): Task<void> {
+  const wanted = yield* readFileLists(archive, config, set);
+  if (wanted.every(({ length }) => length === 0)) {
+    return;
+  }
+  const known = yield* readFileLists(archive, config, latestSnapshots(recordingLog.entries) ?? []);
+  const copier = new FileCopier(platform, config.servicesDirectoryName, known);
+  for (let count = 0; source === undefined && count < WRITE_WAIT_COUNT; count++) {
+    if ((yield* ignoring('SNAPSHOT_UNUSABLE', copier.copy(wanted, []))) !== undefined) {
+      return;
+    }
+    const endNs = platform.clock.nanoTime() + WRITE_WAIT_NS;
+    yield* until('AWAIT_FILES', () => platform.clock.nanoTime() >= endNs || undefined);
+  }
+  yield* copier.copy(wanted, source === undefined ? [] : [new ArchiveFileSource(archive, source, config.clusterId)]);
 }
 
 function standbySource(dependencies: ModuleDependencies, archive: ArchiveSession, endpoint: string): CopySource {

@@ -11,7 +11,16 @@ import { protectRecordings } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Counter, Subscription } from '@aeron/client';
 import { ChannelUri, Ledger, NULL_VALUE } from '@aeron/codecs/internal';
-import { AeronError, assert, NS_PER_MS, parseSize, polling, type Task, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  assert,
+  isAeronError,
+  NS_PER_MS,
+  parseSize,
+  polling,
+  type Task,
+  until,
+} from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
 import {
   type DiskFacts,
@@ -20,8 +29,8 @@ import {
   type RecoveryPlan,
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
-import { refusalError, refuse } from '../../consensus/refusals.ts';
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
+import { shareFiles } from '../../recordings/file-sources.ts';
 import { sweepCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
@@ -37,17 +46,19 @@ import { ConfigurationExchange } from '../peers/configuration-exchange.ts';
 import { MemberInbox } from '../peers/member-inbox.ts';
 import { MemberLinks } from '../peers/member-links.ts';
 import { DiskSurvey } from './disk-survey.ts';
-import { inspectDisk, originOf } from './inspect-disk.ts';
+import { type InspectedDisk, inspectDisk, originOf } from './inspect-disk.ts';
 import {
   canRepair,
   checkHasSource,
   createLog,
   type Disk,
   Installer,
+  noSourceError,
   type Peers,
   REPAIR_SUBJECT,
 } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
+import { FileRepair } from './repair-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
 
 /** A disk that damages each new copy must not be filled with them. */
@@ -88,6 +99,13 @@ export function* startMember(
   const syncLevel = yield* polling(archive, protectRecordings(archive));
   if (syncLevel === undefined) {
     dependencies.notice(UNPROTECTED_WARNING);
+  } else {
+    // This comes before the member's own repair, which may wait for a member that needs these files.
+    shareFiles(archive, config).onDone = ({ error }) => {
+      if (error !== undefined && !isAeronError(error, 'CLOSED')) {
+        dependencies.onError(error);
+      }
+    };
   }
   const links = new MemberLinks(dependencies);
   const disk = { ...dependencies, archive };
@@ -102,7 +120,7 @@ export function* startMember(
   yield* recoverDisk(disk, installer);
   const { recording, startPosition } = yield* polling(archive, openLog(disk, syncLevel !== undefined));
   invalidateLostSnapshots(dependencies, recording.position);
-  yield* polling(archive, fetchStandbySnapshots(dependencies, archive));
+  yield* polling(archive, fetchStandbySnapshots(dependencies, archive, true));
   yield* polling(archive, sweepCopies(archive, memberFiles));
   const extent = { startPosition, stopPosition: recording.position };
   const plan = planRecovery(recordingLog.entries, extent, config.serviceCount, memberFiles.candidateTermId);
@@ -155,10 +173,10 @@ export function* startMember(
 
 /** Ends when the member has a verified log and snapshots. @throws AeronError if nothing can repair its damage. */
 function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
-  const { archive, config, memberFiles, onError, readiness, recordingLog } = disk;
+  const { archive, memberFiles, onError, readiness, recordingLog } = disk;
   for (let installCount = 0; ; installCount++) {
     yield* polling(archive, stopRecordings(disk));
-    const facts = yield* polling(archive, restartOnDamage(archive, inspectDisk(disk)));
+    const facts = yield* inspectAndCompleteFiles(disk, installer);
     const verdict = judgeDisk(facts);
     const { repairCause } = verdict;
     if (repairCause !== undefined && installCount === 0) {
@@ -180,17 +198,32 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
       const logLeadershipTermId = recordingLog.terms.at(-1)?.leadershipTermId ?? NULL_VALUE;
       const isEndKnown = ['DAMAGED', 'OUTDATED'].includes(repairCause.kind) && !memberFiles.record.isRejoining;
       const logEnd = isEndKnown ? { logLeadershipTermId, logPosition: facts.log?.stopPosition ?? 0 } : undefined;
-      if (yield* polling(installer, installer.install(repairCause, logEnd))) {
+      if (yield* polling(installer, installer.install(repairCause, logEnd, facts))) {
         continue;
       }
     } else if (repairCause?.kind === 'LOST' || repairCause?.kind === 'DAMAGED') {
-      throw refusalError(refuse('NO_SOURCE', `${repairCause.reason};`), config.clusterDirectoryName);
+      throw noSourceError(disk, repairCause.reason, '');
     }
     acceptDisk(disk, facts, verdict);
     if (yield* polling(installer, installer.findHistory())) {
       return;
     }
   }
+}
+
+/** A member that lacks only files keeps its snapshots and its log, so it forgets nothing, and needs no quorum. */
+function* inspectAndCompleteFiles(disk: Disk, installer: Installer): Task<InspectedDisk> {
+  const { archive, memberFiles, onError, readiness, roster } = disk;
+  const inspect = () => polling(archive, restartOnDamage(archive, inspectDisk(disk)));
+  const facts = yield* inspect();
+  const { intactFiles, lackingFiles } = facts;
+  if (lackingFiles === undefined || memberFiles.record.repairCause !== undefined || roster.others.length === 0) {
+    return facts;
+  }
+  onError(new AeronError('CLUSTER', `this member needs a repair: ${lackingFiles.reason}`, { category: 'WARN' }));
+  readiness.report(REPAIR_SUBJECT, `it is being repaired: ${lackingFiles.reason}`);
+  const isComplete = yield* polling(installer, new FileRepair(disk, intactFiles).complete(lackingFiles.lists));
+  return isComplete ? yield* inspect() : facts;
 }
 
 /** A killed module may have left its log or a snapshot active. A recording has an end only when it has stopped. */

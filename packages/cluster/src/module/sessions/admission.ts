@@ -3,8 +3,8 @@
  * Decides when a message goes from the ingress to the services. One that may not pass stays in the stream of its client,
  * which is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
  *
- *     ingress ─▶ screening, if the caller has sent junk ─▶ its turn ─▶ the log, or the read barrier ─▶ services
- *                                                             ▲──────────────── what it has cost ────────┘
+ *     ingress ─▶ screening, after junk or at a full disk ─▶ its turn ─▶ the log, or the read barrier ─▶ services
+ *                                                              ▲──────────────── what it has cost ────────┘
  */
 import type { Image } from '@aeron/client';
 import type { ServiceCostsFields } from '@aeron/codecs/cluster';
@@ -57,6 +57,8 @@ class Session extends SessionAccount {
   /** If its next message is a list whose start is in the log: where the rest begins, and its number of commands. */
   restOffset = 0;
   restCount = 0;
+  /** Whether the disk was full when its next message had its first turn. */
+  isAtFullDisk = false;
 }
 
 /** A client's message, valid during one call. */
@@ -76,6 +78,8 @@ interface Part extends Load {
 export class Admission implements CostListener {
   /** Called when a message that waits may be able to go. */
   onRoom: (() => void) | undefined;
+  /** Whether the member has reached its storage reserve. The service then screens each message. */
+  isDiskFull = false;
   turns: Turns;
   /** The message whose way to the services is being timed. */
   probe: { readonly way: Way; readonly place: number; readonly startNs: number } | undefined;
@@ -112,6 +116,12 @@ export class Admission implements CostListener {
     };
   }
 
+  /** Whether the service can be asked about each call before it enters the log. */
+  readonly screensCalls = (): boolean => {
+    const { screens, hasTypedCalls } = this.#serviceLink.traits;
+    return screens && hasTypedCalls && this.#queries.isPossible;
+  };
+
   /** The term has ended, and with it all that was on its way. */
   reset(): void {
     this.turns = new Turns(this.#dependencies.config.admissionAheadNs);
@@ -135,6 +145,12 @@ export class Admission implements CostListener {
     const session = this.#sessionOf(arrival);
     if (session === undefined) {
       return this.#append(arrival, buffer, offset, length) !== undefined;
+    }
+    if (session.screening === undefined && session.restCount === 0) {
+      session.isAtFullDisk = this.isDiskFull;
+    }
+    if (session.isAtFullDisk) {
+      return this.#offerAtFullDisk(session, arrival);
     }
     if (session.screening === 'refused') {
       session.screening = undefined;
@@ -194,7 +210,7 @@ export class Admission implements CostListener {
     const session = this.#sessions.get(clusterSessionId);
     if (session?.screening === queryId) {
       session.screening = isAdmitted ? 'admitted' : 'refused';
-      if (!isAdmitted) {
+      if (!isAdmitted && !session.isAtFullDisk) {
         session.caller.debtLength = Math.max(session.caller.debtLength, REFUSAL_DEBT_LENGTH);
         this.#dependencies.counters.screenedOutMessages.increment();
       }
@@ -285,10 +301,56 @@ export class Admission implements CostListener {
     return true;
   }
 
+  /** A list that the service admits is screened again call by call, or one call could take all the others into the log. */
+  #offerAtFullDisk(session: Session, arrival: Arrival): boolean {
+    const { bytes } = arrival.buffer;
+    const end = arrival.offset + arrival.length;
+    while (typeof session.screening !== 'number') {
+      const { restCount } = session;
+      const start = arrival.offset + session.restOffset;
+      const partEnd = restCount > 1 ? Math.min(skipPackedValues(bytes, start, end, 1), end) : end;
+      const part = restCount === 0 ? arrival : { ...arrival, ...this.#listOf(bytes.subarray(start, partEnd), 1) };
+      if (session.screening === undefined) {
+        this.#beginScreening(session, part);
+        return false;
+      }
+      const count = restCount === 0 ? listCount(bytes, arrival.offset, end) : 1;
+      const isAdmitted = session.screening === 'admitted';
+      if (isAdmitted && count > 1) {
+        session.restCount = count;
+        session.restOffset = arrayHeaderLength(bytes[arrival.offset]);
+      } else if (isAdmitted && !this.#appendWhole(session, part)) {
+        return false;
+      } else {
+        session.restCount = partEnd < end ? restCount - 1 : 0;
+        session.restOffset = partEnd - arrival.offset;
+      }
+      session.screening = undefined;
+      if (session.restCount === 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Appends a message with one call. @returns false if it has to wait. */
+  #appendWhole(session: Session, arrival: Arrival): boolean {
+    const { buffer, offset, length } = arrival;
+    const load = { callCount: 1, pricedNs: 0, length };
+    const position = this.turns.mayAdmit(session, load) ? this.#append(arrival, buffer, offset, length) : undefined;
+    if (position === undefined) {
+      return this.turns.hold(session);
+    }
+    this.#onAdmitted(session, load, 'log', position, true);
+    return true;
+  }
+
   /** A screening takes its turn as a query does. */
   #beginScreening(session: Session, arrival: Arrival): void {
     const load = { callCount: 1, pricedNs: 0, length: arrival.length };
-    session.screening = this.turns.mayAdmit(session, load) ? this.#queries.add(arrival, true) : undefined;
+    session.screening = this.turns.mayAdmit(session, load)
+      ? this.#queries.add(arrival, true, this.isDiskFull)
+      : undefined;
     if (session.screening === undefined) {
       this.turns.hold(session);
     } else {
@@ -343,12 +405,18 @@ export class Admission implements CostListener {
   }
 
   #appendList(arrival: Arrival, calls: Uint8Array, callCount: number): number | undefined {
+    const { buffer, length } = this.#listOf(calls, callCount);
+    return this.#append(arrival, buffer, 0, length);
+  }
+
+  /** The result is valid until the next call. */
+  #listOf(calls: Uint8Array, callCount: number): Pick<Arrival, 'buffer' | 'offset' | 'length'> {
     if (MAX_LIST_HEADER_LENGTH + calls.length > this.#partBuffer.capacity) {
       this.#partBuffer = AtomicBuffer.allocate(MAX_LIST_HEADER_LENGTH + calls.length);
     }
     const headerLength = putListHeader(this.#partBuffer.bytes, callCount);
     this.#partBuffer.bytes.set(calls, headerLength);
-    return this.#append(arrival, this.#partBuffer, 0, headerLength + calls.length);
+    return { buffer: this.#partBuffer, offset: 0, length: headerLength + calls.length };
   }
 
   #priceAt(bytes: Uint8Array, offset: number, end: number): number {

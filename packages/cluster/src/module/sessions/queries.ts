@@ -18,6 +18,7 @@ interface ClientQuery {
   readonly queryId: number;
   /** Whether the service only says if the payload may enter the log. */
   readonly isScreening: boolean;
+  readonly isDiskFull: boolean;
 }
 
 interface QueryBytes {
@@ -70,7 +71,11 @@ export class Queries {
   }
 
   /** Only on a leader that appends. @returns the id of the query; undefined if the queue is full. */
-  add({ clusterSessionId, buffer, offset, length }: QueryBytes, isScreening: boolean): number | undefined {
+  add(
+    { clusterSessionId, buffer, offset, length }: QueryBytes,
+    isScreening: boolean,
+    isDiskFull = false,
+  ): number | undefined {
     if (!this.rules.hasRoom) {
       return undefined;
     }
@@ -80,6 +85,7 @@ export class Queries {
       clusterSessionId,
       queryId,
       isScreening,
+      isDiskFull,
       logPosition,
       payload: copyOf(buffer.bytes, offset, length),
     });

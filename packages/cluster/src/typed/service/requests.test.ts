@@ -75,7 +75,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
       send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
   };
   compared.length = 0;
-  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message);
+  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message, false);
   return { screen, send, call, callerId, callerOf, answers, compared, state, cluster };
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses requests before they enter the log: those that are malformed, and those that their caller may not make. It runs
- * on the leader alone, and changes no replicated state. See ADR 221.
+ * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
+ * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  */
 import type { ClientSession } from '../../service/client-session.ts';
 import { failure } from '../wire/call-error.ts';
@@ -32,6 +32,19 @@ const NO_ANSWER = 'no answer';
 
 export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 
+const DISK_FULL: Failure = {
+  ...failure(
+    'DISK_FULL',
+    "the leader's disk is nearly full, so it takes no commands that need space. Free some, or add some",
+  ),
+  data: NOT_LOGGED,
+};
+
+/** The built-in commands of topics read, acknowledge and delete. Only publishing needs space. */
+function mayRunAtFullDisk(name: string): boolean {
+  return name.startsWith('aeron.') && name !== 'aeron.publish';
+}
+
 export function forgotten(callerId: number): Failure {
   return failure('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
 }
@@ -58,7 +71,7 @@ export class Screening {
   }
 
   /** Answers the message, unless it has a request that needs the log. @returns whether it has one. */
-  screen(session: ClientSession, message: unknown): boolean {
+  screen(session: ClientSession, message: unknown, isDiskFull: boolean): boolean {
     const { executor, replies, state } = this.#dependencies;
     const hasCommands = isList(message) && message.length <= MAX_LIST_COUNT;
     const workEnd = state.work.total + executor.rules.limits.maxWork;
@@ -66,7 +79,7 @@ export class Screening {
     for (const each of hasCommands ? message : [message]) {
       const request = decodeRequest(each);
       const isValid = request !== undefined && (!hasCommands || request.type === COMMAND);
-      const answer = isValid ? this.#answerOf(session, request) : INVALID_MESSAGE;
+      const answer = isValid ? this.#answerOf(session, request, isDiskFull) : INVALID_MESSAGE;
       if (answer === undefined || state.work.total > workEnd) {
         return true;
       }
@@ -80,9 +93,9 @@ export class Screening {
   }
 
   /** @returns undefined if the request needs the log. */
-  #answerOf(session: ClientSession, request: Request): Outcome | typeof NO_ANSWER | undefined {
+  #answerOf(session: ClientSession, request: Request, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
     if (request.type === COMMAND) {
-      return this.#refusalOf(identityOf(session), request);
+      return this.#refusalOf(identityOf(session), request, isDiskFull);
     }
     if (request.type === QUERY || request.type === STATUS) {
       return this.#answerQuery(session, request);
@@ -102,7 +115,7 @@ export class Screening {
   }
 
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
-  #refusalOf(identity: string, command: Command): Outcome | typeof NO_ANSWER | undefined {
+  #refusalOf(identity: string, command: Command, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
     const { id, callerId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
     const caller = state.callers.find(callerId, identity, secret);
@@ -120,7 +133,10 @@ export class Screening {
       return undefined;
     }
     const outcome = executor.check(name, input, identity);
-    return outcome.code !== null && isJunk(outcome) ? { ...outcome, data: NOT_LOGGED } : undefined;
+    if (outcome.code !== null && isJunk(outcome)) {
+      return { ...outcome, data: NOT_LOGGED };
+    }
+    return isDiskFull && !mayRunAtFullDisk(name) ? DISK_FULL : undefined;
   }
 
   #tryPay(session: ClientSession): boolean {

@@ -99,8 +99,8 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     onSkippedMessage: (session, buffer, offset, length) =>
       session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
-    onScreen: (session, buffer, offset, length) =>
-      requests.screening.screen(session, decodeMessage(buffer, offset, length)),
+    onScreen: (session, buffer, offset, length, isDiskFull) =>
+      requests.screening.screen(session, decodeMessage(buffer, offset, length), isDiskFull),
     onStandbyQuery: (session, query) =>
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),

@@ -15,6 +15,7 @@ export const CALL_ERRORS = {
   KEY_REUSED: 'The idempotency key was used for another command or input.',
   LIMIT_REACHED:
     'The call does too much work, or there is no room for its rows, its idempotency key, its events or its name.',
+  DISK_FULL: 'The leader has less free disk space than `aeron.cluster.storage.reserve`. Queries still work.',
   NOT_STARTED: 'The commands before it in its list have done too much work. Our client sends it again by itself.',
   NOT_READY: 'The version can not be activated, because not all members run it.',
   CALLER_FORGOTTEN: 'The service has dropped the answers for this client to bound its memory.',

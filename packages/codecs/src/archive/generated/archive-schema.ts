@@ -19,6 +19,7 @@ import { DetachSegmentsRequestFlyweight } from './detach-segments-request.ts';
 import { DurablePositionRequestFlyweight } from './durable-position-request.ts';
 import { ExtendRecordingRequestFlyweight } from './extend-recording-request.ts';
 import { ExtendRecordingRequest2Flyweight } from './extend-recording-request2.ts';
+import { FileChunkFlyweight } from './file-chunk.ts';
 import { FindLastMatchingRecordingRequestFlyweight } from './find-last-matching-recording-request.ts';
 import { KeepAliveRequestFlyweight } from './keep-alive-request.ts';
 import { ListDamageRequestFlyweight } from './list-damage-request.ts';
@@ -33,6 +34,7 @@ import { PositionAtTimeRequestFlyweight } from './position-at-time-request.ts';
 import { ProtectRecordingsRequestFlyweight } from './protect-recordings-request.ts';
 import { PurgeRecordingRequestFlyweight } from './purge-recording-request.ts';
 import { PurgeSegmentsRequestFlyweight } from './purge-segments-request.ts';
+import { ReadFileRequestFlyweight } from './read-file-request.ts';
 import { RecordingDamageFlyweight } from './recording-damage.ts';
 import { RecordingDescriptorHeaderFlyweight } from './recording-descriptor-header.ts';
 import { RecordingDescriptorFlyweight } from './recording-descriptor.ts';
@@ -48,6 +50,7 @@ import { ReplicateRequestFlyweight } from './replicate-request.ts';
 import { ReplicateRequest2Flyweight } from './replicate-request2.ts';
 import { RetentionRequestFlyweight } from './retention-request.ts';
 import { RetentionResultFlyweight } from './retention-result.ts';
+import { ShareFilesRequestFlyweight } from './share-files-request.ts';
 import { StartPositionRequestFlyweight } from './start-position-request.ts';
 import { StartRecordingRequestFlyweight } from './start-recording-request.ts';
 import { StartRecordingRequest2Flyweight } from './start-recording-request2.ts';
@@ -159,5 +162,8 @@ export const ARCHIVE_SCHEMA = {
     VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
     ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },
     RecordingDamage: { templateId: 1113, sinceVersion: 0, Flyweight: RecordingDamageFlyweight },
+    ShareFilesRequest: { templateId: 1170, sinceVersion: 0, Flyweight: ShareFilesRequestFlyweight },
+    ReadFileRequest: { templateId: 1171, sinceVersion: 0, Flyweight: ReadFileRequestFlyweight },
+    FileChunk: { templateId: 1172, sinceVersion: 0, Flyweight: FileChunkFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -12,7 +12,7 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1153;
-const BLOCK_LENGTH = 28;
+const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
@@ -25,6 +25,7 @@ export interface ScreeningRequestFields {
   readonly logPosition: number;
   readonly queryId: number;
   readonly isLast: boolean;
+  readonly isDiskFull: boolean;
   readonly payload: Uint8Array;
 }
 
@@ -104,6 +105,15 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt32(this.offset + 24, value ? 1 : 0);
   }
 
+  /** The leader has reached its storage reserve. */
+  get isDiskFull(): boolean {
+    return this.buffer.getInt32(this.offset + 28) === 1;
+  }
+
+  set isDiskFull(value: boolean) {
+    this.buffer.putInt32(this.offset + 28, value ? 1 : 0);
+  }
+
   /** Where the bytes of `payload` start in the buffer. */
   get payloadOffset(): number {
     return this.offset + this.actingBlockLength + 4;
@@ -123,7 +133,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
   static computeLength(payloadLength: number): number {
-    return 40 + payloadLength;
+    return 44 + payloadLength;
   }
 
   get encodedLength(): number {
@@ -133,7 +143,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 28;
+    const required = 32;
     let end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -152,6 +162,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
       logPosition: this.logPosition,
       queryId: this.queryId,
       isLast: this.isLast,
+      isDiskFull: this.isDiskFull,
       payload: this.payload.slice(),
     };
   }
@@ -162,6 +173,7 @@ export class ScreeningRequestFlyweight implements SbeFlyweight {
     this.logPosition = values.logPosition;
     this.queryId = values.queryId;
     this.isLast = values.isLast;
+    this.isDiskFull = values.isDiskFull;
     this.payload = values.payload;
     return this;
   }

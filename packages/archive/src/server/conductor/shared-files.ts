@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Lets other members and backups read the files of a cluster's services. The member beside this archive names their
+ * directory. The reader verifies the bytes against its snapshot. See ADR 238.
+ */
+import { FileChunkFlyweight, type ReadFileRequestFields } from '@aeron/codecs/archive';
+import { AtomicBuffer, NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
+import { ArchiveError } from '../../common/archive-error.ts';
+import type { ControlRequest } from '../control/control-request.ts';
+
+const MAX_READ_LENGTH = 512 * 1024;
+/** With its header it fits a message at the shortest term length. */
+const CHUNK_LENGTH = 8000;
+const MAX_SHARE_COUNT = 100;
+/** It has no separator, so it can't lead out of the directory. */
+const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
+
+export class SharedFiles {
+  readonly #platform: Pick<Platform, 'clock' | 'files'>;
+  /** By cluster id. A share outlives its session, so that a member that restarts for a repair still helps the others. */
+  readonly #shares = new Map<number, { directory: string; readNs?: number }>();
+
+  constructor(platform: Pick<Platform, 'clock' | 'files'>) {
+    this.#platform = platform;
+  }
+
+  /** @returns the ms since the last read; -1 if there was none. @throws ArchiveError. */
+  share(clusterId: number, directory: string): number {
+    if (!directory.endsWith('/service-files')) {
+      throw new ArchiveError('GENERIC', `only a directory named service-files can be shared: directory=${directory}`);
+    }
+    const share = { ...this.#shares.get(clusterId), directory };
+    if (!this.#shares.has(clusterId) && this.#shares.size >= MAX_SHARE_COUNT) {
+      throw new ArchiveError('GENERIC', `too many clusters share files: clusterId=${clusterId} max=${MAX_SHARE_COUNT}`);
+    }
+    this.#shares.set(clusterId, share);
+    return share.readNs === undefined ? -1 : Math.floor((this.#platform.clock.nanoTime() - share.readNs) / NS_PER_MS);
+  }
+
+  /** Sends the whole range. The session serves no further request until the client has taken it. @throws ArchiveError. */
+  read({ session, correlationId }: ControlRequest, fields: ReadFileRequestFields): void {
+    const bytes = this.#bytesOf(fields);
+    const message = new FileChunkFlyweight();
+    const buffer = AtomicBuffer.allocate(FileChunkFlyweight.computeLength(CHUNK_LENGTH));
+    for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
+      const payload = bytes.subarray(start, start + CHUNK_LENGTH);
+      message.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: session.sessionId, correlationId, payload });
+      session.responses.send(buffer, message.encodedLength);
+    }
+  }
+
+  #bytesOf({ clusterId, serviceId, fileName, position, length }: ReadFileRequestFields): Uint8Array {
+    const { clock, files } = this.#platform;
+    const facts = `serviceId=${serviceId} fileName=${JSON.stringify(fileName.slice(0, 300))} position=${position} length=${length}`;
+    const isRange = Number.isSafeInteger(position) && position >= 0 && length > 0 && length <= MAX_READ_LENGTH;
+    if (!isRange || serviceId < 0 || !FILE_NAME.test(fileName)) {
+      throw new ArchiveError('GENERIC', `the request for a file is invalid: ${facts}`);
+    }
+    // The id only tells apart clusters that share an archive, so a backup need not know it otherwise.
+    const share = this.#shares.size === 1 ? [...this.#shares.values()][0] : this.#shares.get(clusterId);
+    if (share === undefined) {
+      throw new ArchiveError('GENERIC', `no member of this cluster shares its files here: clusterId=${clusterId}`);
+    }
+    const bytes = new Uint8Array(length);
+    let readLength: number;
+    try {
+      const path = `${share.directory}/${serviceId}/${fileName}`;
+      readLength = withOpenFile(files, path, 'read', (file) => file.read(position, bytes, 0, length));
+    } catch (error) {
+      throw new ArchiveError('GENERIC', `the file can't be read: ${facts}: ${toError(error).message}`);
+    }
+    if (readLength < length) {
+      throw new ArchiveError('GENERIC', `the file is too short: ${facts}`);
+    }
+    share.readNs = clock.nanoTime();
+    return bytes;
+  }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Where the files of services are copied from: the archives of other members, or a directory. See ADR 238. */
+import { settled } from '@aeron/archive/internal';
+import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
+import { ChannelUri } from '@aeron/codecs/internal';
+import { AeronError, type Files, polling, type Task, toError, withOpenFile } from '@aeron/core/internal';
+import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
+import type { CopySource } from './replicate.ts';
+
+/** The shortest terms, which are the default for answers, would let only 32 KiB be on their way. */
+const RESPONSE_TERM_LENGTH = '1m';
+/** A poll reads about one chunk. */
+const POLLS_PER_STEP = 64;
+
+export interface FileRange {
+  readonly serviceId: number;
+  readonly name: string;
+  readonly position: number;
+  readonly length: number;
+}
+
+export interface FileSource {
+  /** Names it in errors. */
+  readonly label: string;
+  /** Does what is due. The first call begins to connect. @returns whether it can be read; the reason if it never can. */
+  poll(): boolean | string;
+  /** @returns the whole range. @throws Error. */
+  read(range: FileRange): Task<Uint8Array>;
+  close(): void;
+}
+
+/** The archive of a member, which reads the files for us. */
+export class ArchiveFileSource implements FileSource {
+  readonly label: string;
+  readonly #connect: () => AsyncConnect;
+  readonly #clusterId: number;
+  #connecting: AsyncConnect | undefined;
+  #session: ArchiveSession | undefined;
+  #failure: string | undefined;
+
+  /** @param local the session with our own archive. */
+  constructor({ aeron, config }: ArchiveSession, source: CopySource, clusterId: number) {
+    this.label = `archiveEndpoint=${ChannelUri.parse(source.controlChannel).get('endpoint')}`;
+    this.#clusterId = clusterId;
+    this.#connect = () => {
+      const response = ChannelUri.parse(source.responseChannel ?? source.replicationChannel);
+      response.put('term-length', RESPONSE_TERM_LENGTH);
+      const options = resolveArchiveClientOptions({
+        aeron,
+        platform: config.platform,
+        errorHandler: config.errorHandler,
+        controlRequestChannel: source.controlChannel,
+        controlRequestStreamId: source.controlStreamId,
+        controlResponseChannel: response.toString(),
+        messageTimeoutNs: config.settings.messageTimeoutNs,
+        credentialsSupplier: source.credentialsSupplier ?? config.credentialsSupplier,
+        clientName: 'copy of service files',
+      });
+      return new AsyncConnect(aeron, options);
+    };
+  }
+
+  poll(): boolean | string {
+    try {
+      if (this.#failure === undefined && this.#session === undefined) {
+        this.#connecting ??= this.#connect();
+        this.#session = this.#connecting.poll();
+      }
+      for (let count = 0; count < POLLS_PER_STEP && (this.#session?.poll() ?? 0) > 0; count++) {
+        // The answer to a read has many fragments.
+      }
+    } catch (error) {
+      this.#failure = toError(error).message;
+    }
+    if (this.#session !== undefined && this.#session.state !== 'CONNECTED') {
+      this.#failure ??= 'the connection to the archive is lost';
+    }
+    return this.#failure ?? this.#session !== undefined;
+  }
+
+  *read({ name, ...range }: FileRange): Task<Uint8Array> {
+    const fields = { ...range, clusterId: this.#clusterId, fileName: storedName(name) };
+    const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
+    try {
+      const bytes = Buffer.concat((yield* polling(this, settled('READ_FILE', request))).descriptors);
+      if (bytes.length !== range.length) {
+        throw new AeronError(
+          'CLUSTER',
+          `the archive has sent another length: length=${bytes.length} expected=${range.length}`,
+        );
+      }
+      return bytes;
+    } catch (error) {
+      // An archive of the reference never answers. It must not cost a timeout for each file.
+      this.#failure ??= request.error?.code === 'TIMEOUT' ? request.error.message : undefined;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#connecting?.close();
+    this.#session?.close();
+  }
+}
+
+/** The cluster directory of a backup. */
+export function directorySource(files: Files, clusterDirectory: string): FileSource {
+  return {
+    label: `directory=${clusterDirectory}`,
+    poll: () => true,
+    *read({ serviceId, name, position, length }) {
+      const path = filePath(serviceFilesDirectory(clusterDirectory, serviceId), name);
+      const bytes = new Uint8Array(length);
+      if (withOpenFile(files, path, 'read', (file) => file.read(position, bytes, 0, length)) < length) {
+        throw new AeronError('FILE_ACCESS', `the file is too short: path=${path}`);
+      }
+      yield 'READ_FILE';
+      return bytes;
+    },
+    close: () => undefined,
+  };
+}
+
+/** Lets other members and backups read the files of this member. The answer has the ms since their last read, or -1. */
+export function shareFiles(
+  archive: ArchiveSession,
+  config: { readonly clusterId: number; readonly servicesDirectoryName: string },
+) {
+  const directory = Buffer.from(serviceFilesRoot(config.servicesDirectoryName));
+  return archive.request('ShareFilesRequest', { clusterId: config.clusterId, directory });
+}

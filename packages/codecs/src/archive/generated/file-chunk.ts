@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/** FileChunk, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  dataEnd,
+  describeMessage,
+  getExactInt64,
+  NO_BUFFER,
+  putByteData,
+  putInt64Data,
+  type SbeFlyweight,
+  tooShort,
+  tooShortFor,
+} from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1172;
+const BLOCK_LENGTH = 16;
+const SCHEMA_ID = 101;
+const SCHEMA_VERSION = 14;
+
+/** What follows the fixed fields of a FileChunk until something is set: empty groups and data. */
+const EMPTY_TAIL = new Uint8Array(4);
+
+/** The fields of FileChunk as a plain object. */
+export interface FileChunkFields {
+  readonly controlSessionId: number;
+  readonly correlationId: number | bigint;
+  readonly payload: Uint8Array;
+}
+
+/**
+ * The next bytes of the range that a ReadFileRequest names.
+ *
+ * @source aeron-archive-codecs.xml template 1172
+ */
+export class FileChunkFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    buffer.putUint8Array(offset + 8 + BLOCK_LENGTH, EMPTY_TAIL);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Session that the archive gave to the client when it connected. */
+  get controlSessionId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set controlSessionId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
+  }
+
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
+  }
+
+  /** Where the bytes of `payload` start in the buffer. */
+  get payloadOffset(): number {
+    return this.offset + this.actingBlockLength + 4;
+  }
+
+  get payloadLength(): number {
+    return this.buffer.getInt32(this.payloadOffset - 4);
+  }
+
+  get payload(): Uint8Array {
+    return this.buffer.subarray(this.payloadOffset, this.payloadLength);
+  }
+
+  set payload(value: Uint8Array) {
+    putByteData(this.buffer, this.payloadOffset, value);
+  }
+
+  /** Bytes of a message with its header, for variable-length fields of these lengths. */
+  static computeLength(payloadLength: number): number {
+    return 28 + payloadLength;
+  }
+
+  get encodedLength(): number {
+    const start = this.payloadOffset;
+    return start + this.buffer.getInt32(start - 4) - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 16;
+    let end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    end = dataEnd(this.buffer, end, limit);
+    if (end < 0) {
+      return tooShortFor('payload', length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): FileChunkFields {
+    return {
+      controlSessionId: this.controlSessionId,
+      correlationId: this.correlationId,
+      payload: this.payload.slice(),
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: FileChunkFields): this {
+    this.controlSessionId = values.controlSessionId;
+    this.correlationId = values.correlationId;
+    this.payload = values.payload;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('FileChunk', this);
+  }
+}

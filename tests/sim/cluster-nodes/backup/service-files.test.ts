@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Backups, restores, a forced new cluster and the snapshots of a standby carry the files of a service. See ADR 238. */
+import { AeronArchive } from '@aeron/archive/low-level';
+import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { hasReported } from '../counter-service.ts';
+import { type FileSite, onFileSite, pathOf } from '../file-site.ts';
+import { BACKUP, BackupStage, PROPERTIES, VAULT } from './backup-stage.ts';
+
+const inBackup = (name: string): string => `${BACKUP}/service-files/0/${name}.dat`;
+
+function stageOf({ cluster }: FileSite): BackupStage {
+  return new BackupStage(cluster as unknown as BackupStage['cluster']);
+}
+
+it('a later backup copies only what is new, verify-backup finds damage, and a restore brings all back', () =>
+  onFileSite({ stepMs: 4 }, async (site) => {
+    const { cluster } = site;
+    const stage = stageOf(site);
+    const backUp = () => stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    const { files } = cluster.world.platform(VAULT);
+    await site.append('a', 70_000, 3);
+    await cluster.snapshot();
+    site.leader.disk.flip(pathOf('a2'), 9);
+    expect(await backUp()).toMatch(/^0 .*fileCount=3 .*backup is complete/s);
+    await site.append('a', 500);
+    await site.append('b', 20);
+    await site.delete('a1');
+    await cluster.snapshot();
+    await site.append('a', 7);
+    expect(await backUp()).toMatch(/^0 .*fileCount=2 length=520\n.*backup is complete/s);
+    files.write(inBackup('a2'), files.read(inBackup('a2')).fill(0, 5, 6));
+    expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(
+      /^255 .*a2\.dat: its checksum is wrong.*delete that file/s,
+    );
+    await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
+      'wrong checksum',
+    );
+    expect(files.list('/new/cluster')).toEqual([]);
+    files.deleteFile(inBackup('a2'));
+    expect(await backUp()).toMatch(/^0 .*fileCount=1 /s);
+    expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
+    cluster.permitLoss();
+    await stage.restoreAll();
+    await site.expectWhole();
+    expect(cluster.nodes.some((node) => site.has(node, 'a1') || hasReported(node, 'needs a repair'))).toBe(false);
+  }));
+
+it('a forced new cluster keeps the files, and gives them to a member that joins', () =>
+  onFileSite(
+    { stepMs: 8, properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
+    async (site) => {
+      const { cluster } = site;
+      const [survivor] = site.followers;
+      await site.append('a', 70_000);
+      await cluster.snapshot();
+      await site.append('a', 10);
+      await site.expectWhole();
+      await survivor.stop();
+      for (const node of cluster.nodes) {
+        node.kill();
+      }
+      cluster.permitLoss();
+      expect(await stageOf(site).tool(survivor.host.name, '/data/cluster', ['force-new-cluster'])).toMatch(/^0 /);
+      survivor.start();
+      await site.expectWhole([survivor]);
+      const added = cluster.addNode();
+      added.start();
+      await site.expectWhole([survivor, added]);
+    },
+  ));
+
+it('with keys, a replica may read the files, and no name leads out of their directory', () =>
+  onFileSite(
+    {
+      nodes: 1,
+      stepMs: 4,
+      properties: KEY_PROPERTIES,
+      prepare: ({ world }) => {
+        const { cryptography } = world.platform('clients');
+        const roles = { node0: 'member', clients: 'client', [VAULT]: 'replica' } as const;
+        const keys = Object.entries(roles).map(([name, role]) => testKey(cryptography, name, role));
+        for (const key of keys) {
+          writeKeys(world, key.name, key, keys);
+        }
+      },
+    },
+    async (site) => {
+      const { cluster, leader } = site;
+      const stage = stageOf(site);
+      await site.append('a', 100);
+      await cluster.snapshot();
+      const properties = { ...PROPERTIES, ...KEY_PROPERTIES };
+      expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints], { properties })).toMatch(/^0 .*fileCount=1/s);
+      const local = await AeronArchive.connect({
+        platform: cluster.world.platform(leader.host.name),
+        aeronDirectoryName: '/dev/shm/aeron',
+        controlRequestChannel: 'aeron:ipc',
+      });
+      const errorOf = async ({ session }: AeronArchive, request: { isDone: boolean; error: Error | undefined }) => {
+        await cluster.until(() => session.poll() >= 0 && request.isDone);
+        return request.error?.message;
+      };
+      const read = (archive: AeronArchive, changes: object = {}) => {
+        const fields = { clusterId: 0, serviceId: 0, fileName: 'a.dat', position: 0, length: 100, ...changes };
+        return errorOf(archive, archive.session.request('ReadFileRequest', fields));
+      };
+      const share = (archive: AeronArchive, path: string) =>
+        errorOf(archive, archive.session.request('ShareFilesRequest', { clusterId: 0, directory: Buffer.from(path) }));
+      expect(await share(local, '/data')).toContain('only a directory named service-files');
+      expect(await read(local)).toBeUndefined();
+      expect(await read(local, { position: 1 })).toContain('too short');
+      for (const changes of [
+        { fileName: '../../node-state.dat' },
+        { serviceId: -1 },
+        { position: -1 },
+        { length: 2 ** 30 },
+      ]) {
+        expect(await read(local, changes)).toContain('the request for a file is invalid');
+      }
+    },
+  ));

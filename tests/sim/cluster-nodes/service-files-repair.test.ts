@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A member that lacks a part of its service's files gets it from the others. See ADR 238. */
+import { hasReported } from './counter-service.ts';
+import { type FileNode, type FileSite, onFileSite, pathOf } from './file-site.ts';
+
+const RETAINING = { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' };
+const OPTIONS = {
+  stepMs: 8,
+  properties: { ...RETAINING, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
+};
+
+/** Afterwards no member has the start of the log, so none can write the files again by a replay. */
+async function writeAndPurge(site: FileSite): Promise<void> {
+  await site.append('a', 70_000, 3);
+  await site.fillLog();
+  await site.cluster.snapshot();
+  await site.cluster.until(() =>
+    site.cluster.nodes.every(({ disk }) => !disk.files().includes('/data/archive/0-0.rec')),
+  );
+}
+
+/** Starts a node. @returns the files that it writes until it is whole. */
+async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
+  node.start();
+  const writes = site.watch(node, 'write');
+  await site.expectWhole();
+  return [...new Set(writes)];
+}
+
+it('a start copies only the missing and the short file, and keeps its snapshots', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const [node] = site.followers;
+    await writeAndPurge(site);
+    await node.stop();
+    node.disk.delete(pathOf('a'));
+    node.disk.cut(pathOf('a1'), 69_000);
+    expect(await copiesOf(site, node)).toEqual(['a.copy', 'a1.dat']);
+    expect(site.notes(/has copied/)).toEqual([
+      expect.stringContaining('files of its services: fileCount=2 length=71000'),
+    ]);
+  }));
+
+it('an empty disk, a member that joins and a standby get all files, and one left behind gets what is new', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster } = site;
+    const [wiped, behind] = site.followers;
+    await site.append('gone', 100);
+    await writeAndPurge(site);
+    wiped.wipeDisk();
+    await cluster.recover();
+    await site.expectWhole();
+    await behind.stop();
+    await site.append('a', 600_000);
+    await site.append('new', 10);
+    await site.delete('gone');
+    await site.fillLog();
+    await cluster.snapshot();
+    await cluster.until(() => [site.leader, wiped].every((node) => !site.has(node, 'gone')));
+    expect(await copiesOf(site, behind)).toEqual(['a.dat', 'new.copy']);
+    expect(site.notes(/has copied files/).at(-1)).toContain('fileCount=2 length=600010');
+    await cluster.until(() => !site.has(behind, 'gone'));
+    cluster.addNode().start();
+    await site.expectWhole();
+    cluster.addNode({ standby: true }).start();
+    await site.expectWhole();
+  }));
+
+it('reportDamage ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    leader.disk.flip(pathOf('a1'), 5);
+    const writes = site.watch(leader, 'write');
+    expect(await site.call('swallow a1')).toBe('70000');
+    await site.expectWhole();
+    expect(writes).toEqual(['a1.copy']);
+    expect(hasReported(leader, `path=${pathOf('a1')}: the service has read wrong bytes`)).toBe(true);
+    expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
+  }));
+
+it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
+  onFileSite({ ...OPTIONS, nodes: 1, allowsNodeFailures: true }, async (site) => {
+    const { cluster, leader } = site;
+    await writeAndPurge(site);
+    await site.append('a', 70_000);
+    leader.disk.flip(pathOf('a'), 100_000);
+    const { service } = leader;
+    site.call('check a').catch(() => undefined);
+    await cluster.until(() => leader.service !== service);
+    await site.expectWhole();
+    const intact = leader.disk.copy(pathOf('a2'));
+    leader.disk.flip(pathOf('a2'), 7);
+    cluster.setCalmStep(50);
+    await cluster.until(() => hasReported(leader, 'No other member can repair it'), 130_000);
+    expect(leader.isReady).toBe(true);
+    site.call('check a2').catch(() => undefined);
+    await cluster.until(() => !leader.isRunning);
+    expect(leader.failure?.message).toMatch(
+      /a2\.dat: its checksum is wrong.*restore the same backup.*intact copy of that file/s,
+    );
+    leader.disk.restore(intact);
+    await cluster.recover();
+    await site.expectWhole();
+  }));
+
+it('the scrub finds a flipped bit that nobody reads, and the repair passes over a source with a damaged copy', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster } = site;
+    await writeAndPurge(site);
+    const damaged = cluster.nodes.slice(0, 2);
+    for (const node of damaged) {
+      node.disk.flip(pathOf('a'), 1000 + node.id);
+    }
+    cluster.setCalmStep(50);
+    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: its checksum is wrong')), 130_000);
+    await cluster.until(() => site.notes(/has copied files/).length === 2);
+    await site.expectWhole();
+  }));
+
+it('members that each lack other files repair each other, in whatever order they start', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster } = site;
+    await writeAndPurge(site);
+    for (const node of cluster.nodes) {
+      node.kill();
+      // Each file is left on one member only.
+      for (const name of ['a', 'a1', 'a2'].filter((_, index) => index !== node.id)) {
+        node.disk.delete(pathOf(name));
+      }
+    }
+    cluster.setCalmStep(50);
+    for (const node of cluster.nodes.slice(0, 2)) {
+      node.start();
+      await cluster.until(() => hasReported(node, 'If no member has an intact copy, restore a backup'));
+    }
+    await cluster.recover();
+    await site.expectWhole();
+  }));
+
+it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await writeAndPurge(site);
+    for (const callCount of [2, 3, 4, 6, 8]) {
+      node.kill();
+      node.disk.cut(pathOf('a'), 100);
+      node.disk.delete(pathOf('a1'));
+      node.start();
+      node.crashAtDiskCall(callCount, 'power', 'service-files');
+      await cluster.until(() => !node.isRunning);
+      await cluster.recover();
+      await site.expectWhole();
+    }
+  }));
+
+it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
+  onFileSite({ ...OPTIONS, checksDeterminism: false }, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await writeAndPurge(site);
+    node.service.isFaulty = true;
+    await site.append('a', 70_000);
+    await site.append('b', 70_000);
+    cluster.requestSnapshot();
+    await cluster.until(() => hasReported(node, 'has diverged') && !node.service.isFaulty);
+    await site.expectWhole();
+  }));
