@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { follow, range, run, texts } from './stage.ts';
 
+const RESERVE_LENGTH = 64 * 1024 ** 2;
 const Trip = v.object({ vehicle: v.string(), km: v.number() });
 
 it('gives a message an offset, a time, a key, an id and headers, and types its value by the schema', () =>
@@ -209,6 +210,30 @@ it('serves reads at a standby, into the live tail, and nothing that writes', () 
       expect(await loop.stop()).toBeUndefined();
     },
     { properties: { 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' } },
+  ));
+
+it('at a full disk refuses to publish, but reads, consumes and deletes', () =>
+  run(
+    async ({ client, cluster }) => {
+      const [kept, large] = await Promise.all([client.topic('kept'), client.topic('large')]);
+      await Promise.all([kept.publish('a'), kept.publish('b'), large.publish('c')]);
+      cluster.nodes.forEach((node) => void node.fillDisk(0.75 * RESERVE_LENGTH));
+      await cluster.until(() => cluster.leader?.errors.join().includes('the disk is nearly full') === true);
+      await expect(kept.publish('d')).rejects.toMatchObject({ code: 'DISK_FULL', outcome: 'not-applied' });
+      expect([await texts(kept.read({ end: 'now' })), await texts(kept.consume('c'), 2)]).toEqual([
+        ['a', 'b'],
+        ['a', 'b'],
+      ]);
+      await large.delete();
+      cluster.nodes.forEach((node) => void node.freeDisk());
+      await cluster.poll(() =>
+        kept.publish('e').then(
+          ({ offset }) => offset === 2,
+          () => false,
+        ),
+      );
+    },
+    { properties: { 'aeron.cluster.storage.reserve': String(RESERVE_LENGTH) } },
   ));
 
 it('confirms the publishes of a client that closes without waiting for them', () =>
