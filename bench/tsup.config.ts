@@ -26,6 +26,7 @@ const PROGRAMS = [
   'subscriber',
   'sweep',
   'tail',
+  'topics',
   'turns',
   'typed-member',
   'typed-pause',

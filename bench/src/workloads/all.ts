@@ -16,6 +16,7 @@ import { presets } from './presets.ts';
 import { security } from './security.ts';
 import { streams } from './streams.ts';
 import { threads } from './threads.ts';
+import { topics } from './topics.ts';
 import { typed } from './typed.ts';
 import { udp } from './udp.ts';
 import type { Workload } from './workload.ts';
@@ -39,4 +40,5 @@ export const WORKLOADS: readonly Workload[] = [
   ...cluster,
   ...typed,
   ...everyday,
+  topics,
 ];

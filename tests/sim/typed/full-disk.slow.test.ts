@@ -7,9 +7,8 @@ import { hasReported } from '../cluster-nodes/counter-service.ts';
 
 const RESERVE_LENGTH = 8 * 1024 * 1024;
 
-const service = defineService({ version: 1, state: { rows: table<number>() } })
+const service = defineService({ version: 1, topics: true, state: { rows: table<number>() } })
   .command('add', v.string(), ({ state }, key) => void state.rows.set(key, 1))
-  .command('aeron.drop', v.string(), ({ state }, key) => state.rows.delete(key))
   .query('size', v.void(), ({ state }) => state.rows.size);
 
 it('refuses commands without logging them, also beside an allowed one, until the floor closes the ingress', () =>
@@ -25,23 +24,28 @@ it('refuses commands without logging them, also beside an allowed one, until the
       };
       const codeOf = (call: Promise<unknown>) => call.catch(({ code, outcome }) => `${code} ${outcome}`);
       await Promise.all(['a', 'b', 'c'].map((key) => client.add(key)));
+      const topic = await client.topic('t');
+      await topic.publish('');
+      for await (const _ of topic.consume('a')) {
+        break;
+      }
       await fill(RESERVE_LENGTH / 2, 'refuses commands that need space');
       const late = await connect();
       const { entryCount } = cluster;
       const refused = await Promise.all(Array.from({ length: 50 }, (_, index) => codeOf(client.add(`x${index}`))));
       expect(new Set(refused)).toEqual(new Set(['DISK_FULL not-applied']));
       expect(cluster.entryCount).toBe(entryCount);
-      const drop = client['aeron.drop'];
-      const mixed = [client.add('d'), drop('a'), client.add('e'), drop('b'), drop('b'), client.add('f')];
+      const drop = topic.dropConsumer.bind(topic);
+      const mixed = [client.add('d'), drop('a'), client.add('e'), drop('a'), topic.publish(''), client.add('f')];
       const full = 'DISK_FULL not-applied';
-      expect(await Promise.all(mixed.map(codeOf))).toEqual([full, true, full, true, false, full]);
-      expect(await late.size()).toBe(1);
+      expect(await Promise.all(mixed.map(codeOf))).toEqual([full, true, full, false, full, full]);
+      expect(await late.size()).toBe(3);
       await fill(RESERVE_LENGTH / 5, 'takes no messages');
       expect(await codeOf(drop('none', { timeoutMs: 1000 }))).toBe('TIMEOUT unknown');
       for (const node of cluster.nodes) {
         node.freeDisk();
       }
       await cluster.poll(async () => (await codeOf(client.add('g'))) === undefined);
-      expect(await late.size()).toBe(2);
+      expect(await late.size()).toBe(4);
     },
   ));

@@ -37,7 +37,7 @@ async function stored(site: Site, replicaCount: number): Promise<Call> {
   return (message) => client.publish(SUBJECT, message);
 }
 
-async function startServers(site: Site, count: number): Promise<NatsConnection> {
+export async function startServers(site: Site, count: number): Promise<NatsConnection> {
   const addresses = (): Promise<string[]> =>
     Promise.all(Array.from({ length: count }, async () => `127.0.0.1:${await freePort()}`));
   const [listens, routes] = [await addresses(), await addresses()];

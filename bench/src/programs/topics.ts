@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The jobs of an event pipeline with 256-byte messages, on topics or on JetStream. It starts its own servers. */
+import { serve } from '@aeron/topics';
+import { integer, text } from './arguments.ts';
+import { Site } from './everyday/site.ts';
+import { startPacedCalls } from './tail/paced-calls.ts';
+import { type Log, PEERS, startJetStream, startOurs } from './topics/logs.ts';
+
+const MESSAGE_LENGTH = 256;
+const IN_FLIGHT = 1000;
+const BACKLOG_COUNT = 30_000;
+const PACED_PER_SECOND = 2000;
+const message = Buffer.alloc(MESSAGE_LENGTH, 1);
+
+if (text('role') === 'member') {
+  const member = await serve({ self: text('self'), peers: PEERS, directory: text('data') });
+  process.once('SIGTERM', member.close);
+} else {
+  const site = new Site();
+  await measure(site).finally(() => site.close());
+}
+
+async function measure(site: Site): Promise<void> {
+  const windowMs = integer('windowMs');
+  const open = await (text('system') === 'ours' ? startOurs : startJetStream)(site);
+  const [backlog, live] = [await open('backlog'), await open('live')];
+  let left = BACKLOG_COUNT;
+  await publishWhile(backlog, IN_FLIGHT, () => left-- > 0);
+  const single = await timeSingle(live, windowMs);
+  const delivery = await timeDelivery(live, 3 * windowMs);
+  const endMs = performance.now() + windowMs;
+  const publish = await rateOf(0, () => publishWhile(live, IN_FLIGHT, () => performance.now() < endMs));
+  const readBacklog = async (): Promise<number> => {
+    let count = 0;
+    await backlog.read('start', () => ++count < BACKLOG_COUNT);
+    return count;
+  };
+  let consumerCount = 0;
+  const workBacklog = (): Promise<number> => backlog.work(`w${consumerCount++}`).then(() => BACKLOG_COUNT);
+  await readBacklog();
+  const read = await rateOf(windowMs, readBacklog);
+  await workBacklog();
+  const work = await rateOf(windowMs, workBacklog);
+  console.log(JSON.stringify({ publish, read, work, single, delivery }));
+}
+
+/** Repeats a job for at least this time. @returns thousands of messages a second. */
+async function rateOf(durationMs: number, job: () => Promise<number>): Promise<number> {
+  const startMs = performance.now();
+  let count = 0;
+  do {
+    count += await job();
+  } while (performance.now() - startMs < durationMs);
+  return count / (performance.now() - startMs);
+}
+
+async function publishWhile(log: Log, inFlight: number, goesOn: () => boolean): Promise<number> {
+  let count = 0;
+  const loop = async (): Promise<void> => {
+    for (; goesOn(); count++) {
+      await log.publish(message);
+    }
+  };
+  await Promise.all(Array.from({ length: inFlight }, loop));
+  return count;
+}
+
+/** @returns the median in µs. The first half warms up. */
+async function timeSingle(log: Log, durationMs: number): Promise<number> {
+  const timesMs: number[] = [];
+  for (const endMs = performance.now() + 2 * durationMs; performance.now() < endMs; ) {
+    const startMs = performance.now();
+    await log.publish(message);
+    timesMs.push(performance.now() - startMs);
+  }
+  return 1000 * percentileOf(Float64Array.from(timesMs.slice(timesMs.length >> 1)), 0.5);
+}
+
+/** @returns the p99 in µs from when a publish was due until a reader has the message. */
+async function timeDelivery(log: Log, durationMs: number): Promise<number> {
+  const waiting = new Map<number, () => void>();
+  let isReading = false;
+  const reading = log.read('now', (received) => {
+    isReading = true;
+    waiting.get(Buffer.from(received.buffer, received.byteOffset).readUInt32LE())?.();
+    return received.length > 4;
+  });
+  while (!isReading) {
+    await log.publish(message);
+  }
+  const deliver = (sent: Buffer): Promise<unknown> =>
+    new Promise<void>((resolve, reject) => {
+      waiting.set(sent.readUInt32LE(), resolve);
+      log.publish(sent).catch(reject);
+    });
+  const pace = { perSecond: PACED_PER_SECOND, length: MESSAGE_LENGTH, warmUpMs: durationMs / 3, durationMs };
+  const timesMs = await startPacedCalls(deliver, pace).timesMs;
+  await Promise.all([log.publish(Buffer.alloc(4, 255)), reading]);
+  return 1000 * percentileOf(timesMs, 0.99);
+}
+
+function percentileOf(values: Float64Array, share: number): number {
+  return values.sort()[Math.floor(share * values.length)] as number;
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A replicated log with three synced members and default settings: a topic of ours, or a stream of JetStream. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as topics from '@aeron/topics';
+import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { connect } from '@nats-io/transport-node';
+import { ours } from '../../contenders/contender.ts';
+import { startServers } from '../everyday/nats-jobs.ts';
+import { onceStarted, type Site } from '../everyday/site.ts';
+
+/** `serve` also uses the ports after its own, so these can't be chosen by the system. */
+export const PEERS = ['localhost:19370', 'localhost:19380', 'localhost:19390'];
+const WORKER_COUNT = 4;
+/** JetStream has no order for each key, so this is work that only ours does. */
+const KEYS = Array.from({ length: 1000 }, (_, index) => `key-${index}`);
+const POLL_MS = 2;
+/** Ten times the default of the NATS client, which makes it faster. */
+const PULL = { max_messages: 1000 };
+
+export interface Log {
+  publish(message: Buffer): Promise<unknown>;
+  /** Reads with `for await` through a connection of its own, until `onMessage` returns false. */
+  read(from: 'start' | 'now', onMessage: (message: Uint8Array) => boolean): Promise<void>;
+  /** Four workers with a connection each handle all messages. It ends when the server has all acknowledgements. */
+  work(name: string): Promise<void>;
+}
+
+export type OpenLog = (name: string) => Promise<Log>;
+
+const each = <Item>(count: number, open: () => Promise<Item>): Promise<Item[]> =>
+  Promise.all(Array.from({ length: count }, open));
+
+export function startTopicServer(site: Site, id: number) {
+  const args = { role: 'member', self: PEERS[id] as string, data: `${site.disk}/member${id}` };
+  return site.start({ ...ours.program('topics', args, {}), endsBySignal: true });
+}
+
+export async function startOurs(site: Site): Promise<OpenLog> {
+  PEERS.forEach((_, id) => void startTopicServer(site, id));
+  const clients = await each(2 + WORKER_COUNT, async () => site.own(await topics.connect({ peers: PEERS })));
+  return async (name) => {
+    const [producer, reader, ...workers] = (await Promise.all(clients.map((client) => client.topic(name)))) as [
+      topics.Topic,
+      topics.Topic,
+      ...topics.Topic[],
+    ];
+    let count = 0;
+    return {
+      publish: (message) => producer.publish(message, { key: KEYS[count++ % KEYS.length] }),
+      async read(from, onMessage) {
+        for await (const { value } of reader.read({ from })) {
+          if (!onMessage(value)) {
+            return;
+          }
+        }
+      },
+      async work(consumer) {
+        const stop = new AbortController();
+        const working = workers.map((topic) => topic.work(consumer, { signal: stop.signal }, () => undefined));
+        while ((await producer.consumers()).find((info) => info.name === consumer)?.lagMessages !== 0) {
+          await sleep(POLL_MS);
+        }
+        stop.abort();
+        await Promise.all(working);
+      },
+    };
+  };
+}
+
+export async function startJetStream(site: Site): Promise<OpenLog> {
+  const first = await startServers(site, 3);
+  const manager = await onceStarted(() => jetstreamManager(first, { timeout: 1500 }));
+  const open = async () => jetstream(site.own(await connect({ servers: first.getServer() })), { timeout: 20_000 });
+  const [producer, reader, workers] = [await open(), await open(), await each(WORKER_COUNT, open)];
+  return async (name) => {
+    await onceStarted(() => manager.streams.add({ name, subjects: [name], num_replicas: 3 }));
+    return {
+      publish: (message) => producer.publish(name, message),
+      async read(from, onMessage) {
+        const deliver_policy = from === 'start' ? DeliverPolicy.All : DeliverPolicy.New;
+        const messages = await (await reader.consumers.get(name, { deliver_policy })).consume(PULL);
+        for await (const { data } of messages) {
+          if (!onMessage(data)) {
+            return;
+          }
+        }
+      },
+      async work(durable_name) {
+        await manager.consumers.add(name, { durable_name, ack_policy: AckPolicy.Explicit, max_ack_pending: 10_000 });
+        const loops = await Promise.all(
+          workers.map(async (worker) =>
+            (await worker.consumers.get(name, durable_name)).consume({ ...PULL, callback: (message) => message.ack() }),
+          ),
+        );
+        for (let left = 1; left > 0; await sleep(POLL_MS)) {
+          const info = await manager.consumers.info(name, durable_name);
+          left = info.num_pending + info.num_ack_pending;
+        }
+        await Promise.all(loops.map((loop) => loop.close()));
+      },
+    };
+  };
+}
