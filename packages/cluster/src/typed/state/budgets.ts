@@ -11,8 +11,6 @@ import { mixText } from '../wire/frozen-copier.ts';
 /** The unit of work is one row of a loop over a table. */
 export const LOOKUP_WORK = 4;
 export const WRITE_WORK = 20;
-/** Bytes that an entry of a map is taken to cost besides its data. */
-export const ENTRY_LENGTH = 128;
 
 const STORED_REFUSALS = new Map(
   Object.keys(CALL_ERRORS).map((code) => [code, encode(outcomeFields({ code, message: '' })).slice()]),

@@ -8,7 +8,6 @@
  * A position before the oldest record ends a chain, so dropping a record changes no chain.
  * The newest records enter the index only when one is looked for. Most answers are dropped before that.
  */
-import { randomInt } from 'node:crypto';
 
 /** Short, because each caller has a queue, and its first and last page are only partly used. */
 const PAGE_LENGTH = 2048;
@@ -39,8 +38,8 @@ const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
 const SHORT_LENGTH = 64;
 
 /** Secret, so that a client can't choose keys that share a bucket. Nothing that is replicated depends on them. */
-const SEED = randomInt(2 ** 30);
-const MULTIPLIER = 0x9e3779b1 ^ (2 * randomInt(2 ** 23));
+const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
+const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
 
 const freePages: Buffer[] = [];
 const keyBytes = Buffer.alloc(MAX_KEY_LENGTH);

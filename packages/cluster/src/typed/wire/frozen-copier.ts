@@ -131,7 +131,10 @@ export class FrozenCopier {
   }
 
   #value(value: unknown, depth: number): unknown {
-    this.#count(HEADER_LENGTH);
+    this.length += HEADER_LENGTH; // `#count`, without a call for each value
+    if (this.length > this.#maxLength) {
+      throw this.#tooLong();
+    }
     switch (typeof value) {
       case 'string':
         this.#text(value);
@@ -172,7 +175,7 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      return this.#sealed(this.#isForKeeping ? copy.slice() : copy, depth); // `push` has reserved room for 16 more items
+      return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth); // `push` has reserved room for 16 more items
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);
@@ -217,10 +220,10 @@ export class FrozenCopier {
     }
     this.hash = mix(before + TAGS.record, sum);
     this.heapLength += HEAP.record + HEAP.item * indexCapacity;
-    return this.#sealed(copy, depth);
+    return this.#finished(copy, depth);
   }
 
-  #sealed(copy: object, depth: number): unknown {
+  #finished(copy: object, depth: number): unknown {
     return this.#isPassing || (this.#isForKeeping && this.hasBytes && depth === 1) ? copy : Object.freeze(copy);
   }
 
@@ -265,8 +268,12 @@ export class FrozenCopier {
   #count(length: number): void {
     this.length += length;
     if (this.length > this.#maxLength) {
-      throw this.#refusal(`it is too long: maxLength=${this.#maxLength}`);
+      throw this.#tooLong();
     }
+  }
+
+  #tooLong(): AeronError {
+    return this.#refusal(`it is too long: maxLength=${this.#maxLength}`);
   }
 
   #notPlain(type: string | undefined): AeronError {
