@@ -22,6 +22,7 @@ export type ProgramName =
   | 'churn'
   | 'everyday'
   | 'tail'
+  | 'topics'
   | 'web-server'
   | 'cluster-calls'
   | 'cluster-client'
