@@ -26,6 +26,7 @@ export default defineConfig(
     'file-sender': 'src/file-sender.ts',
     'file-transfer': 'src/file-transfer.ts',
     'file-transfer-receiver': 'src/file-transfer/receiver.ts',
+    fleet: 'src/fleet.ts',
     'indexed-recording': 'src/indexed-recording.ts',
     'ledger-journal': 'src/ledger-journal.ts',
     'ledger-member': 'src/ledger-member.ts',
@@ -43,5 +44,6 @@ export default defineConfig(
     'sharded-bank': 'src/sharded-bank.ts',
     'streaming-exclusive-publisher': 'src/streaming-exclusive-publisher.ts',
     'streaming-publisher': 'src/streaming-publisher.ts',
+    'topics-demo': 'src/topics-demo.ts',
   }),
 );

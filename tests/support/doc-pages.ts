@@ -43,7 +43,7 @@ function blocksOf(page: string): readonly Block[] {
 /** A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must share one. */
 const TOPICS = {
   archive: /archive|cluster-backup|event-logging/,
-  cluster: /cluster/,
+  cluster: /cluster|topics/,
   tools: /tools|operating|troubleshooting|diagnostics|view/,
   transport: /./,
 };

@@ -7,8 +7,8 @@ import { ensureBundled, ensureDeclared } from './build.mjs';
 import { npmCommand } from './npm-command.mjs';
 import { readPackages } from './packages.cjs';
 
-/** It brings client, driver and archive with it. */
-const USUAL_PACKAGE = 'cluster';
+/** It brings client, driver, archive and cluster with it. */
+const USUAL_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';
 const OTHER_LOCK_FILES = ['yarn.lock', 'bun.lock'];

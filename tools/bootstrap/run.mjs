@@ -41,12 +41,12 @@ const [level, run] = tasks[task];
 ensureInstalled(root, level);
 process.exitCode = await run();
 
-/** `npm start -- cluster` runs the cluster; otherwise a file travels. */
+/** `npm start -- cluster` and `npm start -- topics` run those demos; otherwise a file travels. */
 async function demo() {
   await ensureBundled(root, ['samples']);
   const [name, ...rest] = args;
-  return name === 'cluster'
-    ? node(join(root, 'samples', 'dist', 'cluster-demo.js'), rest)
+  return name === 'cluster' || name === 'topics'
+    ? node(join(root, 'samples', 'dist', `${name}-demo.js`), rest)
     : node(join(root, 'samples', 'dist', 'file-transfer.js'), args);
 }
 

@@ -53,8 +53,8 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   setLimit(name: keyof MemoryLimits, length: number | string | null, options?: CallOptions): Promise<ServiceStatus>;
   /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
-  /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes and
-   * the positions of consumers. Other calls that wait fail with CLOSED. */
+  /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes,
+   * the handlers of workers and the positions of consumers. Other calls that wait fail with CLOSED. */
   close(): Promise<void>;
 }
 

@@ -113,10 +113,11 @@ export class Worker {
     const { consumer, from, maxDeliveries, backoffMs, maxBackoffMs, signal } = this.#plan;
     const checkHistory = link.watchHistory(topic, consumer);
     const stop = (): void => this.#stop();
-    const finish = (): Promise<void> => {
-      this.#isClosing = true;
+    const finish = async (): Promise<void> => {
       this.#stop();
-      return ended;
+      await link.linger(ended);
+      this.#isClosing = true; // a handler that still runs can't report any more
+      this.#wake?.();
     };
     const join = { topic, consumer, from, maxDeliveries, backoffMs, maxBackoffMs };
     const ended = untilAborted(link.command('aeron.join', join, { signal, timeoutMs: WITHOUT_END }), signal)

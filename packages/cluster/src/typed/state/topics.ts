@@ -309,8 +309,9 @@ export function deadLetterCountOf({ log, sentBackOffset }: Topic): number {
   return log.nextOffset - Math.max(log.firstOffset, sentBackOffset);
 }
 
-export function topicInfo({ name, owner, settings, log }: Topic): TopicInfo {
-  return { name, owner, ...settings, firstOffset: log.firstOffset, nextOffset: log.nextOffset, bytes: log.length };
+export function topicInfo({ name, owner, settings, log, sentBackOffset }: Topic): TopicInfo {
+  const { firstOffset, nextOffset, length: bytes } = log;
+  return { name, owner, ...settings, firstOffset, nextOffset, bytes, ...(name.includes('/') && { sentBackOffset }) };
 }
 
 /**

@@ -55,6 +55,8 @@ export interface TopicInfo extends TopicSettings {
   readonly nextOffset: number;
   /** What its files take on each member. */
   readonly bytes: number;
+  /** Only for dead letters: those before this offset have been sent back to their consumer. */
+  readonly sentBackOffset?: number;
 }
 
 /** A named consumer as it is now. */

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands of aeron-topics that are clients of a server. */
+import type { Message, Position, Schema, Topic } from '@aeron/cluster/typed';
+import { ConfigurationError } from '@aeron/core';
+import type { TopicClient } from '../server/topic-server.ts';
+import { consumerTable, messageLine, parsePlace, settingsOf, toJson, topicTable } from './texts.ts';
+import type { OptionName, ToolSettings } from './tool-settings.ts';
+
+const TAIL_COUNT = 10;
+/** The lines of standard input that wait for their confirmation. */
+const PUBLISH_WINDOW = 1000;
+/** It takes every value. One that a producer has sent with a schema arrives decoded, and any other as bytes. */
+const ANY: Schema = { '~standard': { version: 1, validate: (value) => ({ value }) } };
+const TOPIC_OPTIONS: readonly OptionName[] = [
+  'maxAge',
+  'maxBytes',
+  'keepUnread',
+  'duplicateWindow',
+  'allowPublish',
+  'allowRead',
+  'allowConsume',
+  'allowManage',
+];
+
+export interface ToolCall {
+  readonly client: TopicClient;
+  readonly settings: ToolSettings;
+  readonly signal: AbortSignal;
+  readonly nowMs: number;
+  /** The lines of standard input. */
+  readonly input: () => AsyncIterable<string>;
+  readonly print: (lines: readonly string[]) => Promise<void>;
+}
+
+export interface Command {
+  readonly group: 'Server' | 'Topics' | 'Messages' | 'Consumers';
+  /** `<name>` is required, and `[name]` is optional. */
+  readonly usage: string;
+  readonly doc: string;
+  /** Besides those for the connection, and `--json`. */
+  readonly options?: readonly OptionName[];
+}
+
+interface ClientCommand extends Command {
+  run(call: ToolCall, ...args: string[]): Promise<void>;
+}
+
+export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
+  list: {
+    group: 'Topics',
+    usage: '',
+    doc: 'lists the topics, with their sizes and settings',
+    run: async (call) => show(call, await call.client.topics({ signal: call.signal }), topicTable),
+  },
+  create: {
+    group: 'Topics',
+    usage: '<topic>',
+    doc: 'creates a topic, unless it exists with these settings',
+    options: TOPIC_OPTIONS,
+    async run(call, name) {
+      const topic = await call.client.topic(name, { ...settingsOf(call.settings), signal: call.signal });
+      await show(call, [await topic.info({ signal: call.signal })], topicTable);
+    },
+  },
+  configure: {
+    group: 'Topics',
+    usage: '<topic>',
+    doc: 'changes its retention, or who may use it',
+    options: TOPIC_OPTIONS,
+    async run(call, name) {
+      const topic = await open(call, name);
+      await show(call, [await topic.configure(settingsOf(call.settings), { signal: call.signal })], topicTable);
+    },
+  },
+  delete: {
+    group: 'Topics',
+    usage: '<topic>',
+    doc: 'deletes it, with its messages, its consumers and its dead letters',
+    async run(call, name) {
+      await (await open(call, name)).delete({ signal: call.signal });
+      await show(call, [{ topic: name, isDeleted: true }], () => [`deleted the topic ${name}`]);
+    },
+  },
+  publish: {
+    group: 'Messages',
+    usage: '<topic> [value]',
+    doc: 'publishes the value, or each line of standard input',
+    options: ['key', 'id', 'typed'],
+    run: publish,
+  },
+  tail: {
+    group: 'Messages',
+    usage: '<topic>',
+    doc: 'prints the last messages, and then each new one',
+    options: ['from', 'end'],
+    async run(call, name) {
+      const { settings, nowMs, signal } = call;
+      const [from, end] = [settings.from, settings.end].map((text) =>
+        text === undefined ? text : parsePlace(text, nowMs),
+      );
+      const topic = await open(call, name);
+      const { firstOffset, nextOffset } = await topic.info({ signal });
+      await printMessages(call, topic, from ?? { offset: Math.max(firstOffset, nextOffset - TAIL_COUNT) }, end);
+    },
+  },
+  lag: {
+    group: 'Consumers',
+    usage: '[topic]',
+    doc: 'shows how far each named consumer is behind, in messages and in time',
+    async run(call, name?: string) {
+      const { client, signal } = call;
+      const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
+      // The list also has topics to which this client may only publish.
+      const consumersOf = async (each: string) =>
+        (await open(call, each))
+          .consumers({ signal })
+          .catch((error) => (name === undefined && error.code === 'FORBIDDEN' ? [] : Promise.reject(error)));
+      await show(call, (await Promise.all(names.map(consumersOf))).flat(), consumerTable);
+    },
+  },
+  reset: {
+    group: 'Consumers',
+    usage: '<topic> <consumer> <place>',
+    doc: 'moves a consumer; its instances go on there',
+    async run(call, name, consumer, place) {
+      const to = parsePlace(place, call.nowMs);
+      await show(
+        call,
+        [await (await open(call, name)).resetConsumer(consumer, to, { signal: call.signal })],
+        consumerTable,
+      );
+    },
+  },
+  drop: {
+    group: 'Consumers',
+    usage: '<topic> <consumer>',
+    doc: 'forgets a consumer, but keeps its dead letters',
+    async run(call, name, consumer) {
+      if (!(await (await open(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
+        throw new ConfigurationError(`there is no such consumer: topic=${name} consumer=${consumer}`);
+      }
+      await show(call, [{ topic: name, consumer, isDropped: true }], () => [`dropped the consumer ${consumer}`]);
+    },
+  },
+  dead: {
+    group: 'Consumers',
+    usage: '<topic> <consumer>',
+    doc: 'prints the dead letters of a shared consumer that have not been sent back',
+    async run(call, name, consumer) {
+      const { signal } = call;
+      const topic = await open(call, name);
+      const letters = topic.deadLetters(consumer);
+      const { firstOffset, nextOffset, sentBackOffset = 0 } = await letters.info({ signal });
+      await printMessages(call, letters, { offset: Math.max(firstOffset, sentBackOffset) }, { offset: nextOffset });
+    },
+  },
+  redeliver: {
+    group: 'Consumers',
+    usage: '<topic> <consumer>',
+    doc: 'sends these back to that consumer',
+    async run(call, name, consumer) {
+      const count = await (await open(call, name)).redeliver(consumer, { signal: call.signal });
+      await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
+    },
+  },
+};
+
+/** A typing error must not create a topic. */
+function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {
+  return client.topic(name, { schema: ANY, create: false, signal });
+}
+
+function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonly Row[]) => string[]): Promise<void> {
+  return call.print(call.settings.json ? rows.map(toJson) : linesOf(rows));
+}
+
+async function printMessages(
+  call: ToolCall,
+  topic: Pick<Topic<unknown>, 'readBatches'>,
+  from: Position,
+  end: Position | undefined,
+): Promise<void> {
+  for await (const batch of topic.readBatches({ from, end, signal: call.signal })) {
+    await show<Message<unknown>>(call, batch, (messages) => messages.map(messageLine));
+  }
+}
+
+async function publish(call: ToolCall, name: string, value?: string): Promise<void> {
+  const { client, signal } = call;
+  const { key, id, typed } = call.settings;
+  if (id !== undefined && value === undefined) {
+    throw new ConfigurationError(`an id is for a single value. Of many lines, only the first would stay: --id=${id}`);
+  }
+  const topic = typed ? await open(call, name) : await client.topic(name, { create: false, signal });
+  const pending: Promise<unknown>[] = [];
+  let lineCount = 0;
+  let confirmedCount = 0;
+  let last = { offset: -1, isDuplicate: false };
+  try {
+    for await (const line of value === undefined ? call.input() : [value]) {
+      signal.throwIfAborted();
+      const published = topic.publish(typed ? parseJson(line, ++lineCount) : line, { key, id }).then((result) => {
+        confirmedCount++;
+        last = result;
+      });
+      published.catch(() => undefined); // it is awaited in its turn
+      if (pending.push(published) === PUBLISH_WINDOW) {
+        await pending.shift();
+      }
+    }
+    await Promise.all(pending);
+  } catch (error) {
+    await Promise.allSettled(pending);
+    if (value === undefined) {
+      (error as Error).message += `. Lines that were published: ${confirmedCount}`;
+    }
+    throw error;
+  }
+  const result = {
+    count: last.isDuplicate ? 0 : confirmedCount,
+    lastOffset: last.offset,
+    isDuplicate: last.isDuplicate,
+  };
+  const text = last.isDuplicate
+    ? `the topic has a message with this id already: offset=${last.offset}`
+    : `published: count=${confirmedCount}${confirmedCount === 0 ? '' : ` lastOffset=${last.offset}`}`;
+  await show(call, [result], () => [text]);
+}
+
+function parseJson(text: string, line: number): never {
+  try {
+    return JSON.parse(text) as never;
+  } catch (cause) {
+    throw new ConfigurationError(`with --typed, each value must be JSON: line=${line}: ${(cause as Error).message}`, {
+      cause,
+    });
+  }
+}

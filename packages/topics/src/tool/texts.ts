@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What aeron-topics reads from its command line, and how it shows topics, consumers and messages. */
+import type { ConsumerInfo, Message, Position, TopicInfo, TopicSettingsOptions } from '@aeron/cluster/typed';
+import { ConfigurationError, parseDurationNs } from '@aeron/core';
+import type { ToolSettings } from './tool-settings.ts';
+
+export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
+
+const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** A terminal would act on these, and a producer chooses them. */
+const CONTROL_CHARACTERS = /[\p{Cc}\p{Cf}]/gu;
+
+/** @throws ConfigurationError. */
+export function parsePlace(text: string, nowMs: number): Position {
+  if (text === 'start' || text === 'now' || /^\d+-[\da-f]+$/.test(text)) {
+    return text;
+  }
+  if (/^\d+$/.test(text)) {
+    return { offset: Number(text) };
+  }
+  const ageNs = parseDurationNs(text);
+  const timeMs =
+    ageNs === undefined && /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : nowMs - (ageNs ?? Number.NaN) / 1e6;
+  if (Number.isNaN(timeMs)) {
+    throw new ConfigurationError(`expected ${PLACES}: place=${text}`);
+  }
+  return new Date(Math.max(0, timeMs));
+}
+
+/** The client checks the amounts. @throws ConfigurationError. */
+export function settingsOf(given: ToolSettings): TopicSettingsOptions {
+  const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
+  const lists = {
+    publish: given.allowPublish,
+    read: given.allowRead,
+    consume: given.allowConsume,
+    manage: given.allowManage,
+  };
+  const access = Object.entries(lists)
+    .filter(([, names]) => names !== undefined)
+    .map(([action, names]) => [action, names === 'default' ? null : names?.split(',').filter((name) => name !== '')]);
+  if (keepUnread !== undefined && keepUnread !== 'true' && keepUnread !== 'false') {
+    throw new ConfigurationError(`expected true or false: --keep-unread=${keepUnread}`);
+  }
+  return {
+    maxAge: maxAge === 'none' ? null : maxAge,
+    maxBytes: maxBytes === 'none' ? null : maxBytes,
+    keepUnread: keepUnread === undefined ? undefined : keepUnread === 'true',
+    duplicateWindow,
+    access: access.length === 0 ? undefined : Object.fromEntries(access),
+  };
+}
+
+/** Bytes are text if they are UTF-8, and otherwise `{ base64 }`. */
+export function toJson(value: unknown): string {
+  return JSON.stringify(value, function (this: Record<string, unknown>, name, field) {
+    const original = this[name];
+    if (!(original instanceof Uint8Array)) {
+      return typeof field === 'bigint' ? String(field) : field;
+    }
+    return textOf(original) ?? { base64: Buffer.from(original).toString('base64') };
+  });
+}
+
+function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return utf8.decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+export function messageLine({ offset, timeMs, key, id, headers, value }: Message<unknown>): string {
+  const facts = Object.entries({ key, id, ...headers }).flatMap(([name, text]) =>
+    text === undefined ? [] : `${name}=${text}`,
+  );
+  const shown = (value instanceof Uint8Array ? textOf(value) : undefined) ?? toJson(value);
+  return printable([offset, new Date(timeMs).toISOString(), ...facts, shown].join('  '));
+}
+
+export function topicTable(topics: readonly TopicInfo[]): string[] {
+  const rows = topics.map(({ name, firstOffset, nextOffset, bytes, maxAgeMs, maxBytes, keepUnread, access }) => [
+    name,
+    nextOffset - firstOffset,
+    nextOffset,
+    sizeText(bytes),
+    maxAgeMs === null ? '-' : durationText(maxAgeMs),
+    `${maxBytes === null ? '-' : sizeText(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
+    Object.entries(access)
+      .map(([action, names]) => `${action}=${names}`)
+      .join(' ') || '-',
+  ]);
+  return columns([['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'ACCESS'], ...rows]);
+}
+
+export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
+  const rows = consumers.map((each) => [
+    each.topic,
+    each.name,
+    each.kind,
+    each.lagMessages,
+    durationText(each.lagMs),
+    each.kind === 'shared' ? each.deadLetterCount : '-',
+    each.hasLostMessages ? 'retention has passed it; reset it' : each.isActive ? 'active' : 'idle',
+  ]);
+  return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE'], ...rows]);
+}
+
+function columns(rows: readonly (readonly unknown[])[]): string[] {
+  const cells = rows.map((row) => row.map((cell) => printable(String(cell))));
+  const widthOf = (column: number): number =>
+    cells.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0);
+  const widths = (cells[0] ?? []).map((_, column) => widthOf(column));
+  return cells.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+function printable(text: string): string {
+  return text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+const sizeText = (length: number): string => inUnits(length, { GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
+const durationText = (durationMs: number): string =>
+  inUnits(durationMs, { d: 864e5, h: 36e5, min: 6e4, s: 1000, ms: 1 });
+
+function inUnits(amount: number, units: Readonly<Record<string, number>>): string {
+  const [unit, factor] = Object.entries(units).find(([, each]) => amount >= each || each === 1) as [string, number];
+  return `${Number((amount / factor).toFixed(1))} ${unit}`;
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The options of aeron-topics. */
+import { boolean, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+
+const callers = (action: string) =>
+  text({ doc: `The names of the keys that may ${action}, with commas between them. "default" removes the list.` });
+
+export const toolSettings = settingsTable({
+  peers: list({
+    property: 'aeron.topics.peers',
+    doc: 'The members, as host:port with commas between them. A client needs only one. Default: this machine.',
+  }),
+  self: text({ property: 'aeron.topics.self', doc: 'The address of this member. Default: localhost:9000.' }),
+  directory: text({ property: 'aeron.topics.dir', doc: 'Holds the data of this member. Default: aeron-topics-data.' }),
+  join: list({ doc: 'Members of a running server, which this one asks to add it.' }),
+  standby: boolean({
+    default: false,
+    doc: 'A member that joins does not vote. A client reads at the standby in --peers.',
+  }),
+  health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
+  securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
+  securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
+  timeout: text({ default: '10s', doc: 'How long a client tries to reach the server.' }),
+  maxAge: text({ doc: 'Messages are deleted at this age, such as 7d. "none" removes the limit.' }),
+  maxBytes: text({ doc: 'The oldest messages are deleted beyond this size, such as 10g. "none" removes the limit.' }),
+  keepUnread: text({ doc: 'With true, messages stay while a named consumer lacks them.' }),
+  duplicateWindow: text({ doc: 'How long the id of a message is sure to remove duplicates, such as 10m.' }),
+  allowPublish: callers('publish'),
+  allowRead: callers('read'),
+  allowConsume: callers('use named consumers'),
+  allowManage: callers('change and delete the topic'),
+  from: text({ doc: 'The place at which tail begins. Default: the last 10 messages.' }),
+  end: text({ doc: 'The place at which tail ends, such as now. Default: it follows the topic.' }),
+  key: text({ doc: 'The key of the messages.' }),
+  id: text({ doc: 'The id of the message, which removes duplicates.' }),
+  typed: boolean({ default: false, doc: 'Each value is JSON, and is published for consumers that have a schema.' }),
+  json: boolean({ default: false, doc: 'Prints one JSON object for each line.' }),
+});
+
+export type ToolSettings = SettingsConfig<typeof toolSettings>;
+export type OptionName = keyof typeof toolSettings.rows;
+
+export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
+  peers: '--peers <addresses>',
+  self: '--self <host:port>',
+  directory: '--directory <path>',
+  join: '--join <addresses>',
+  standby: '--standby',
+  health: '--health <host:port>',
+  securityKeyFile: '--security-key-file <path>',
+  securityPeersFile: '--security-peers-file <path>',
+  timeout: '--timeout <duration>',
+  maxAge: '--max-age <duration>',
+  maxBytes: '--max-bytes <size>',
+  keepUnread: '--keep-unread <true|false>',
+  duplicateWindow: '--duplicate-window <duration>',
+  allowPublish: '--allow-publish <names>',
+  allowRead: '--allow-read <names>',
+  allowConsume: '--allow-consume <names>',
+  allowManage: '--allow-manage <names>',
+  from: '--from <place>',
+  end: '--end <place>',
+  key: '--key <key>',
+  id: '--id <id>',
+  typed: '--typed',
+  json: '--json',
+};

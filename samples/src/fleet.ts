@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One program of the fleet. Start `aeron-topics serve` first, and then as many of each as you like. */
+import { once } from 'node:events';
+import { connect } from '@aeron/topics';
+import { Argument, program } from 'commander';
+import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
+import { serveSite } from './fleet/site.ts';
+import { runProgram } from './support/program.ts';
+
+program.addArgument(new Argument('<role>').choices(['vehicle', 'journal', 'billing', 'site']));
+program
+  .option('--peers <addresses...>', 'members of the topic server')
+  .option('--database <path>', 'SQLite', 'fleet.db');
+program.option('--name <name>', 'of the vehicle', 'taxi-1').option('--trips <count>', 'that it makes', Number, 1000);
+program
+  .option('--pause <ms>', 'between its trips', Number, 500)
+  .option('--http <host:port>', 'the page', 'localhost:8080');
+const options = program.parse().opts();
+
+await runProgram('fleet', async (signal) => {
+  await using client = await connect({ peers: options.peers, signal }); // Aeron
+  const trips = await openTrips(client);
+  const stopped = once(signal, 'abort');
+  switch (program.args[0]) {
+    case 'vehicle':
+      await Promise.race([drive(trips, options.name, options.trips, options.pause), stopped]);
+      break;
+    case 'journal':
+      await keepJournal(trips, openDatabase(options.database), signal);
+      break;
+    case 'billing':
+      await bill(trips, openDatabase(options.database), signal);
+      break;
+    default: {
+      const { server, url } = await serveSite(trips, options.http);
+      console.log(`fleet: ${url}`);
+      await stopped;
+      server.close();
+    }
+  }
+});

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The fleet in a few seconds: three members, three taxis, a journal, two billing workers and a live page. It kills the
+ * leader half-way. `npm start -- topics` runs it. The exit status is 1 if a trip is missing, twice there, or out of order.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { connect } from '@aeron/topics';
+import { findBasePort } from './cluster-demo/free-ports.ts';
+import { bill, drive, keepJournal, openDatabase, openTrips } from './fleet/fleet.ts';
+import { serveSite } from './fleet/site.ts';
+import { runProgram } from './support/program.ts';
+
+const PROGRAM = fileURLToPath(new URL('./bin/aeron-topics.js', import.meta.resolve('@aeron/topics')));
+const VEHICLES = ['taxi-1', 'taxi-2', 'taxi-3'];
+const TRIPS_EACH = 200;
+const TOTAL = VEHICLES.length * TRIPS_EACH;
+const PAUSE_MS = 20;
+
+await runProgram('topics-demo', async (interruption) => {
+  const folder = await mkdtemp(join(tmpdir(), 'aeron-topics-demo-'));
+  const basePort = await findBasePort(3);
+  const peers = [0, 1, 2].map((id) => `localhost:${basePort + 100 * id}`);
+  console.log(`Starting three members: aeron-topics serve --self … --peers ${peers}`);
+  const failure = new AbortController();
+  const members = peers.map((self, id) => startMember(self, peers, join(folder, `member-${id}`), failure));
+  try {
+    await runFleet(peers, members, join(folder, 'fleet.db'), AbortSignal.any([interruption, failure.signal]));
+  } finally {
+    const running = members.filter((member) => member.exitCode === null && member.signalCode === null);
+    // Their data is about to be deleted, so nothing is gained by a leadership transfer.
+    await Promise.all(running.map((member) => member.kill('SIGKILL') && once(member, 'exit')));
+    await rm(folder, { recursive: true, force: true });
+  }
+});
+
+function startMember(self: string, peers: string[], directory: string, failure: AbortController): ChildProcess {
+  const options = [
+    '--self',
+    self,
+    '--peers',
+    peers.join(),
+    '--directory',
+    directory,
+    `-Daeron.dir=${directory}-driver`,
+  ];
+  const member = spawn(process.execPath, [PROGRAM, 'serve', ...options], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    detached: true, // Ctrl-C ends only this program
+    windowsHide: true,
+    env: { ...process.env, npm_command: 'exec' }, // such a server also ends when its parent was killed
+  });
+  let output = '';
+  member.stderr?.on('data', (text) => (output += text));
+  member.once('close', () => member.killed || failure.abort(new Error(`the member ${self} has ended:\n${output}`)));
+  return member;
+}
+
+async function runFleet(peers: string[], members: ChildProcess[], databasePath: string, signal: AbortSignal) {
+  const errorHandler = ({ message }: Error): void => console.log(`  ${message}`);
+  await using taxis = await connect({ peers, signal, errorHandler });
+  await using office = await connect({ peers, signal, errorHandler });
+  const [sent, trips] = [await openTrips(taxis), await openTrips(office)];
+  const database = openDatabase(databasePath);
+  const countOf = (table: string) => database.prepare(`SELECT COUNT(*) FROM ${table}`).pluck().all()[0] as number;
+  const { server, url } = await serveSite(trips, 'localhost:0');
+  console.log(
+    `${VEHICLES.length} taxis publish ${TOTAL} trips. A journal stores them, and two workers bill them: ${url}`,
+  );
+  const done = new AbortController();
+  const stopping = AbortSignal.any([signal, done.signal]);
+  const until = async (isReached: () => boolean | Promise<boolean>): Promise<void> => {
+    while (!(await isReached())) {
+      await setTimeout(PAUSE_MS, undefined, { signal: stopping });
+    }
+  };
+  const story = async (): Promise<void> => {
+    const driving = Promise.all(VEHICLES.map((vehicle) => drive(sent, vehicle, TRIPS_EACH, PAUSE_MS)));
+    await Promise.race([driving, until(() => countOf('journal') >= TOTAL / 2)]);
+    const leader = members[office.cluster.session?.leaderMemberId ?? 0] as ChildProcess;
+    console.log(`Half of the trips are in the journal. Killing the leader: kill -9 ${leader.pid}`);
+    leader.kill('SIGKILL');
+    await driving;
+    console.log('All trips are confirmed. Taxi 2 starts again, and sends its trips once more.');
+    await drive(sent, 'taxi-2', TRIPS_EACH, 0);
+    await until(async () => (await trips.consumers()).every(({ lagMessages }) => lagMessages === 0));
+  };
+  const consumers = [keepJournal, bill, bill].map((run) => run(trips, database, stopping));
+  try {
+    await Promise.race([story(), ...consumers]);
+  } finally {
+    done.abort();
+    server.close();
+    await Promise.allSettled(consumers);
+  }
+  signal.throwIfAborted();
+
+  const ids = database.prepare('SELECT id FROM journal ORDER BY offset').pluck().all() as string[];
+  const isInOrder = (vehicle: string) =>
+    ids.filter((id) => id.startsWith(vehicle)).every((id, at) => id === `${vehicle}/${at}`);
+  const letter = await trips.deadLetters('billing').last();
+  const isIntact = ids.length === TOTAL && VEHICLES.every(isInOrder) && countOf('invoices') === TOTAL - 1;
+  console.log(
+    isIntact
+      ? `The journal has each of the ${TOTAL} trips once, and those of each taxi in their order.`
+      : `FAILED: the journal has ${ids.length} of ${TOTAL} trips, or they are out of order.`,
+  );
+  console.log(
+    `${countOf('invoices')} trips are billed. The dead letters have ${letter?.value.id}: ${letter?.headers['aeron-error']}.`,
+  );
+  process.exitCode = isIntact ? 0 : 1;
+}
