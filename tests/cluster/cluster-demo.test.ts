@@ -63,6 +63,14 @@ it('npm start -- cluster loses nothing when it kills the leader, and leaves noth
   expect(readdirSync(folder)).toEqual([]);
 });
 
+it('npm start -- topics has each trip once although it kills the leader, and leaves nothing behind', async () => {
+  const { code, stdout, stderr } = await start(join(SAMPLES_FOLDER, 'topics-demo.js'), [], { TMPDIR: folder }).ended;
+  expect({ code, stderr, stdout }).toMatchObject({ code: 0, stderr: '' });
+  expect(isAlive(Number(/kill -9 (\d+)$/m.exec(stdout)?.[1] ?? process.pid))).toBe(false);
+  expect(stdout).toMatch(/^The journal has each of the 600 trips once.*\n599 trips are billed.* taxi-1\/7: /m);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
 describe('the samples on one node', () => {
   let driver: MediaDriver;
 

@@ -21,8 +21,13 @@ import { Kubelet, NAMESPACE, OBJECTS } from './kubelet.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const PACKAGES = ['etcd', 'kubernetes-server=1.34', 'kubernetes-client=1.34', 'kubernetes-helm'];
-const SERVE = ['node', 'tests/kubernetes/member.mjs', 'serve'];
-const NODE = ['aeron-cluster', 'node', '--health=$(MEMBER_HEALTH)', 'tests/kubernetes/member.mjs'];
+/** With `--topics`, the members are a topic server, and the client counts by the offsets of its messages. */
+const HAS_TOPICS = process.argv.includes('--topics');
+const SERVE = HAS_TOPICS
+  ? ['aeron-topics', 'serve', '--self=$(MEMBER_SELF)', '--directory=$(MEMBER_DIRECTORY)', '--health=$(MEMBER_HEALTH)']
+  : ['node', 'tests/kubernetes/member.mjs', 'serve'];
+const MODULE = HAS_TOPICS ? 'packages/topics/dist/index.js' : 'tests/kubernetes/member.mjs';
+const NODE = ['aeron-cluster', 'node', '--health=$(MEMBER_HEALTH)', MODULE];
 const WAIT = { timeoutMs: 120_000 };
 
 const given = process.env['KUBERNETES_TEST_DIRECTORY'];
@@ -102,12 +107,15 @@ async function run(directory: string): Promise<void> {
       errorHandler: () => undefined, // the names of pods come and go
     },
   );
+  const topic = HAS_TOPICS ? await client.topic('counts', WAIT) : undefined;
+  const add = async (): Promise<number> =>
+    topic === undefined ? client.add(undefined, WAIT) : (await topic.publish(`${count}`, WAIT)).offset + 1;
   let count = 0;
   let longestMs = 0;
   const callAllTheTime = async (): Promise<void> => {
     for (; ; await delay(100)) {
       const startMs = performance.now();
-      assert.equal(await client.add(undefined, WAIT), ++count);
+      assert.equal(await add(), ++count);
       longestMs = Math.max(longestMs, Math.round(performance.now() - startMs));
     }
   };

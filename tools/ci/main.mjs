@@ -76,6 +76,8 @@ const NIGHTLY_STEPS = [
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
+  ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
+  ['topics-scale', 'npm run script -- tests/cluster/topics-scale/main.ts'],
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],

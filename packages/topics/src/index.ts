@@ -25,6 +25,7 @@ export {
 export {
   type Connection,
   connect,
+  createService,
   type StandbyTopicClient,
   serve,
   type TopicClient,

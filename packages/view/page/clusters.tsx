@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tab of clusters: members, their timeline, and sessions. */
-import { type DriverState, driverText, type MemberState, memberText } from '@aeron/driver/findings';
+/** The tab of clusters: members, their timeline, sessions, and consumers. */
+import { type DriverState, driverText, durationText, type MemberState, memberText } from '@aeron/driver/findings';
 import { useContext } from 'preact/hooks';
 import { PHASES, type Phase, phaseOf, type Span } from '../src/snapshot/snapshot.ts';
-import { Card, clockText, Empty, Facts, percent, rateText, Table, useFirst } from './parts.tsx';
+import { Card, clockText, Empty, Facts, numberText, percent, rateText, Table, useFirst } from './parts.tsx';
 import { Plot } from './plot.tsx';
 import { type Scene, TimeAxis } from './scene.ts';
 
@@ -47,6 +47,10 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
   const leader = nodes
     .filter(({ phase }) => phase === 'leader')
     .sort((a, b) => b.member.termId - a.member.termId)[0]?.member;
+  // All members have the same consumers, so a view without the leader shows them too.
+  const consumers = [...((leader ?? nodes.find(({ phase }) => phase === 'follower')?.member)?.consumers ?? [])].sort(
+    (a, b) => b.lagMs - a.lagMs || `${a.topic} ${a.name}`.localeCompare(`${b.topic} ${b.name}`),
+  );
   const isServing = leader !== undefined && leader.problems.length === 0;
   const without = nodes.some(({ phase }) => phase === 'election') ? 'Electing a leader' : 'No leader in this view';
   const lines = Object.fromEntries(
@@ -80,6 +84,19 @@ function Cluster({ scene, id }: { scene: Scene; id: number }) {
           }}
         />
       </div>
+      {consumers.length > 0 && (
+        <Table
+          title="Consumers"
+          rows={consumers}
+          columns={{
+            Topic: ({ topic }) => <code>{topic}</code>,
+            Consumer: ({ name }) => <code>{name}</code>,
+            'Messages behind': ({ lagMessages }) => numberText(lagMessages),
+            'Oldest of them': ({ lagMessages, lagMs }) => (lagMessages === 0 ? '–' : durationText(lagMs)),
+            'Dead letters': ({ deadLetterCount }) => deadLetterCount ?? '–',
+          }}
+        />
+      )}
     </Card>
   );
 }

@@ -123,7 +123,7 @@ function serviceLines(counters: CountersReader): string[] {
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     if (counters.getCounterTypeId(id) === SERVICE_METRIC_TYPE_ID) {
       const label = counters.getCounterLabel(id);
-      const divisor = /^\w+_seconds_sum\{/.test(label) ? 1e9 : 1;
+      const divisor = /^\w+_seconds(_sum)?\{/.test(label) ? 1e9 : 1;
       const registrationId = counters.getCounterRegistrationId(id);
       if (registrationId >= (samples.get(label)?.registrationId ?? 0)) {
         samples.set(label, {

@@ -122,6 +122,17 @@ export interface MemberState {
   readonly problems: readonly string[];
   readonly snapshotCount: number;
   readonly sessions: readonly { readonly id: number; readonly description: string }[];
+  /** The named consumers of the topics and events of its typed service that are furthest behind. */
+  readonly consumers: readonly ConsumerState[];
+}
+
+export interface ConsumerState {
+  readonly topic: string;
+  readonly name: string;
+  readonly lagMessages: number;
+  readonly lagMs: number;
+  /** Null for a consumer that is not shared. */
+  readonly deadLetterCount: number | null;
 }
 
 export interface DriverState {

@@ -11,13 +11,17 @@ import {
   ROLE_NAMES,
 } from '@aeron/codecs/internal';
 import type { CounterType } from './counter-table.ts';
-import type { DriverState, MemberState } from './driver-state.ts';
+import type { ConsumerState, DriverState, MemberState } from './driver-state.ts';
 import { clientOf } from './read-clients.ts';
 import { channelIn } from './read-streams.ts';
 import { type Sample, SERVERS_MAX } from './sample.ts';
 import { channelParameter } from './wording.ts';
 
 type Streams = Pick<DriverState, 'publications' | 'images'>;
+
+/** Its label is a sample in the text format of Prometheus. See `typed/service/observer.ts` of the cluster. */
+const SERVICE_METRIC = { typeId: 10_030 };
+const LAG_LABEL = /^consumer_lag_messages(\{topic="([ -~]*)",consumer="([ -~]*)"\})$/;
 
 export function readMembers(sample: Sample, streams: Streams): MemberState[] {
   const { table, trends } = sample;
@@ -55,8 +59,19 @@ export function readMembers(sample: Sample, streams: Streams): MemberState[] {
           id: value,
           description: label.replace(/^cluster-session:|- clusterId=.*/g, '').trim(),
         })),
+        consumers: readConsumers(sample),
       };
     });
+}
+
+function readConsumers({ table }: Sample): ConsumerState[] {
+  const values = new Map(table.of(SERVICE_METRIC).map(({ label, value }) => [label, value]));
+  return [...values].flatMap(([label, lagMessages]) => {
+    const [, labels, topic = '', name = ''] = LAG_LABEL.exec(label) ?? [];
+    const lagMs = (values.get(`consumer_lag_seconds${labels}`) ?? 0) / 1e6;
+    const deadLetterCount = values.get(`consumer_dead_letters${labels}`) ?? null;
+    return labels === undefined ? [] : { topic, name, lagMessages, lagMs, deadLetterCount };
+  });
 }
 
 /** Without the mark file, the default name of the module's client tells it. */

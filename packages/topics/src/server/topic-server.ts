@@ -20,6 +20,9 @@ const DEFAULT_DIRECTORY = 'aeron-topics-data';
 /** The definition of the topic server. Pass it to `simulateService` of `@aeron/cluster/testing` to test with topics. */
 export const topicService = defineService({ version: 1, topics: true });
 
+/** With this export, `aeron-cluster` and `cluster-tool verify-backup` take this package as the module of a service. */
+export const createService = topicService.createService;
+
 /** The connection, and how it ends. */
 export type Connection = Pick<ClientBase<Shape>, 'cluster' | 'close' | typeof Symbol.asyncDispose>;
 

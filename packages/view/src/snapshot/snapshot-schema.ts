@@ -78,6 +78,10 @@ const member = v.object({
   problems: v.optional(list(text), []),
   snapshotCount: number,
   sessions: list(v.object({ id: number, description: text })),
+  consumers: v.optional(
+    list(v.object({ topic: text, name: text, lagMessages: number, lagMs: number, deadLetterCount: maybeNumber })),
+    [],
+  ),
 });
 const driver = v.object({
   id,

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A topic server of three members with default settings, at the sizes that the reference page names: 1,000 topics, 200
+ * producers and 100 consumers, and then 5 GiB of messages. `npm run script -- tests/cluster/topics-scale/main.ts [GIB]`.
+ */
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Child } from '../../support/child.ts';
+import { freeAddress } from '../../support/ports.ts';
+import { until } from '../../support/until.ts';
+
+const PACKAGES = join(import.meta.dirname, '..', '..', '..', 'packages');
+const [TOPIC_COUNT, PRODUCER_COUNT, CONSUMER_COUNT, MESSAGES_EACH] = [1000, 200, 100, 20];
+const TOTAL_LENGTH = Number(process.argv[2] ?? 5) * 1024 ** 3;
+const MAX_RESIDENT_MIB = 300;
+const MAX_RESTART_MS = 5000;
+const LIMIT_MS = 600_000;
+
+// The built packages, because the threads of a driver can't load the sources.
+const { connect } = (await import(join(PACKAGES, 'topics/dist/index.js'))) as typeof import('@aeron/topics');
+const { MediaDriver } = (await import(join(PACKAGES, 'driver/dist/index.js'))) as typeof import('@aeron/driver');
+
+const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
+const root = mkdtempSync(join(tmpdir(), 'aeron-topics-scale-'));
+const peers = [await freeAddress(), await freeAddress(), await freeAddress()];
+const members = range(3).map(startMember);
+const drivers = await Promise.all(range(4).map(() => MediaDriver.launchEmbedded()));
+try {
+  await run();
+  console.log('1 passed, 0 failed');
+} finally {
+  await Promise.all(drivers.map((driver) => driver.close()));
+  members.forEach((member) => void member.signal('SIGTERM'));
+  await Promise.all(members.map((member) => member.ended));
+  rmSync(root, { recursive: true, force: true });
+}
+
+function startMember(id: number): Child {
+  const options = ['--self', peers[id] as string, '--peers', peers.join(), '--directory', join(root, `${id}`)];
+  return new Child(join(PACKAGES, 'topics/dist/bin/aeron-topics.js'), ['serve', ...options]);
+}
+
+function open(index: number) {
+  const { aeronDirectoryName } = drivers[index % drivers.length] as (typeof drivers)[0];
+  return connect({ peers, aeronDirectoryName, connectTimeoutMs: LIMIT_MS });
+}
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return Math.round(performance.now() - startMs);
+}
+
+/** @returns what the member has in MiB: all, and without the mapped files. */
+function residentOf({ pid }: Child): { all: number; own: number } {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const field = (name: string): number => Math.round(Number(new RegExp(`${name}:\\s+(\\d+)`).exec(status)?.[1]) / 1024);
+  return { all: field('VmRSS'), own: field('RssAnon') };
+}
+
+async function run(): Promise<void> {
+  const admin = await open(0);
+  /** The median of five, after one that has written what was pending. */
+  const snapshotMs = async (): Promise<number> => {
+    const timesMs: number[] = [];
+    for (const _ of range(6)) {
+      await (await admin.topic('ticks')).publish('');
+      timesMs.push(await timed(() => admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS })));
+      await sleep(500);
+    }
+    return timesMs.slice(1).sort((a, b) => a - b)[2] as number;
+  };
+  const emptySnapshotMs = await snapshotMs();
+  console.log(`crowd: durationMs=${await timed(crowd)} topics=${(await admin.topics()).length}`);
+
+  const topics = await Promise.all(range(TOPIC_COUNT).map((index) => admin.topic(`t${index}`)));
+  const value = Buffer.alloc(16 * 1024, 1);
+  let sentCount = 0;
+  const fill = async (): Promise<void> => {
+    while (sentCount * value.length < TOTAL_LENGTH) {
+      // Half of the bytes go to one topic.
+      await topics[sentCount++ % 2 === 0 ? 0 : (sentCount >> 1) % TOPIC_COUNT]?.publish(value);
+    }
+  };
+  const fillMs = await timed(() => Promise.all(range(200).map(fill)));
+  console.log(
+    `filled: lengthMiB=${TOTAL_LENGTH / 1024 ** 2} durationMs=${fillMs} ${JSON.stringify(members.map(residentOf))}`,
+  );
+  console.log(`snapshot: emptyMs=${emptySnapshotMs} fullMs=${await snapshotMs()}`);
+  await sleep(30_000); // the logs of the clients that have gone are given back
+  const resident = members.map(residentOf);
+  console.log(`resident MiB: ${JSON.stringify(resident)}`);
+
+  const id = ((admin.cluster.session?.leaderMemberId ?? 0) + 1) % members.length;
+  await members[id]?.kill();
+  const restartMs = await timed(async () => {
+    const member = startMember(id);
+    members[id] = member;
+    await until(
+      () => / follows | leads/.test(member.stderr),
+      () => member.stderr,
+      LIMIT_MS,
+    );
+  });
+  console.log(`restart after kill -9: durationMs=${restartMs} ${JSON.stringify(residentOf(members[id] as Child))}`);
+  await admin.close();
+  assert.ok(restartMs <= MAX_RESTART_MS && resident.every(({ all }) => all <= MAX_RESIDENT_MIB), 'a target is missed');
+}
+
+/** Each producer has five topics, and each consumer has ten: half of them by `consume`, and half by `work`. */
+async function crowd(): Promise<void> {
+  const clients = await Promise.all(range(PRODUCER_COUNT + CONSUMER_COUNT).map(open));
+  const counts = range(TOPIC_COUNT).map(() => 0);
+  const stop = new AbortController();
+  const use = async (index: number, role: 'producer' | 'consumer'): Promise<void> => {
+    const client = clients[role === 'producer' ? index % PRODUCER_COUNT : PRODUCER_COUNT + (index % CONSUMER_COUNT)];
+    const topic = await (client as (typeof clients)[0]).topic(`t${index}`);
+    const check = ({ value }: { value: Buffer }): void => assert.equal(Number(value), (counts[index] as number)++);
+    if (role === 'producer') {
+      for (const number of range(MESSAGES_EACH)) {
+        await topic.publish(`${number}`, { key: 'k' });
+      }
+    } else if (index % 2 === 0) {
+      await topic.work('c', { signal: AbortSignal.any([stop.signal]), onError: assert.ifError }, check);
+    } else {
+      for await (const message of topic.consume('c')) {
+        check(message);
+      }
+    }
+  };
+  const running = Promise.all(range(TOPIC_COUNT).flatMap((index) => [use(index, 'consumer'), use(index, 'producer')]));
+  await Promise.race([
+    running,
+    until(() => counts.every((count) => count === MESSAGES_EACH), 'all messages', LIMIT_MS),
+  ]);
+  stop.abort();
+  await Promise.all([running, ...clients.map((client) => client.close())]);
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-topics` as an operator uses it, beside programs with drivers of their own. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { nodePlatform } from '@aeron/core/internal';
+import { MachineObserver } from '@aeron/driver/observe';
+import { connect, type Topic, type TopicClient } from '@aeron/topics';
+import { Child } from '../support/child.ts';
+import { freeAddress } from '../support/ports.ts';
+import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
+import { until } from '../support/until.ts';
+
+/** Only ends a test that hangs. */
+const LIMIT_MS = 200_000;
+const PACKAGES = join(__dirname, '..', '..', 'packages');
+const PROGRAM = join(PACKAGES, 'topics/dist/bin/aeron-topics.js');
+const CLUSTER_TOOL = join(PACKAGES, 'cluster/dist/bin/cluster-tool.js');
+
+jest.setTimeout(LIMIT_MS);
+useTimeouts(LONG_LEADER_TIMEOUTS);
+
+const root = mkdtempSync(join(tmpdir(), 'aeron-topics-'));
+const members: Child[] = [];
+let self: string;
+let health: string;
+let client: TopicClient;
+let trips: Topic;
+
+function serve(name: string, ...options: string[]): void {
+  const places = ['--directory', join(root, name), `-Daeron.dir=${join(root, `${name}-driver`)}`];
+  members.push(new Child(PROGRAM, ['serve', ...places, ...options]));
+}
+
+async function tool(words: string, input = ''): Promise<string> {
+  const child = new Child(PROGRAM, ['--peers', self, '--timeout', '100s', ...words.split(' ')]);
+  child.process.stdin?.end(input);
+  const { code, stdout, stderr } = await child.ended;
+  return `${code} ${stdout}${stderr}`;
+}
+
+const rowsOf = (output: string): unknown[] => (output.slice(2).match(/.+/g) ?? []).map((line) => JSON.parse(line));
+
+beforeAll(async () => {
+  [self, health] = [await freeAddress(), await freeAddress()];
+  serve('first', '--self', self, '--health', health);
+  client = await connect({ peers: [self], connectTimeoutMs: LIMIT_MS, errorHandler: () => undefined });
+});
+
+afterAll(async () => {
+  await client?.close();
+  await Promise.all(members.map((member) => member.kill()));
+  rmSync(root, { recursive: true, force: true });
+});
+
+it('creates, publishes and tails, as text and as JSON', async () => {
+  expect(await tool('create trips --max-age 7d --max-bytes 1g')).toMatch(/^0 TOPIC.*\ntrips +0 +0 +0 B +7 d +1 GiB/);
+  trips = await client.topic('trips', { maxAge: '7d' });
+  expect(await tool('publish trips --key k', 'one\ntwo\u001b[2J\n')).toBe('0 published: count=2 lastOffset=1\n');
+  expect(rowsOf(await tool('publish trips {"km":3} --typed --id t --json'))).toMatchObject([{ lastOffset: 2 }]);
+  await trips.publish(Uint8Array.of(255));
+  expect(await tool('tail trips --from 1 --end 2')).toMatch(/^0 1 {2}\d{4}-.*Z {2}key=k {2}two\\u001b\[2J\n$/);
+  expect(rowsOf(await tool('tail trips --from 1h --end now --json'))).toMatchObject([
+    { offset: 0, key: 'k', value: 'one' },
+    { offset: 1 },
+    { id: 't', value: { km: 3 } },
+    { value: { base64: '/w==' } },
+  ]);
+});
+
+it('refuses bad input with one clear line', async () => {
+  const cases = {
+    'tail typo': /there is no such topic: topic=typo/,
+    'create trips --max-age 7': /maxAge=7/,
+    'publish trips x --max-age 1s': /publish has no such option: option=--max-age/,
+    'reset trips': /expected: aeron-topics reset <topic> <consumer> <place>/,
+    'reset trips nobody yesterday': /place=yesterday/,
+  };
+  for (const [words, problem] of Object.entries(cases)) {
+    const output = await tool(words);
+    expect([output, output]).toEqual([
+      expect.stringMatching(problem),
+      expect.stringMatching(/^1 [^\n]+\n(--help.*\n)?$/),
+    ]);
+  }
+});
+
+it('shows lag and dead letters in the tool, the metrics and the view, and sends the letters back', async () => {
+  const stop = new AbortController();
+  const seen: number[] = [];
+  const working = trips.work('billing', { maxDeliveries: 1, signal: stop.signal }, ({ offset }) => {
+    if (seen.push(offset) === 1) {
+      throw new Error('no funds');
+    }
+  });
+  for await (const _ of trips.consume('journal')) {
+    break;
+  }
+  let text = '';
+  const lines = [
+    /^aeron_service_consumer_lag_messages\{topic="trips",consumer="journal"\} 4$/m,
+    /^aeron_service_consumer_lag_seconds\{topic="trips",consumer="journal"\} [1-9]\d{0,2}(\.\d+)?$/m,
+    /^aeron_service_consumer_dead_letters\{topic="trips",consumer="billing"\} 1$/m,
+    /^aeron_service_topic_messages_total\{topic="trips"\} 4$/m,
+  ];
+  const hasLines = async (): Promise<boolean> => {
+    text = await (await fetch(`http://${health}/metrics`)).text();
+    return lines.every((line) => line.test(text));
+  };
+  await until(hasLines, () => text, LIMIT_MS / 2);
+  const observer = new MachineObserver(nodePlatform(), [join(root, 'first-driver')]);
+  expect(observer.sample()[0]?.members[0]?.consumers).toContainEqual(
+    expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),
+  );
+  expect(await tool('lag')).toMatch(/\ntrips +billing +shared +\d .* 1 +\w+\ntrips +journal +single +4 .* idle\n$/);
+  expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
+  expect(await tool('redeliver trips billing')).toBe('0 dead letters sent back to billing: 1\n');
+  await until(() => seen.length === 5, 'the dead letter', LIMIT_MS / 2);
+  expect([seen.at(-1), await tool('dead trips billing')]).toEqual([0, '0 ']);
+  expect(rowsOf(await tool('reset trips journal 3 --json'))).toMatchObject([{ offset: 3, lagMessages: 1 }]);
+  stop.abort();
+  await working;
+});
+
+it('a trace goes from the producer into the worker', async () => {
+  const { stdout, stderr } = await new Child(join(__dirname, 'programs', 'traced-topics.mjs'), [self]).ended;
+  expect(stdout || stderr).toBe('[["request",null],["charge","process traced"],["process traced","request"]]\n');
+});
+
+it('a standby that joins and a restored backup have the messages and the consumers', async () => {
+  const clusterTool = async (...args: string[]): Promise<void> =>
+    expect(await new Child(CLUSTER_TOOL, args).ended).toMatchObject({ code: 0 });
+  await clusterTool(join(root, 'first', 'cluster'), 'snapshot');
+  await trips.publish('after the snapshot');
+  const messages = await tool('tail trips --end now --json');
+  const [standby, other] = [await freeAddress(), await freeAddress()];
+  serve('standby', '--self', standby, '--join', self, '--standby');
+  expect(await tool(`tail trips --from start --end 5 --json --standby --peers ${standby}`)).toBe(messages);
+
+  const backup = join(root, 'backup');
+  await clusterTool(
+    backup,
+    'backup',
+    self.replace(/\d+$/, (port) => String(Number(port) + 3)),
+  );
+  await clusterTool(backup, 'verify-backup', join(PACKAGES, 'topics/dist/index.js'));
+  await clusterTool(backup, 'restore', join(root, 'copy', 'cluster'), join(root, 'copy', 'archive'), other);
+  serve('copy', '--self', other);
+  expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);
+  expect(rowsOf(await tool(`lag trips --json --peers ${other}`))).toMatchObject([{ offset: 4 }, { offset: 3 }]);
+});
