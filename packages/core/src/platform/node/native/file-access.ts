@@ -39,7 +39,8 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
 
 /** An existing file keeps its mode. @returns the descriptor. @throws AeronError FILE_ACCESS for a link that is not trusted. */
 export function openForWriting(name: string, flags: number, access?: FileAccess): number {
-  if ((flags & O_CREAT) !== 0) {
+  // Each commit of a cluster opens a file that exists. The error of a failed attempt would cost more than the rest.
+  if ((flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || !fs.existsSync(name))) {
     try {
       return createFile(name, flags, modesFor(name, access));
     } catch (error) {
