@@ -111,12 +111,9 @@ export class PendingRequests {
     return (this.#calls.get(key)?.itemLength ?? 0) > 0;
   }
 
-  add<Answer>(
-    message: unknown,
-    match: PendingRequest['match'],
-    { signal, timeoutMs, isPatient, isRepeatable, isQuery, onSent, itemLength, outlivesHistory = false }: RequestLimits,
-  ): Promise<Answer> {
+  add<Answer>(message: unknown, match: PendingRequest['match'], limits: RequestLimits): Promise<Answer> {
     return new Promise((resolve, reject) => {
+      const { signal, timeoutMs, itemLength } = limits;
       signal?.throwIfAborted();
       if (!(timeoutMs >= 0)) {
         throw new AeronError('INVALID_ARGUMENT', `expected a timeout of 0 or more: timeoutMs=${timeoutMs}`);
@@ -125,28 +122,9 @@ export class PendingRequests {
         this.#checkKey(match);
         this.#keyedCount++;
       }
-      const request: PendingRequest = {
-        key: typeof match === 'function' ? resolve : match,
-        sequence: this.#nextSequence++,
-        isPatient,
-        message,
-        itemLength,
-        match,
-        isRepeatable,
-        isQuery,
-        outlivesHistory,
-        onSent,
-        timeoutMs,
-        deadlineNs: this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS,
-        signal,
-        resolve,
-        reject,
-        closeCount: 0,
-        sentAtNs: 0,
-        list: undefined,
-        previous: undefined,
-        next: undefined,
-      };
+      const request = new PendingRequest(message, match, limits, resolve, reject);
+      request.sequence = this.#nextSequence++;
+      request.deadlineNs = this.#port.clock.nanoTime() + timeoutMs * NS_PER_MS;
       this.#calls.add(request);
       this.#unsent.push(request);
       if (itemLength === 0 && (this.#unsent.size === 1 || this.#isCollecting)) {
@@ -322,9 +300,16 @@ export class PendingRequests {
 /** Names the request that a message answers. Keys are compared as in a `Map`, so `1`, `1n` and `'1'` differ. */
 export type RequestKey = number | bigint | string;
 
-export interface PendingRequest extends PendingCall {
+/**
+ * A class, because V8 moves the allocation of an object literal to the old generation once many of its objects have survived.
+ * There an answered request would keep its message, its promise and its answer alive until the next full collection.
+ */
+class PendingRequest implements PendingCall {
+  readonly key: unknown;
   /** It counts the requests of the client. */
-  readonly sequence: number;
+  sequence = 0;
+  deadlineNs = Number.POSITIVE_INFINITY;
+  readonly signal: AbortSignal | undefined;
   readonly isPatient: boolean;
   /** Bytes, or an item of a list that the envelope packs. */
   readonly message: unknown;
@@ -334,16 +319,39 @@ export interface PendingRequest extends PendingCall {
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly outlivesHistory: boolean;
-  readonly onSent?: (() => void) | undefined;
+  readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
-  resolve(answer: unknown): void;
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (reason: unknown) => void;
   /** The number of times that the service closed the session while this was the oldest unanswered request. */
-  closeCount: number;
+  closeCount = 0;
   /** When a query was last sent. */
-  sentAtNs: number;
+  sentAtNs = 0;
   list: RequestList | undefined;
   previous: PendingRequest | undefined;
   next: PendingRequest | undefined;
+
+  constructor(
+    message: unknown,
+    match: PendingRequest['match'],
+    limits: RequestLimits,
+    resolve: (answer: never) => void,
+    reject: (reason: unknown) => void,
+  ) {
+    this.key = typeof match === 'function' ? resolve : match;
+    this.message = message;
+    this.match = match;
+    this.signal = limits.signal;
+    this.isPatient = limits.isPatient;
+    this.itemLength = limits.itemLength;
+    this.isRepeatable = limits.isRepeatable;
+    this.isQuery = limits.isQuery;
+    this.outlivesHistory = limits.outlivesHistory ?? false;
+    this.onSent = limits.onSent;
+    this.timeoutMs = limits.timeoutMs;
+    this.resolve = resolve as (answer: unknown) => void;
+    this.reject = reject;
+  }
 }
 
 class RequestList {
