@@ -48,6 +48,8 @@ export interface RequestLimits {
   readonly itemLength: number;
   /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
   readonly outlivesHistory?: boolean;
+  /** Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service. */
+  readonly waitsForNews?: boolean;
 }
 
 export class PendingRequests {
@@ -166,7 +168,7 @@ export class PendingRequests {
     for (const request of this.#calls.all()) {
       const waitedNs =
         this.#port.leaderSeenNs() - Math.max(request.sentAtNs, this.#progress.lastBefore(request.sequence));
-      if (request.isQuery && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
+      if (request.isQuery && !request.waitsForNews && request.list !== this.#unsent && waitedNs >= SUSPECT_AFTER_NS) {
         const problem = 'the leader has ended without answering this query, so it is not sent to the next one';
         this.#calls.fail(
           request,
@@ -319,6 +321,7 @@ class PendingRequest implements PendingCall {
   readonly isRepeatable: boolean;
   readonly isQuery: boolean;
   readonly outlivesHistory: boolean;
+  readonly waitsForNews: boolean;
   readonly onSent: (() => void) | undefined;
   readonly timeoutMs: number;
   readonly resolve: (answer: unknown) => void;
@@ -347,6 +350,7 @@ class PendingRequest implements PendingCall {
     this.isRepeatable = limits.isRepeatable;
     this.isQuery = limits.isQuery;
     this.outlivesHistory = limits.outlivesHistory ?? false;
+    this.waitsForNews = limits.waitsForNews ?? false;
     this.onSent = limits.onSent;
     this.timeoutMs = limits.timeoutMs;
     this.resolve = resolve as (answer: unknown) => void;
