@@ -17,6 +17,8 @@ const DEFAULT_SECONDS = 36;
 const WARM_UP_MS = 2000;
 /** For one call at a time, and for 1,000 in flight. */
 const WINDOW_MS = 1500;
+/** For the start, the rows and a backlog, on a busy machine. */
+const ALLOWANCE_MS = 300_000;
 
 /** @returns the exit status: 1 if a run has failed. The other runs go on. */
 export async function tail(root: string, options: Options): Promise<number> {
@@ -76,7 +78,8 @@ function isPossible({ id, system }: TailRow, reference: Reference): boolean {
 async function measure(row: TailRow, seconds: number, reference: Reference): Promise<TailFigures> {
   const { system, job, rowCount = 0, load } = row;
   const times = { warmUpMs: WARM_UP_MS, durationMs: 1000 * seconds, windowMs: row.group === 'cluster' ? WINDOW_MS : 0 };
-  const args = { reference: JSON.stringify(reference), ...load, ...times, rowCount, system, job };
-  const program = new Program({ ...ours.program('tail', args, {}), plannedMs: times.durationMs });
+  const limitMs = times.durationMs + ALLOWANCE_MS;
+  const args = { reference: JSON.stringify(reference), limitMs, ...load, ...times, rowCount, system, job };
+  const program = new Program({ ...ours.program('tail', args, {}), plannedMs: limitMs });
   return (await program.result()) as unknown as TailFigures;
 }

@@ -26,6 +26,11 @@ const pace: Pace = {
   durationMs: integer('durationMs'),
 };
 const site = new Site();
+// The exit ends the servers too. They would stay if the benchmark had to kill this program.
+setTimeout(() => {
+  console.error(`the run has not ended in time: limitMs=${integer('limitMs')}`);
+  process.exit(1);
+}, integer('limitMs')).unref();
 await measure().finally(() => site.close());
 
 async function measure(): Promise<void> {
