@@ -30,7 +30,7 @@ export type OpenLog = (name: string) => Promise<Log>;
 const each = <Item>(count: number, open: () => Promise<Item>): Promise<Item[]> =>
   Promise.all(Array.from({ length: count }, open));
 
-export function startTopicServer(site: Site, id: number) {
+function startTopicServer(site: Site, id: number) {
   const args = { role: 'member', self: PEERS[id] as string, data: `${site.disk}/member${id}` };
   return site.start({ ...ours.program('topics', args, {}), endsBySignal: true });
 }
