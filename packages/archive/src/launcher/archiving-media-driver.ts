@@ -55,17 +55,19 @@ export class ArchivingMediaDriver implements AsyncDisposable {
 
   /**
    * Launches both for this application alone: the driver as `MediaDriver.launchEmbedded` does, and the archive without
-   * a UDP channel for clients, unless `archive.controlChannel` names one. The recordings stay when it closes.
+   * a UDP channel for clients, unless `archive.controlChannel` names one or a setting enables it. The recordings stay when it closes.
    *
    * @throws AeronError as `launch`.
    */
   static async launchEmbedded(options: ArchivingMediaDriverOptions = {}): Promise<ArchivingMediaDriver> {
     const { MediaDriver } = await import('@aeron/driver');
     const { archive = {} } = options;
-    const controlChannelEnabled = archive.controlChannel !== undefined;
-    return ArchivingMediaDriver.#launch(
-      { ...options, archive: { controlChannelEnabled, ...archive } },
-      (driverOptions) => MediaDriver.launchEmbedded(driverOptions),
+    const properties = {
+      'aeron.archive.control.channel.enabled': String(archive.controlChannel !== undefined),
+      ...(archive.properties ?? options.properties),
+    };
+    return ArchivingMediaDriver.#launch({ ...options, archive: { ...archive, properties } }, (driverOptions) =>
+      MediaDriver.launchEmbedded(driverOptions),
     );
   }
 

@@ -13,7 +13,7 @@ import {
   RecordingDescriptorFlyweight,
   RecordingState,
 } from '@aeron/codecs/archive';
-import { AtomicBuffer, type Files } from '@aeron/core/internal';
+import { AtomicBuffer, type Files, type Task, until } from '@aeron/core/internal';
 import type { Checksum } from '../checksum/checksum.ts';
 import { ArchiveError } from '../common/archive-error.ts';
 import {
@@ -192,6 +192,22 @@ export class Catalog {
    * @throws ArchiveError UNKNOWN_RECORDING, or if the changed description is impossible.
    */
   update(recordingId: number, changes: RecordingChanges): RecordingDescriptor {
+    return this.#update(recordingId, changes, undefined);
+  }
+
+  /**
+   * As `update`, without blocking the thread. Clients see the change at once, and the task ends when it is on the disk.
+   * If a sync fails, the change stays, but a power failure may undo it.
+   */
+  *updateInBackground(recordingId: number, changes: RecordingChanges): Task<void> {
+    const { state } = this.#update(recordingId, changes, 'later');
+    yield* until('SYNC_CATALOG', () => this.pollDurable(recordingId) || undefined);
+    if (state === RecordingState.DELETED) {
+      this.commitRecords.remove(recordingId);
+    }
+  }
+
+  #update(recordingId: number, changes: RecordingChanges, given: CatalogSync | undefined): RecordingDescriptor {
     const entry = this.#entryOf(recordingId);
     if (entry === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `unknown recording id: ${recordingId}`);
@@ -203,7 +219,7 @@ export class Catalog {
     }
     const commitRecord = this.commitRecords.get(recordingId);
     const changed = commitRecord && { ...commitRecord, damage: remainingDamage(commitRecord.damage, changes) };
-    const sync = changed?.damage === commitRecord?.damage ? syncOf(before, descriptor) : 'always';
+    const sync = changed?.damage === commitRecord?.damage ? (given ?? syncOf(before, descriptor)) : 'always';
     this.#write(this.#roomFor(descriptor), descriptor, sync, changed);
     return descriptor;
   }

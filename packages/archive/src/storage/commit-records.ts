@@ -47,8 +47,10 @@ export class CommitRecords {
     const { recordingId, state } = record.descriptor;
     this.#records.set(recordingId, record);
     try {
-      if (state === RecordingState.DELETED) {
+      if (state === RecordingState.DELETED && waitsForDisk) {
         this.remove(recordingId);
+      } else if (state === RecordingState.DELETED) {
+        this.#records.delete(recordingId); // the file stays until the catalog is on the disk, or it would look lost
       } else if (waitsForDisk) {
         this.store(record);
       } else {

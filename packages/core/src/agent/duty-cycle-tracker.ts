@@ -12,6 +12,8 @@ export interface StallCounters {
   /** Number of duty cycles above the threshold. */
   readonly cycleTimeThresholdExceededCount: AtomicCounter;
   readonly cycleTimeThresholdNs: number;
+  /** Called after each duty cycle above the threshold. */
+  readonly onStall?: ((durationNs: number) => void) | undefined;
 }
 
 /** Longer cycles are always reported, in case somebody has reset the counter. */
@@ -60,6 +62,7 @@ export class DutyCycleTracker {
     );
     if (durationNs > stalls.cycleTimeThresholdNs) {
       stalls.cycleTimeThresholdExceededCount.incrementRelease();
+      stalls.onStall?.(durationNs);
     }
   }
 }

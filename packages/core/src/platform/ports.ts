@@ -119,6 +119,8 @@ export interface Files {
   list(path: string): string[];
   /** Windows refuses a file that a process maps, with EPERM. */
   deleteFile(path: string): void;
+  /** As `deleteFile`, without blocking the thread: freeing the pages of a long file takes many milliseconds. It counts as a pending sync. */
+  startDelete(path: string): FileSync;
   /** Deletes a directory with everything in it. A no-op if it does not exist. */
   deleteTree(path: string): void;
   /**
@@ -441,12 +443,32 @@ export interface Host {
    * @returns a function that removes the callback.
    */
   onBeforeExit?(callback: () => void): () => void;
+  /** Begins to measure the calling thread. Absent in a simulation. */
+  watchThread?(): ThreadWatch;
   /** Returns a cryptographically random int32 (a seeded one in simulation). */
   randomInt32(): number;
   /** Returns memory that was shared under this name by this thread, or by one of those that started it. */
   sharedMemory(name: string): SharedArrayBuffer | undefined;
   /** Shares memory with this thread, and with all threads that it starts from now on. */
   offerSharedMemory(name: string, memory: SharedArrayBuffer): void;
+}
+
+/** How a thread has spent its time since it began. */
+export interface ThreadTimes {
+  /** The time on a processor, and the time for which it has waited for one. Only Linux tells them. */
+  readonly scheduler: { readonly runningNs: number; readonly runnableNs: number } | undefined;
+  /** The time in syncs that block. */
+  readonly syncingNs: number;
+}
+
+export interface ThreadWatch {
+  times(): ThreadTimes;
+  /**
+   * The time in garbage collections during a period that began `agoNs` ago. A collection is known only after the event loop
+   * has turned.
+   */
+  collectingNs(agoNs: number, durationNs: number): number;
+  close(): void;
 }
 
 /** Runs callbacks later, on the event loop or in virtual time. */

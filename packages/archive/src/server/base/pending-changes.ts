@@ -3,7 +3,7 @@
  * Remembers changes of several segment files until they are complete, in a file of its own. If the archive is killed
  * meanwhile, it finishes them when it starts again. Another archive may have used the directory since.
  */
-import { replaceFile, toError } from '@aeron/core/internal';
+import { type FileSync, replaceFile, replaceFileInBackground, type Task, toError } from '@aeron/core/internal';
 import type { Catalog } from '../../storage/catalog.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
 import { parseSegmentFileName, segmentBasePosition } from '../../storage/segment-files.ts';
@@ -19,12 +19,22 @@ export interface PendingDeletion {
 
 export type PendingChange = PendingDeletion | PendingMigration;
 
+interface BackgroundWrite {
+  readonly version: number;
+  readonly steps: Generator<FileSync, void>;
+  readonly sync: FileSync | undefined;
+}
+
 const FILE_NAME = 'archive-pending.json';
 
 export class PendingChanges {
   readonly #store: SegmentStore;
   readonly #path: string;
   readonly #changes = new Set<PendingChange>();
+  /** Counts the changes of the list, and tells which of them the file has. */
+  #version = 0;
+  #storedVersion = 0;
+  #writing: BackgroundWrite | undefined;
 
   constructor(store: SegmentStore) {
     this.#store = store;
@@ -49,6 +59,23 @@ export class PendingChanges {
   remove(change: PendingChange): void {
     this.#changes.delete(change);
     this.#write();
+  }
+
+  /** As `add`, without blocking the thread. */
+  *addInBackground(change: PendingChange): Task<void> {
+    this.#changes.add(change);
+    try {
+      yield* this.#writeInBackground();
+    } catch (error) {
+      this.#changes.delete(change);
+      throw error;
+    }
+  }
+
+  /** As `remove`, without blocking the thread. */
+  *removeInBackground(change: PendingChange): Task<void> {
+    this.#changes.delete(change);
+    yield* this.#writeInBackground();
   }
 
   /** Finishes the changes of an archive that was killed. One that fails does not keep this archive from starting. */
@@ -87,13 +114,61 @@ export class PendingChanges {
     }
   }
 
+  /** It replaces a write in the background, which has an older list. */
   #write(): void {
     const { files } = this.#store;
+    const wasWriting = this.#writing !== undefined;
+    this.#writing = undefined;
     if (this.#changes.size > 0) {
-      replaceFile(files, this.#path, new TextEncoder().encode(JSON.stringify([...this.#changes])));
-    } else if (files.kind(this.#path) === 'file') {
-      files.deleteFile(this.#path);
+      replaceFile(files, this.#path, this.#content());
+    } else {
+      for (const path of wasWriting ? [this.#path, `${this.#path}.new`] : [this.#path]) {
+        if (files.kind(path) === 'file') {
+          files.deleteFile(path);
+        }
+      }
     }
+    this.#storedVersion = this.#version;
+  }
+
+  /** Ends when the file has the present list, or a later one. All tasks that wait advance the same write. */
+  *#writeInBackground(): Task<void> {
+    const version = ++this.#version;
+    while (this.#storedVersion < version) {
+      this.#advance();
+      if (this.#storedVersion < version) {
+        yield 'SYNC_PENDING_CHANGES';
+      }
+    }
+  }
+
+  #advance(): void {
+    if (this.#changes.size === 0) {
+      this.#write(); // it only deletes
+      return;
+    }
+    const writing = this.#writing ?? {
+      version: this.#version,
+      steps: replaceFileInBackground(this.#store.files, this.#path, this.#content()),
+      sync: undefined,
+    };
+    if (writing.sync?.state === 'pending') {
+      return;
+    }
+    this.#writing = undefined; // after an error, the next task begins anew
+    if (writing.sync?.error !== undefined) {
+      throw writing.sync.error;
+    }
+    const step = writing.steps.next();
+    if (step.done === true) {
+      this.#storedVersion = writing.version;
+    } else {
+      this.#writing = { ...writing, sync: step.value };
+    }
+  }
+
+  #content(): Uint8Array {
+    return new TextEncoder().encode(JSON.stringify([...this.#changes]));
   }
 }
 

@@ -127,13 +127,16 @@ export const REQUESTS = {
   TruncateRecordingRequest: ({ recordingId, position }, { segments }, request) =>
     segments.truncate(request, possibleId(recordingId), position),
   RetentionRequest: answeredLater(startRetention),
-  PurgeRecordingRequest: ({ recordingId }, { segments }, request) => segments.purge(request, possibleId(recordingId)),
+  PurgeRecordingRequest: answeredInOrder(({ recordingId }, { segments }, request) =>
+    segments.purge(request, possibleId(recordingId)),
+  ),
   DetachSegmentsRequest: ({ recordingId, newStartPosition }, { segments }) =>
     segments.detach(possibleId(recordingId), newStartPosition),
   DeleteDetachedSegmentsRequest: ({ recordingId }, { segments }, request) =>
     segments.deleteDetached(request, possibleId(recordingId)),
-  PurgeSegmentsRequest: ({ recordingId, newStartPosition }, { segments }, request) =>
+  PurgeSegmentsRequest: answeredInOrder(({ recordingId, newStartPosition }, { segments }, request) =>
     segments.purgeSegments(request, possibleId(recordingId), newStartPosition),
+  ),
   AttachSegmentsRequest: ({ recordingId }, { segments }) => segments.attach(possibleId(recordingId)),
   MigrateSegmentsRequest: ({ srcRecordingId, dstRecordingId }, { segments, dependencies }, request) =>
     segments.migrate(

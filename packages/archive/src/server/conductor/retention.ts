@@ -19,15 +19,12 @@ import {
 } from '../../storage/retention-plan.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { DeletionClient } from '../recording/deletions.ts';
+import type { PurgeClient } from '../recording/deletions.ts';
 import { ownedOf, subjectOf } from '../rules/rights.ts';
 import { RETENTION_ACTIONS } from './request-rights.ts';
 import type { ServerOperations } from './server-operations.ts';
 
 const result = new RetentionResultFlyweight();
-
-/** No client waits for these deletions. Their errors are reported to the operator anyway. */
-const NOBODY: DeletionClient = { fail: () => undefined, signal: () => undefined };
 
 interface RetentionRules extends RetentionLimits {
   /** Undefined: all streams. */
@@ -43,8 +40,11 @@ interface RetentionOutcome extends RetentionCut {
   readonly problem?: string;
 }
 
+/** A step that has only waited for the disk. */
+const WAITING = 'WAITING';
+
 /** Yields after each step: an outcome, or undefined if the step had none. */
-type RetentionPass = Generator<RetentionOutcome | undefined, undefined>;
+type RetentionPass = Generator<RetentionOutcome | typeof WAITING | undefined, undefined>;
 
 function* retentionPass(archive: ServerOperations, rules: RetentionRules): RetentionPass {
   const { catalog } = archive.dependencies;
@@ -67,22 +67,36 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
   for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
     // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of date.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
-      yield rules.isDryRun ? { ...cut, isDeleted: false } : carryOut(archive, cut);
+      yield rules.isDryRun ? { ...cut, isDeleted: false } : yield* carryOut(archive, cut);
     }
   }
 }
 
-function carryOut({ segments }: ServerOperations, cut: RetentionCut): RetentionOutcome {
+/** Ends when the catalog is on the disk. The errors of the files that are deleted after that go to the operator. */
+function* carryOut({ segments }: ServerOperations, cut: RetentionCut): Generator<typeof WAITING, RetentionOutcome> {
+  let outcome: RetentionOutcome | undefined;
+  const client: PurgeClient = {
+    ok: () => {
+      outcome ??= { ...cut, isDeleted: true };
+    },
+    fail: (error) => {
+      outcome ??= { ...cut, isDeleted: false, problem: toError(error).message };
+    },
+    signal: () => undefined,
+  };
   try {
     if (cut.newStartPosition === undefined) {
-      segments.purge(NOBODY, cut.recordingId);
+      segments.purge(client, cut.recordingId);
     } else {
-      segments.purgeSegments(NOBODY, cut.recordingId, cut.newStartPosition);
+      segments.purgeSegments(client, cut.recordingId, cut.newStartPosition);
     }
-    return { ...cut, isDeleted: true };
   } catch (error) {
-    return { ...cut, isDeleted: false, problem: toError(error).message };
+    client.fail(error);
   }
+  while (outcome === undefined) {
+    yield WAITING;
+  }
+  return outcome;
 }
 
 /** Whether the settings have any limit. */
@@ -121,6 +135,9 @@ export class Retention implements Session {
     this.#pass ??= retentionPass(this.#archive, rulesOf(this.#archive.dependencies.config));
     try {
       const { value, done } = this.#pass.next();
+      if (value === WAITING) {
+        return 0;
+      }
       if (value !== undefined) {
         this.#notify(value.recordingId, noticeOf(value));
       }
@@ -216,12 +233,12 @@ class RequestedRetention implements Session {
       return 0;
     }
     const { value, done } = this.#pass.next();
-    this.#unsent = value;
+    this.#unsent = value === WAITING ? undefined : value;
     if (done === true) {
       this.#isComplete = true;
       this.#request.ok();
     }
-    return 1;
+    return value === WAITING ? 0 : 1;
   }
 
   fail(error: Error): void {

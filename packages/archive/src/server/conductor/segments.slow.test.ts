@@ -184,6 +184,21 @@ describe('purging a recording', () => {
   });
 });
 
+it('a purge waits for the disk in the background, and changes nothing before its note is stored', async () => {
+  const { stage, client, segmentNames } = await open();
+  const { recordingId } = await recordStream(stage, client, LONG);
+  const { faults } = stage.platform().process.host.disk;
+  faults.syncMs = Number.POSITIVE_INFINITY;
+  const request = client.send('PurgeRecordingRequest', { recordingId });
+  const other = await RawArchiveClient.connect(stage);
+  expect(await other.ask('StartPositionRequest', { recordingId })).toBe(0);
+  expect(segmentNames()).toEqual(LONG_SEGMENTS);
+  faults.syncMs = 1;
+  expect((await client.responseTo(request)).relevantId).toBe(LONG_SEGMENTS.length);
+  await stage.until(() => segmentNames().length === 0);
+  expect(stage.errors).toEqual([]);
+});
+
 it('a full disk is no reason not to delete', async () => {
   const { stage, client, segmentNames } = await open();
   const { recordingId } = await recordStream(stage, client, LONG);

@@ -24,7 +24,7 @@ import { timeIndexFileName } from '../../storage/time-index.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { applyMigration, checkFiles, planMigration, undoMigration } from '../base/migration.ts';
 import type { ControlRequest } from '../control/control-request.ts';
-import type { DeletionClient, Deletions } from '../recording/deletions.ts';
+import type { Deletions, PurgeClient } from '../recording/deletions.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import type { ActiveReplay } from '../replay/active-replay.ts';
 import type { Replays } from '../replay/replays.ts';
@@ -90,33 +90,39 @@ export class Segments {
     });
   }
 
-  /**
-   * Deletes a recording.
-   *
-   * @returns the number of files that will be deleted.
-   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
-   */
-  purge(request: DeletionClient, recordingId: number): number {
+  /** Deletes a recording. It answers when the catalog is on the disk. @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC. */
+  purge(request: PurgeClient, recordingId: number): void {
     const { replays, deletions } = this.#operations;
-    const { catalog, store } = this.#dependencies;
-    const recording = knownRecording(catalog, recordingId);
-    if (replays.of(recordingId).length > 0) {
-      throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
-    }
-    checkStopped(recording, 'purge');
+    const { catalog, durability, store } = this.#dependencies;
+    const { stopPosition } = knownRecording(catalog, recordingId);
+    const check = (): void => {
+      const recording = knownRecording(catalog, recordingId);
+      if (replays.of(recordingId).length > 0) {
+        throw new ArchiveError('ACTIVE_RECORDING', `cannot purge recording with active replay ${recordingId}`);
+      }
+      checkStopped(recording, 'purge');
+      if (recording.stopPosition !== stopPosition) {
+        const facts = `recordingId=${recordingId} stopPosition=${recording.stopPosition}`;
+        throw new ArchiveError('ACTIVE_RECORDING', `the recording was extended while it was being purged: ${facts}`);
+      }
+    };
+    check();
     deletions.checkIdle(recordingId);
     const segments = this.#fileNames(recordingId, () => true);
     const timeIndex = [timeIndexFileName(recordingId)].filter(
       (name) => store.files.kind(`${store.directory}/${name}`) === 'file',
     );
-    deletions.start(request, {
+    deletions.purge(request, {
       recordingId,
       fileNames: [...segments, ...timeIndex],
-      apply: () => void catalog.update(recordingId, { state: RecordingState.DELETED }),
+      check,
+      changes: { state: RecordingState.DELETED },
+      onChanged: () => {
+        durability.onPurged(recordingId);
+        this.#compactCatalog();
+        request.ok(segments.length);
+      },
     });
-    this.#dependencies.durability.onPurged(recordingId);
-    this.#compactCatalog();
-    return segments.length;
   }
 
   /** Takes the segments before a position out of the recording. Their files stay. @throws ArchiveError. */
@@ -134,15 +140,18 @@ export class Segments {
     return this.#operations.deletions.start(request, { recordingId, fileNames });
   }
 
-  /** Detaches the segments before a position, and deletes their files. @returns their number. @throws ArchiveError. */
-  purgeSegments(request: DeletionClient, recordingId: number, newStartPosition: number): number {
+  /** Detaches the segments before a position, and deletes their files. It answers as `purge` does. @throws ArchiveError. */
+  purgeSegments(request: PurgeClient, recordingId: number, newStartPosition: number): void {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkIdle(recordingId);
     const firstBase = segmentBasePosition(recording, recording.startPosition);
-    return this.#operations.deletions.start(request, {
+    const fileNames = this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition);
+    this.#operations.deletions.purge(request, {
       recordingId,
-      fileNames: this.#fileNames(recordingId, (base) => base >= firstBase && base < newStartPosition),
-      apply: () => void this.#dependencies.catalog.update(recordingId, { startPosition: newStartPosition }),
+      fileNames,
+      check: () => void this.#checkNewStart(recordingId, newStartPosition),
+      changes: { startPosition: newStartPosition },
+      onChanged: () => request.ok(fileNames.length),
     });
   }
 

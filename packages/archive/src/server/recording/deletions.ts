@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Deletions of segment files that are under way: at most one for each recording. One file is deleted per duty cycle over
- * all of them, so that thousands of files don't delay other clients.
+ * Deletions of segment files that are under way: at most one for each recording. One file is deleted at a time over
+ * all of them, in the background, so that thousands of files don't delay other clients.
  */
 
-import { toError } from '@aeron/core/internal';
+import { type FileSync, type Task, until } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { isOutOfSpace } from '../../recorder/next-segment.ts';
+import type { RecordingChanges } from '../../storage/catalog.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { PendingDeletion } from '../base/pending-changes.ts';
-import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
 /** Receives the DELETE signal, or an error. */
 export type DeletionClient = Pick<ControlRequest, 'fail' | 'signal'>;
+
+/** Also receives the answer: the number of segment files that will be deleted. */
+export type PurgeClient = DeletionClient & Pick<ControlRequest, 'ok'>;
 
 export interface DeletionPlan {
   readonly recordingId: number;
@@ -29,12 +32,27 @@ export interface DeletionPlan {
   readonly prepare?: () => void;
 }
 
+/** A deletion after which the recording has a later start, or is gone. */
+export interface PurgePlan extends Pick<DeletionPlan, 'recordingId' | 'fileNames'> {
+  /** Called just before the catalog changes, because other requests are served meanwhile. @throws ArchiveError. */
+  readonly check: () => void;
+  readonly changes: RecordingChanges;
+  /** Called when the change is on the disk. */
+  readonly onChanged: () => void;
+}
+
+/** The only step of a deletion that counts as work. In all others it waits. */
+const WORKED = 'DELETE_FILE';
+
 export class Deletions {
   readonly #dependencies: ConductorDependencies;
   /** The plan by recording id. */
   readonly #active = new Map<number, DeletionPlan>();
+  #nowNs = 0;
   /** Duty cycle in which a file was deleted last. */
   #lastTurnNs = Number.NEGATIVE_INFINITY;
+  /** Deletions share the thread pool with the syncs of recordings, so only one runs. */
+  #lastDeletion: FileSync | undefined;
 
   constructor(dependencies: ConductorDependencies) {
     this.#dependencies = dependencies;
@@ -56,85 +74,148 @@ export class Deletions {
     }
   }
 
-  /** Deletes files, and tells the client by a DELETE signal when that is done. @returns the number of files. */
+  /**
+   * Changes the catalog at once, and blocks for its sync. Then it deletes the files, and tells the client by a DELETE
+   * signal when that is done.
+   *
+   * @returns the number of files.
+   */
   start(request: DeletionClient, plan: DeletionPlan): number {
     const { recordingId, fileNames, apply, isReady = () => true, prepare } = plan;
-    const { pendingChanges, sessions } = this.#dependencies;
+    const { pendingChanges } = this.#dependencies;
     const change = { type: 'delete', fileNames } as const;
     // First, so that the files are deleted even if the archive is killed right after the catalog has changed.
-    this.#note(change);
+    try {
+      pendingChanges.add(change);
+    } catch (error) {
+      ignoreFullDisk(error);
+    }
     try {
       apply?.();
     } catch (error) {
       pendingChanges.remove(change);
       throw error;
     }
-    let isPrepared = false;
-    let deletedCount = 0;
-    const tryToPrepare = (): boolean => {
-      if (!isPrepared && isReady()) {
-        prepare?.();
-        isPrepared = true;
+    const tryToPrepare = (): true | undefined => {
+      if (!isReady()) {
+        return undefined;
       }
-      return isPrepared;
+      prepare?.();
+      return true;
     };
-    const blocksOthers = !tryToPrepare() || fileNames.length > 0; // if possible, before the client gets its answer
-    if (blocksOthers) {
+    const isPrepared = tryToPrepare() === true; // if possible, before the client gets its answer
+    if (!isPrepared || fileNames.length > 0) {
       this.#active.set(recordingId, plan);
     }
-    const session: Session = {
-      get isDone() {
-        return isPrepared && deletedCount === fileNames.length;
-      },
-      doWork: (nowNs) => {
-        if (tryToPrepare() && deletedCount < fileNames.length && nowNs !== this.#lastTurnNs) {
-          this.#lastTurnNs = nowNs;
-          this.#delete(request, fileNames[deletedCount++] as string);
-        }
-        return isPrepared ? 1 : 0;
-      },
-      fail: (error) => request.fail(error),
-      close: () => {
-        if (blocksOthers) {
-          this.#active.delete(recordingId);
-        }
-        if (session.isDone) {
-          request.signal('DELETE', recordingId);
-          pendingChanges.remove(change);
-        }
-      },
-    };
-    sessions.add(session);
+    const preparing = until('AWAIT_REPLAYS', () => isPrepared || tryToPrepare());
+    this.#run(request, plan, this.#deleteAfter(preparing, request, plan, change));
     return fileNames.length;
   }
 
+  /** Takes the same steps as `start`, but waits for each sync in the background. So retention does not hold up recordings. */
+  purge(request: DeletionClient, plan: PurgePlan): void {
+    const change = { type: 'delete', fileNames: plan.fileNames } as const;
+    this.#active.set(plan.recordingId, plan);
+    this.#run(request, plan, this.#deleteAfter(this.#changeCatalog(request, plan, change), request, plan, change));
+  }
+
+  /** @returns false if the purge is no longer possible. */
+  *#changeCatalog(request: DeletionClient, plan: PurgePlan, change: PendingDeletion): Task<boolean> {
+    const { recordingId, check, changes, onChanged } = plan;
+    const { catalog, pendingChanges } = this.#dependencies;
+    try {
+      yield* pendingChanges.addInBackground(change);
+    } catch (error) {
+      ignoreFullDisk(error);
+    }
+    const before = catalog.find(recordingId)?.startPosition;
+    try {
+      check();
+    } catch (error) {
+      yield* pendingChanges.removeInBackground(change);
+      request.fail(error); // only the client needs to know
+      return false;
+    }
+    try {
+      yield* catalog.updateInBackground(recordingId, changes);
+    } catch (error) {
+      // After a failed sync the catalog has the change, and the next start deletes the files.
+      if (catalog.find(recordingId)?.startPosition === before) {
+        yield* pendingChanges.removeInBackground(change);
+      }
+      throw error;
+    }
+    onChanged();
+    return true;
+  }
+
+  *#deleteAfter(
+    before: Task<boolean>,
+    request: DeletionClient,
+    plan: DeletionPlan,
+    change: PendingDeletion,
+  ): Task<void> {
+    if (!(yield* before)) {
+      return;
+    }
+    for (const fileName of plan.fileNames) {
+      const hasTurn = (): boolean => this.#nowNs !== this.#lastTurnNs && this.#lastDeletion?.state !== 'pending';
+      yield* until('AWAIT_TURN', () => hasTurn() || undefined);
+      this.#lastTurnNs = this.#nowNs;
+      yield* this.#delete(request, fileName);
+      if (fileName !== plan.fileNames.at(-1)) {
+        yield WORKED;
+      }
+    }
+    this.#release(plan);
+    request.signal('DELETE', plan.recordingId);
+    yield* this.#dependencies.pendingChanges.removeInBackground(change);
+  }
+
+  #run(request: DeletionClient, plan: DeletionPlan, task: Task<void>): void {
+    const session = {
+      isDone: false,
+      doWork: (nowNs: number): number => {
+        this.#nowNs = nowNs;
+        const { done = false, value } = task.next();
+        session.isDone = done;
+        return done || value === WORKED ? 1 : 0;
+      },
+      fail: (error: Error) => request.fail(error),
+      close: () => this.#release(plan),
+    };
+    this.#dependencies.sessions.add(session);
+  }
+
+  #release(plan: DeletionPlan): void {
+    if (this.#active.get(plan.recordingId) === plan) {
+      this.#active.delete(plan.recordingId);
+    }
+  }
+
   /** Reports a file that can't be deleted. The deletion goes on with the others. */
-  #delete(request: DeletionClient, fileName: string): void {
+  *#delete(request: DeletionClient, fileName: string): Task<void> {
     const { store, onError } = this.#dependencies;
     const path = `${store.directory}/${fileName}`;
-    try {
-      if (store.files.kind(path) !== 'none') {
-        store.files.deleteFile(path);
-      }
-    } catch (error) {
-      const text = `unable to delete segment file: path=${path}: ${toError(error).message}`;
+    const deletion = store.files.startDelete(path);
+    this.#lastDeletion = deletion;
+    yield* until('AWAIT_DELETION', () => deletion.state !== 'pending' || undefined);
+    const { error } = deletion;
+    if (error !== undefined && (error as { readonly code?: unknown }).code !== 'ENOENT') {
+      const text = `unable to delete segment file: path=${path}: ${error.message}`;
       const failure = new ArchiveError('GENERIC', text, { cause: error });
       request.fail(failure);
       onError(failure);
     }
   }
+}
 
-  /**
-   * Notes the files, so that the next start finishes an interrupted deletion. On a full disk this may fail. The
-   * deletion continues nevertheless, because it makes room.
-   */
-  #note(change: PendingDeletion): void {
-    try {
-      this.#dependencies.pendingChanges.add(change);
-    } catch (error) {
-      if (!isOutOfSpace(error)) {
-        throw error;
-      }
-    }
+/**
+ * The note of a deletion lets the next start finish it. On a full disk it can't be written. The deletion continues
+ * nevertheless, because it makes room.
+ */
+function ignoreFullDisk(error: unknown): void {
+  if (!isOutOfSpace(error)) {
+    throw error;
   }
 }

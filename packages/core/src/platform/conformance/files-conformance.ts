@@ -282,6 +282,15 @@ function openFiles(make: MakeSubject): void {
     other.close();
   });
 
+  test('deletes in the background, and reports a missing file', async (subject) => {
+    const { files } = subject.platform;
+    files.write(at(subject, 'file'), pattern(100));
+    const deletions = [files.startDelete(at(subject, 'file')), files.startDelete(at(subject, 'missing'))];
+    await eventually(subject, 'deletions complete', () => files.pendingSyncCount === 0);
+    expect(deletions).toMatchObject([{ state: 'done' }, { state: 'failed', error: { code: 'ENOENT' } }]);
+    expect(files.kind(at(subject, 'file'))).toBe('none');
+  });
+
   test('allocate extends with zeros, keeps the content and never shortens', (subject) => {
     const { files } = subject.platform;
     const file = files.open(at(subject, 'file'), 'create');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Syncs files in the background, in Node's thread pool. */
+/** Syncs and deletes files in the background, in Node's thread pool. */
 import * as fs from 'node:fs';
 import type { FileSync } from '../ports.ts';
 
@@ -31,6 +31,16 @@ export class BackgroundSyncs {
     return sync;
   }
 
+  startDelete(path: string): FileSync {
+    const deletion: MutableSync = { state: 'pending', error: undefined };
+    fs.unlink(path, (error) => {
+      deletion.error = error ?? undefined;
+      this.#onEnded(deletion);
+    });
+    this.pendingCount++;
+    return deletion;
+  }
+
   /** Closes the file now, or after its last sync: until then its descriptor must not be reused for another file. */
   close(descriptor: number): void {
     const syncing = this.#descriptors.get(descriptor);
@@ -42,13 +52,17 @@ export class BackgroundSyncs {
   }
 
   #onSynced(descriptor: number, sync: MutableSync, error: Error | null): void {
-    this.pendingCount--;
     sync.error = error ?? undefined;
     const syncing = this.#descriptors.get(descriptor);
     if (syncing !== undefined && --syncing.syncCount === 0) {
       this.#descriptors.delete(descriptor);
       sync.error ??= syncing.isClosing ? closeError(descriptor) : undefined;
     }
+    this.#onEnded(sync);
+  }
+
+  #onEnded(sync: MutableSync): void {
+    this.pendingCount--;
     sync.state = sync.error === undefined ? 'done' : 'failed';
     for (const listener of this.listeners) {
       listener();

@@ -8,6 +8,7 @@ import { BackgroundSyncs } from './background-syncs.ts';
 import { sharedMemoryAllowance, sharedMemoryUsed } from './cgroup.ts';
 import { type FileAccess, isOfOtherUser, modesFor, openForWriting, refuseForeignLinks } from './native/file-access.ts';
 import { NodeOpenFile } from './open-file.ts';
+import { blockingSync } from './thread-watch.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_NONBLOCK, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants;
 
@@ -87,6 +88,10 @@ export class NodeFiles implements Files {
     fs.unlinkSync(name);
   }
 
+  startDelete(name: string): FileSync {
+    return this.#syncs.startDelete(name);
+  }
+
   deleteTree(name: string): void {
     try {
       fs.rmSync(name, { recursive: true, force: true });
@@ -113,7 +118,7 @@ export class NodeFiles implements Files {
   syncDirectory(name: string): void {
     const descriptor = openDirectory(name);
     try {
-      fs.fsyncSync(descriptor);
+      blockingSync(fs.fsyncSync, descriptor);
     } finally {
       fs.closeSync(descriptor);
     }

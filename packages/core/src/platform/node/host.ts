@@ -5,10 +5,11 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, isMainThread, resourceLimits, setEnvironmentData } from 'node:worker_threads';
-import type { Host } from '../ports.ts';
+import type { Host, ThreadWatch } from '../ports.ts';
 import { cgroupMemoryLength } from './cgroup.ts';
 import { loadOptionalModule } from './native/bind-koffi.ts';
 import { pageSize } from './native/native-memory.ts';
+import { NodeThreadWatch } from './thread-watch.ts';
 
 const SHARED_MEMORY_DIRECTORY = '/dev/shm';
 
@@ -89,6 +90,10 @@ export class NodeHost implements Host {
         process.off('beforeExit', runBeforeExitCallbacks);
       }
     };
+  }
+
+  watchThread(): ThreadWatch {
+    return new NodeThreadWatch();
   }
 
   randomInt32(): number {

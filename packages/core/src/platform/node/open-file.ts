@@ -7,6 +7,7 @@ import { tryLock } from './file-lock.ts';
 import { reserveSpace } from './mapping/reserve-space.ts';
 import { bindKoffi, boundOnce } from './native/bind-koffi.ts';
 import { MemoryAddresses } from './native/memory-addresses.ts';
+import { blockingSync } from './thread-watch.ts';
 
 /** Closes its descriptor in `close`. */
 export class NodeOpenFile implements OpenFile {
@@ -65,11 +66,11 @@ export class NodeOpenFile implements OpenFile {
   }
 
   syncData(): void {
-    fs.fdatasyncSync(this.#descriptor);
+    blockingSync(fs.fdatasyncSync, this.#descriptor);
   }
 
   sync(): void {
-    fs.fsyncSync(this.#descriptor);
+    blockingSync(fs.fsyncSync, this.#descriptor);
   }
 
   startSync(includesMetadata = false): FileSync {

@@ -68,6 +68,15 @@ export class SimulatedFiles implements Files {
     this.#disk.deleteFile(canonicalPath(path));
   }
 
+  startDelete(path: string): FileSync {
+    try {
+      this.deleteFile(path);
+      return { state: 'done', error: undefined };
+    } catch (error) {
+      return { state: 'failed', error: toError(error) };
+    }
+  }
+
   deleteTree(path: string): void {
     this.#disk.deleteTree(canonicalPath(path));
   }

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells how the calling thread has spent its time, so that the cause of a pause can be named. */
+import * as fs from 'node:fs';
+import { PerformanceObserver, performance } from 'node:perf_hooks';
+import type { ThreadTimes, ThreadWatch } from '../ports.ts';
+import { NS_PER_MS } from '../time-units.ts';
+
+/** Shorter collections explain no pause. */
+const MIN_COLLECTION_MS = 1;
+const KEPT_COLLECTIONS = 64;
+
+/** Each thread has its own instance of this module. */
+let syncingMs = 0;
+
+/** Runs a sync that blocks this thread, and notes its duration. */
+export function blockingSync(sync: (descriptor: number) => void, descriptor: number): void {
+  const startMs = performance.now();
+  try {
+    sync(descriptor);
+  } finally {
+    syncingMs += performance.now() - startMs;
+  }
+}
+
+export class NodeThreadWatch implements ThreadWatch {
+  readonly #text = Buffer.alloc(128);
+  readonly #collections: { readonly startMs: number; readonly endMs: number }[] = [];
+  readonly #observer: PerformanceObserver | undefined;
+  /** The statistics of the scheduler of Linux. Undefined on other systems. */
+  #descriptor: number | undefined;
+
+  constructor() {
+    try {
+      this.#descriptor = fs.openSync('/proc/thread-self/schedstat', 'r');
+    } catch {
+      // Then the times of the scheduler are unknown.
+    }
+    const { supportedEntryTypes } = PerformanceObserver as { readonly supportedEntryTypes?: readonly string[] };
+    if (supportedEntryTypes?.includes('gc') === true) {
+      this.#observer = new PerformanceObserver((list) => {
+        for (const { startTime, duration } of list.getEntries()) {
+          if (duration >= MIN_COLLECTION_MS) {
+            this.#collections.push({ startMs: startTime, endMs: startTime + duration });
+          }
+        }
+        this.#collections.splice(0, this.#collections.length - KEPT_COLLECTIONS);
+      });
+      this.#observer.observe({ entryTypes: ['gc'] });
+    }
+  }
+
+  times(): ThreadTimes {
+    const length =
+      this.#descriptor === undefined ? 0 : fs.readSync(this.#descriptor, this.#text, 0, this.#text.length, 0);
+    const [runningNs, runnableNs] = this.#text.toString('latin1', 0, length).split(' ').map(Number);
+    // A kernel that does not keep these statistics shows zeros.
+    const scheduler = runningNs && runnableNs !== undefined ? { runningNs, runnableNs } : undefined;
+    return { scheduler, syncingNs: syncingMs * NS_PER_MS };
+  }
+
+  collectingNs(agoNs: number, durationNs: number): number {
+    const fromMs = performance.now() - agoNs / NS_PER_MS;
+    const toMs = fromMs + durationNs / NS_PER_MS;
+    let sumMs = 0;
+    for (const { startMs, endMs } of this.#collections) {
+      sumMs += Math.max(0, Math.min(endMs, toMs) - Math.max(startMs, fromMs));
+    }
+    return sumMs * NS_PER_MS;
+  }
+
+  close(): void {
+    this.#observer?.disconnect();
+    if (this.#descriptor !== undefined) {
+      fs.closeSync(this.#descriptor);
+      this.#descriptor = undefined;
+    }
+  }
+}
