@@ -21,6 +21,9 @@ In code, an option overrides the environment, and the environment overrides \`pr
 overrides \`-D\`, and \`-D\` overrides the environment. Names are those of the reference. \`@null\` or an empty value unsets a setting: then the
 default holds, whatever a lower source says.
 
+Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher plans
+so that the nodes of one machine do not collide: the directories, the members and their ids, and the archive's control channel, which is the member's archive endpoint.
+
 Durations are written as \`500ms\` (\`ns\`, \`us\`, \`ms\`, \`s\`; ns where there is no unit), sizes as \`64k\` (\`k\`, \`m\`, \`g\` of 1024). In code a
 plain number is ns where the name ends in \`Ns\`, ms where it ends in \`Ms\`, and bytes for lengths. Booleans are \`true\` or \`false\`,
 also \`1\`/\`on\` and \`0\`/\`off\`.`;

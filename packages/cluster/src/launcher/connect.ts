@@ -5,9 +5,10 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';
-import { nodePlatform } from '@aeron/core/internal';
+import { nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
+import { clusterClientSettings } from '../client/cluster-client-settings.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
 import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/client/service-client.ts';
@@ -17,6 +18,12 @@ import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
 const EVENT_BATCH_LENGTH = 64 * 1024;
+
+/** `connect` has defaults of its own for these. The environment and `properties` win over them. */
+const addressSettings = settingsTable({
+  ingressEndpoints: clusterClientSettings.rows.ingressEndpoints,
+  egressChannel: clusterClientSettings.rows.egressChannel,
+});
 
 /** The files that `aeron-key` makes. With both, all UDP traffic is encrypted and authenticated. */
 export interface KeyFileOptions {
@@ -29,7 +36,7 @@ export interface KeyFileOptions {
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
 export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
   KeyFileOptions & {
-    /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `['localhost:9000']`. */
+    /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`. */
     readonly peers?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
     readonly connectTimeoutMs?: number | undefined;
@@ -69,12 +76,23 @@ export async function connect(
   if (standby !== undefined && others !== undefined) {
     throw new ConfigurationError(`a client has either a standby or peers: standby=${standby} peers=${others}`);
   }
-  const { peers = [standby ?? DEFAULT_ADDRESS], connectTimeoutMs = DEFAULT_TIMEOUT_MS, signal, ...rest } = options;
+  const {
+    peers = standby === undefined ? undefined : [standby],
+    connectTimeoutMs = DEFAULT_TIMEOUT_MS,
+    signal,
+    ...rest
+  } = options;
   const { securityKeyFile, securityPeersFile, ...given } = rest;
-  const ingressEndpoints = given.ingressEndpoints ?? formatIngressEndpoints(membersOf(peers));
-  const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
-  const egressChannel = given.egressChannel ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
   const { aeron, aeronDirectoryName, properties, errorHandler } = given;
+  const { environment } = (given.platform ?? nodePlatform()).host;
+  const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
+  const ingressEndpoints =
+    given.ingressEndpoints ??
+    (peers === undefined ? set.ingressEndpoints : undefined) ??
+    formatIngressEndpoints(membersOf(peers ?? [DEFAULT_ADDRESS]));
+  const endpoints = ingressEndpoints.split(',').map((member) => member.slice(member.indexOf('=') + 1).trim());
+  const egressChannel =
+    given.egressChannel ?? set.egressChannel ?? `aeron:udp?endpoint=${await ownAddress(endpoints)}:0`;
   const needsDriver = aeron === undefined && aeronDirectoryName === undefined;
   if (!needsDriver && (securityKeyFile ?? securityPeersFile) !== undefined) {
     const files = `securityKeyFile=${securityKeyFile} securityPeersFile=${securityPeersFile}`;
@@ -86,10 +104,9 @@ export async function connect(
     ? await MediaDriver.launch({
         // Not the directory that AERON_DIR names: another driver may use that.
         aeronDirectoryName: randomAeronDirectory(nodePlatform().host),
-        dirDeleteOnShutdown: true,
         ...(securityKeyFile !== undefined && { securityKeyFile }),
         ...(securityPeersFile !== undefined && { securityPeersFile }),
-        ...(properties && { properties }),
+        properties: { 'aeron.dir.delete.on.shutdown': 'true', ...properties },
         ...(errorHandler && { errorHandler }),
       })
     : undefined;

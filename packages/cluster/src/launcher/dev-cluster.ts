@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { nodePlatform } from '@aeron/core/internal';
+import { environmentNameOf, nodePlatform } from '@aeron/core/internal';
 import { formatClusterMembers, formatIngressEndpoints } from '../config/cluster-members.ts';
 import { planMembers } from './port-plan.ts';
 
@@ -52,6 +52,14 @@ export class DevCluster {
     const { nodeCount, basePort, print } = options;
     const members = planMembers(Array<string>(nodeCount).fill('localhost'), basePort);
     this.ingressEndpoints = formatIngressEndpoints(members);
+    for (const name of Object.keys(placesOf(0, '', options))) {
+      const value = options.environment[environmentNameOf(name)] ?? options.properties[name];
+      if (value !== undefined) {
+        print(
+          `a setting is ignored, because each node gets its own from --directory and --base-port: ${name}=${value}`,
+        );
+      }
+    }
     let onEnded: (isInOrder: boolean) => void;
     this.ended = new Promise((resolve) => {
       onEnded = resolve;
@@ -98,17 +106,22 @@ function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
   return exitCode !== null || signalCode !== null;
 }
 
-function startNode(id: number, clusterMembers: string, options: DevClusterOptions): ChildProcess {
-  const { basePort, directory, environment, print, program, properties } = options;
-  const settings: Record<string, string | undefined> = {
-    ...DEFAULTS,
-    ...properties,
+/** The settings by which the nodes differ, or find each other. One value of the user can't serve all nodes. */
+function placesOf(id: number, clusterMembers: string, options: DevClusterOptions): Record<string, string> {
+  return {
     'aeron.dir': driverDirectory(id, options),
-    'aeron.archive.dir': `${directory}/node${id}/archive`,
-    'aeron.cluster.dir': `${directory}/node${id}/cluster`,
+    'aeron.archive.dir': `${options.directory}/node${id}/archive`,
+    'aeron.cluster.dir': `${options.directory}/node${id}/cluster`,
     'aeron.cluster.members': clusterMembers,
     'aeron.cluster.member.id': String(id),
   };
+}
+
+function startNode(id: number, clusterMembers: string, options: DevClusterOptions): ChildProcess {
+  const { basePort, environment, print, program, properties } = options;
+  // `-D` overrides the environment, so a default is passed only if the environment does not have the setting.
+  const defaults = Object.entries(DEFAULTS).filter(([name]) => environment[environmentNameOf(name)] === undefined);
+  const settings = { ...Object.fromEntries(defaults), ...properties, ...placesOf(id, clusterMembers, options) };
   const defines = Object.entries(settings).flatMap(([name, value]) =>
     value === undefined ? [] : ['-D', `${name}=${value}`],
   );

@@ -104,7 +104,8 @@ export class MediaDriver implements AsyncDisposable {
       return MediaDriver.launch(options);
     }
     const aeronDirectoryName = randomAeronDirectory(platform.host);
-    return MediaDriver.launch({ dirDeleteOnShutdown: true, ...options, aeronDirectoryName });
+    const properties = { 'aeron.dir.delete.on.shutdown': 'true', ...options.properties };
+    return MediaDriver.launch({ ...options, properties, aeronDirectoryName });
   }
 
   /** Whether the driver has closed. */
