@@ -7,6 +7,7 @@ import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 const service = join(__dirname, 'programs', 'trial-service.mjs');
 const ENDED_BY_SIGTERM = 143;
+const PAUSE_THRESHOLD_MS = 100;
 const OPTIONS = { count: 1, service };
 
 jest.setTimeout(300_000);
@@ -23,8 +24,14 @@ it('goes on committing while its service blocks, and serves on after errors of i
   const before = nodes.status(0)?.commitPosition;
   const answer = ask(client, 'hello');
   await nodes.until(() => nodes.status(0)?.commitPosition !== before, 'the next message is committed');
+  const blockedAtMs = Date.now();
+  await nodes.until(() => Date.now() - blockedAtMs > PAUSE_THRESHOLD_MS, 'the block counts as a pause');
   rmSync(gate);
   await answer;
+  await nodes.until(
+    () => /service 0 has paused for \d+ ms: /.test(nodes.node(0).stderr),
+    'the service reports its pause',
+  );
 
   await client.offerAsync('throw=out of stock');
   await ask(client, 'reject=too late', 'survived');

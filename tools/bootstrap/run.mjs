@@ -23,6 +23,7 @@ const tasks = {
   sim: ['tests', sim],
   bench: ['everything', bench],
   chaos: ['tests', () => script('tests/chaos/main.ts', args, 'tsconfig.base.json')],
+  soak: ['tests', () => script('tests/cluster/soak/main.ts', args, 'tsconfig.base.json')],
   interop: ['everything', () => script('tests/interop/main.ts', applyTier(args))],
   script: ['everything', () => script(args[0], args.slice(1))],
   build: ['everything', build],

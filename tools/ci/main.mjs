@@ -80,6 +80,7 @@ const NIGHTLY_STEPS = [
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
+  ['soak', 'npm run soak -- --minutes 10'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));
 
 function step(name, command, minutes) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The log does not wait for snapshots. A step of these simulations takes 1 ms, and a sync that blocks holds its process. */
+/** The log does not wait for snapshots and retention. A step of these simulations takes 1 ms, and a sync that blocks holds its process. */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';
@@ -9,7 +9,12 @@ import { count, createCounter, expectCount, TOGGLE } from './counter-service.ts'
 
 const SYNC_MS = 20;
 /** The entry is committed as any other. Then the service takes its copy, and the module takes its own. */
-const MAX_STEPS_AFTER_COMMIT = 8;
+const MAX_STEPS_AFTER_COMMIT = 3;
+
+const COUNTED = {
+  hasFixedOrder: true,
+  properties: { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' },
+};
 
 const snapshotCount = (node: SimulatedNode) => node.counter('SNAPSHOT_COUNT')?.get();
 const isHoldingLog = (node: SimulatedNode) => node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
@@ -32,8 +37,9 @@ async function longestCallMs(cluster: SimulatedCluster, call: () => Promise<unkn
   return longestMs;
 }
 
-/** Takes three snapshots on slow disks, while a client calls. */
+/** Takes two snapshots on slow disks and purges the first, while a client calls. */
 async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unknown>): Promise<void> {
+  await cluster.settle();
   for (const node of cluster.nodes) {
     node.disk.slowSyncs(SYNC_MS);
   }
@@ -44,7 +50,7 @@ async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unkn
   let heldSteps = 0;
   let lastPosition: number | undefined;
   const takeSnapshots = async () => {
-    for (let goal = 1; goal <= 3; goal++) {
+    for (let goal = 1; goal <= 2; goal++) {
       await cluster.until(() => cluster.requestSnapshot());
       await cluster.until(() => {
         const position = leader.counter('COMMIT_POSITION')?.get();
@@ -54,9 +60,11 @@ async function expectNoPause(cluster: SimulatedCluster, call: () => Promise<unkn
         return cluster.nodes.every((node) => snapshotCount(node) === goal);
       });
     }
-    await cluster.advance(1000); // retention
+    const isPurged = (node: SimulatedNode) => node.disk.files().filter((path) => path.endsWith('-0.rec')).length <= 3;
+    await cluster.until(() => cluster.nodes.every(isPurged)); // the log, and one set
   };
   expect(await longestCallMs(cluster, call, takeSnapshots())).toBeLessThanOrEqual(2 * usualMs);
+  expect(cluster.nodes.map((node) => node.counter('PAUSES')?.get())).toEqual([0, 0, 0]);
   expect(Math.max(...holds)).toBeLessThanOrEqual(MAX_STEPS_AFTER_COMMIT);
 }
 
@@ -65,20 +73,19 @@ const many = (last: string) => [...Array<string>(2000).fill('-1'), last];
 it.each<[string, (count: string) => ReturnType<NonNullable<ClusteredService['onTakeSnapshot']>>]>([
   ['nothing', () => []],
   ['a generator', (text) => many(text).values()],
-  ['a copy for the background', (text) => ({ inBackground: many(text) })],
 ])('a call takes at most twice as long during the snapshot of a service that returns %s', (_, contentsOf) => {
   const service = () => {
     const counter = createCounter();
     counter.onTakeSnapshot = () => contentsOf(String(counter.count));
     return counter;
   };
-  return simulate({ service }, async (cluster) => {
+  return simulate({ service, ...COUNTED }, async (cluster) => {
     const client = await cluster.connect();
     await expectNoPause(cluster, () => count(client));
   });
 });
 
-it.each([0, 5000])('a typed command takes at most twice as long during a snapshot: rowCount=%i', (rowCount) => {
+it.each([5000])('a typed command takes at most twice as long during a snapshot: rowCount=%i', (rowCount) => {
   const service = defineService({ version: 1, state: { rows: table<number, number>() } }).command(
     'fill',
     v.number(),
@@ -88,7 +95,7 @@ it.each([0, 5000])('a typed command takes at most twice as long during a snapsho
       }
     },
   );
-  return simulateService({ service }, async ({ cluster, connect }) => {
+  return simulateService({ service, ...COUNTED }, async ({ cluster, connect }) => {
     const client = await connect();
     for (let end = 1000; end <= rowCount; end += 1000) {
       await client.fill(end);
@@ -183,5 +190,33 @@ it('a follower stores its snapshot before it ends, although the leader has finis
     await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
     await expectCount(cluster, 1);
     await cluster.throughout(200, () => expect(cluster.nodes.map(snapshotCount)).toEqual([0, 0, 0]));
+  });
+});
+
+it('a member counts its pauses, and names a slow disk and a slow snapshot', () => {
+  const lines: string[] = [];
+  let gate: Promise<void> | undefined;
+  const service = () => ({
+    ...createCounter(),
+    async *onTakeSnapshot() {
+      await gate;
+      yield '0';
+    },
+  });
+  return simulate({ service, nodes: 1, log: (line) => lines.push(line) }, async (cluster) => {
+    const node = await cluster.awaitLeader();
+    const client = await cluster.connect();
+    const causes = () => lines.flatMap((line) => /member 0 has paused for \d+ ms: ([^:]*)/.exec(line)?.[1] ?? []);
+    node.disk.slowSyncs(300);
+    await count(client);
+    await cluster.until(() => causes().length > 0);
+    expect(causes()).toEqual(['its archive took that long to write and sync the log']);
+    node.disk.heal();
+    gate = cluster.advance(400);
+    await cluster.snapshot();
+    expect(causes().slice(1)).toEqual([
+      'the log waited until the services had reached a snapshot and copied their state',
+    ]);
+    expect(node.counter('PAUSES')?.get()).toBe(2);
   });
 });

@@ -135,7 +135,7 @@ export class ActiveMember {
     this.#routeMessages(dependencies, started, { events, timeKeeper, backups });
     this.#leaderWork = new LeaderWork(sessions);
     this.#reserve = new StorageReserve(shared, trySnapshot);
-    const status = new StatusDisplay(shared, view);
+    const status = new StatusDisplay(log, view);
     const nodeControl = new NodeControl(shared, started.archive);
     const clients = this.#clients;
     const targets = { state, links, clients, toggle, nodeControl, status, maintenance, divergence: this.#divergence };
@@ -460,6 +460,7 @@ class Housekeeping {
     this.#dependencies.submit(watch.status(nowNs, facts));
     this.hasHeardClient = false;
     status.showStates();
+    status.showPauses(nowNs, watch);
     status.showProblem();
     status.showSessionCount(state.sessions.size);
   }

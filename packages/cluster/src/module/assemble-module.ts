@@ -32,6 +32,7 @@ import { isRemoved } from '../files/removal-note.ts';
 import { ClusterClock } from '../state/cluster-clock.ts';
 import { ReplicatedState } from '../state/replicated-state.ts';
 import { addModuleCounters, awaitFreeClusterId } from '../status/component-counters.ts';
+import { Pauses } from '../status/pauses.ts';
 import { Readiness } from '../status/readiness.ts';
 import type { ConsensusModulePlan } from './base/consensus-module-options.ts';
 import { ExtensionHost } from './base/extension-host.ts';
@@ -178,6 +179,7 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     roster,
     counters,
     readiness: new Readiness(counters.problems, notice),
+    pauses: new Pauses({ subject: `member ${config.clusterMemberId}`, counter: counters.pauses, platform, notice }),
     events,
     extension,
     onError,

@@ -54,6 +54,7 @@ export class ConsensusModuleAgent implements Agent {
       maxCycleTime: new AtomicCounter(valuesBuffer, counters.maxCycleTime.id),
       cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, counters.cycleTimeThresholdExceeded.id),
       cycleTimeThresholdNs: config.cycleThresholdNs,
+      onStall: shared.pauses.onStall,
     });
     this.schedule = new Schedule(platform, { tracker });
     this.schedule.interleave(platform.threads);
@@ -82,6 +83,7 @@ export class ConsensusModuleAgent implements Agent {
 
   onClose(): void {
     this.#starting?.return(undefined as never);
+    this.#dependencies.shared.pauses.close();
     this.#member?.close();
   }
 

@@ -40,6 +40,7 @@ import { hasRecord } from '../files/member-record.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import { addContainerCounters } from '../status/component-counters.ts';
+import type { TimedWork } from '../status/pauses.ts';
 import { Readiness } from '../status/readiness.ts';
 import { ClientSessions } from './client-sessions.ts';
 import { Cluster } from './cluster.ts';
@@ -130,7 +131,7 @@ async function assemble(
   const { serviceId, controlChannel } = config;
   const { onError } = errors;
   const [counters, publication, subscription] = await Promise.all([
-    addContainerCounters(aeron, config),
+    addContainerCounters(aeron, config, plan.notice),
     aeron.addPublication(controlChannel, config.consensusModuleStreamId),
     aeron.addSubscription(controlChannel, config.serviceStreamId),
   ]);
@@ -211,6 +212,7 @@ async function assemble(
     readiness,
     cycleTracker: counters.cycles,
     snapshotTracker: counters.snapshots,
+    pauses: counters.pauses,
     onError,
     onMember: (memberId: number) =>
       markFile.buffer.putInt32(MESSAGE_HEADER_LENGTH + MARK_FILE_HEADER_MEMBER_ID_OFFSET, memberId),
@@ -314,6 +316,18 @@ class ServiceAgent implements Agent {
     this.schedule.interleave(aeron.platform.threads);
     this.#job = this.schedule.add({ doWork: ({ ns }) => this.#step(ns) }, { repeats: false });
     aeron.waits.anything.wakes(this.#job);
+    dependencies.pauses.takeWork = () => this.#takeLongestWork();
+  }
+
+  #takeLongestWork(): TimedWork {
+    const { meter } = this.#dependencies;
+    const { snapshots } = this.#life;
+    const work =
+      snapshots.longestStepNs > meter.longestNs
+        ? { name: 'a step of its snapshot', durationNs: snapshots.longestStepNs }
+        : { name: 'a handler', durationNs: meter.longestNs };
+    meter.longestNs = snapshots.longestStepNs = 0;
+    return work;
   }
 
   /** Whether all further work comes from the consensus module. */
@@ -373,6 +387,7 @@ class ServiceAgent implements Agent {
   onClose(): void {
     this.#task.return(undefined as never);
     this.#life.close();
+    this.#dependencies.pauses.close();
     this.#life.terminate();
     const { sessions, readers, link, requests, aeron, files } = this.#dependencies;
     files.close();
@@ -397,8 +412,11 @@ class ServiceAgent implements Agent {
   }
 
   #tick(nowNs: number): number {
-    const { aeron, clock } = this.#dependencies;
+    const { aeron, clock, pauses } = this.#dependencies;
     this.#nextTickNs = nowNs + TICK_INTERVAL_NS;
+    if (nowNs >= pauses.pollAtNs && this.#life.hasStarted) {
+      pauses.poll(nowNs);
+    }
     const workCount = aeron.conductorAgentInvoker?.invoke() ?? 0;
     if (aeron.isClosed) {
       const reason = aeron.closeReason?.message ?? 'its Aeron client was closed';

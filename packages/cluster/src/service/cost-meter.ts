@@ -41,6 +41,8 @@ interface Price {
 export class CostMeter {
   /** The time at which the present piece of work began. */
   startNs = 0;
+  /** The longest piece of work since it was reset. It can explain a pause. */
+  longestNs = 0;
   /** Whether the module waits for the next report. */
   isAwaited = false;
   readonly #link: ModuleLink;
@@ -93,6 +95,9 @@ export class CostMeter {
   /** Ends a piece of work, and begins the next. @param isWithinEntry whether that is for the same message. */
   lap(nowNs: number, isWithinEntry: boolean): void {
     const current = this.#current;
+    if (nowNs - this.startNs > this.longestNs) {
+      this.longestNs = nowNs - this.startNs;
+    }
     if (current !== undefined) {
       current.durationNs += nowNs - this.startNs;
       this.#workNs += nowNs - this.startNs;

@@ -4,6 +4,7 @@ import type { ArchiveClientConfig } from '@aeron/archive';
 import type { Aeron } from '@aeron/client';
 import type { Clock, DutyCycleTracker, ErrorHandler } from '@aeron/core/internal';
 import type { LogState } from '../state/service-log-state.ts';
+import type { Pauses } from '../status/pauses.ts';
 import type { Readiness } from '../status/readiness.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type { Cluster } from './cluster.ts';
@@ -39,6 +40,7 @@ export interface ServiceDependencies {
   readonly readiness: Readiness;
   /** These publish the durations of duty cycles and snapshots in counters. */
   readonly cycleTracker: DutyCycleTracker;
+  readonly pauses: Pauses;
   readonly snapshotTracker: DutyCycleTracker;
   readonly onError: ErrorHandler;
   /** Tells tools which member the service belongs to. */

@@ -47,6 +47,8 @@ interface Body {
 }
 
 export class ServiceSnapshots {
+  /** The longest step since it was reset. It can explain a pause. */
+  longestStepNs = 0;
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
   #step = '';
@@ -92,6 +94,7 @@ export class ServiceSnapshots {
     this.#writtenCount = 0;
     const { done, value } = this.#task.next();
     const endNs = clock.nanoTime();
+    this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
     this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
     this.#step = done ? '' : value;
     if (done) {

@@ -300,6 +300,20 @@ export const CLUSTER_COUNTERS = {
     owner: 'service',
     doc: 'Steps of entries that take several duty cycles, such as migrations.',
   },
+  PAUSES: {
+    typeId: 10_240,
+    label: 'Cluster pauses',
+    kind: 'count',
+    owner: 'module',
+    doc: 'Times that its thread, its disk or a snapshot has held up the member for longer than `aeron.cluster.cycle.threshold`. Its log names the causes.',
+  },
+  CONTAINER_PAUSES: {
+    typeId: 10_241,
+    label: 'Cluster container pauses',
+    kind: 'count',
+    owner: 'service',
+    doc: 'Times that a service has paused for longer than `aeron.cluster.service.cycle.threshold`, after its start. The log of the member names the causes.',
+  },
 } as const satisfies Readonly<Record<string, ClusterCounterRow>>;
 
 export type ClusterCounterName = keyof typeof CLUSTER_COUNTERS;

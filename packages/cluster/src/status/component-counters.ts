@@ -7,6 +7,7 @@ import { AtomicCounter, DutyCycleTracker, formatDurationNs } from '@aeron/core/i
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
 import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts';
+import { Pauses } from './pauses.ts';
 
 // The counters by which a member shows how it is doing, and by which operators control it. They belong to its Aeron
 // client.
@@ -31,6 +32,7 @@ export interface ModuleCounters {
   readonly catchupLength: Counter;
   readonly skippedServiceMessages: Counter;
   readonly wrongClocks: Counter;
+  readonly pauses: Counter;
   readonly heldBackCallers: Counter;
   readonly workAhead: Counter;
   readonly screenedOutMessages: Counter;
@@ -66,6 +68,7 @@ const NAMES = {
   catchupLength: 'CATCHUP_LENGTH',
   skippedServiceMessages: 'SKIPPED_SERVICE_MESSAGES',
   wrongClocks: 'WRONG_CLOCKS',
+  pauses: 'PAUSES',
   heldBackCallers: 'HELD_BACK_CALLERS',
   workAhead: 'WORK_AHEAD',
   screenedOutMessages: 'SCREENED_OUT_MESSAGES',
@@ -125,6 +128,7 @@ export interface ContainerCounters {
   readonly steps: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
+  readonly pauses: Pauses;
 }
 
 interface CountedService {
@@ -135,7 +139,11 @@ interface CountedService {
 }
 
 /** Adds all of them at once. */
-export async function addContainerCounters(aeron: Aeron, config: CountedService): Promise<ContainerCounters> {
+export async function addContainerCounters(
+  aeron: Aeron,
+  config: CountedService,
+  notice: (text: string) => void,
+): Promise<ContainerCounters> {
   const { cycleThresholdNs, snapshotDurationThresholdNs } = config;
   const add = (name: ClusterCounterName, thresholdNs?: number): Promise<Counter> => {
     const suffix = thresholdNs === undefined ? '' : `: threshold=${formatDurationNs(thresholdNs)}`;
@@ -143,31 +151,43 @@ export async function addContainerCounters(aeron: Aeron, config: CountedService)
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps] = await Promise.all([
-    add('CONTAINER_ERRORS'),
-    add('PROBLEMS'),
-    add('CONTAINER_MAX_CYCLE_TIME'),
-    add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
-    add('CONTAINER_MAX_SNAPSHOT_DURATION'),
-    add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
-    add('CONTAINER_ENTRY'),
-    add('CONTAINER_ENTRY_STEPS'),
-  ]);
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter] = await Promise.all(
+    [
+      add('CONTAINER_ERRORS'),
+      add('PROBLEMS'),
+      add('CONTAINER_MAX_CYCLE_TIME'),
+      add('CONTAINER_CYCLE_TIME_THRESHOLD_EXCEEDED', cycleThresholdNs),
+      add('CONTAINER_MAX_SNAPSHOT_DURATION'),
+      add('CONTAINER_SNAPSHOT_DURATION_THRESHOLD_EXCEEDED', snapshotDurationThresholdNs),
+      add('CONTAINER_ENTRY'),
+      add('CONTAINER_ENTRY_STEPS'),
+      add('CONTAINER_PAUSES'),
+    ],
+  );
+  const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, notice });
   return {
     errors,
     problems,
     entry,
     steps,
-    cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs),
+    pauses,
+    cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),
   };
 }
 
-function tracker(aeron: Aeron, longest: Counter, exceeded: Counter, thresholdNs: number): DutyCycleTracker {
+function tracker(
+  aeron: Aeron,
+  longest: Counter,
+  exceeded: Counter,
+  thresholdNs: number,
+  onStall?: (durationNs: number) => void,
+): DutyCycleTracker {
   const { valuesBuffer } = aeron.countersReader;
   return new DutyCycleTracker({
     maxCycleTime: new AtomicCounter(valuesBuffer, longest.id),
     cycleTimeThresholdExceededCount: new AtomicCounter(valuesBuffer, exceeded.id),
     cycleTimeThresholdNs: thresholdNs,
+    onStall,
   });
 }

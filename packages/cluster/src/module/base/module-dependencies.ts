@@ -10,6 +10,7 @@ import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
 import type { ClusterClock } from '../../state/cluster-clock.ts';
 import type { ModuleCounters } from '../../status/component-counters.ts';
+import type { Pauses } from '../../status/pauses.ts';
 import type { Readiness } from '../../status/readiness.ts';
 import type { ExtensionHost } from './extension-host.ts';
 import type { ClusterEvents } from './member-events.ts';
@@ -27,6 +28,7 @@ export interface ModuleDependencies {
   readonly roster: Roster;
   readonly counters: ModuleCounters;
   readonly readiness: Readiness;
+  readonly pauses: Pauses;
   readonly events: ClusterEvents;
   /** Set if and only if there are no services. */
   readonly extension?: ExtensionHost | undefined;

@@ -19,6 +19,7 @@ export class LogWatch {
   #recordedPosition = -1;
   #polledPosition: number;
   #publishedPosition = 0;
+  #checkedPosition = -1;
   #statusAtNs: number | undefined;
   #gapCheckAtNs = 0;
   /** Where the image had a gap at the last check. */
@@ -75,6 +76,19 @@ export class LogWatch {
       publishedPosition: publication?.position ?? 0,
       receivesLiveLog: image !== undefined && image.activeTransportCount > 1,
     };
+  }
+
+  /** @returns the recorded position, if it has not moved since the last call although there is more to record. */
+  pollLaggingPosition(): number | undefined {
+    const { reader, recording, streams } = this.#dependencies;
+    const { image } = reader;
+    const { position } = recording;
+    if (position !== this.#checkedPosition) {
+      this.#checkedPosition = position;
+      return undefined; // this also saves the walk over the frames of the image
+    }
+    const endPosition = streams.publication?.position ?? (image === undefined ? 0 : image.position + image.lag);
+    return position < endPosition ? position : undefined;
   }
 
   /** Makes `poll` report the positions again, because the rules ignored them during a log operation. */

@@ -1,23 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes the member's state in counters. */
+/** Publishes the member's state in counters, and reports its pauses. */
 import { AeronError } from '@aeron/core';
+import { longestParkNs } from '../../config/consensus-module-config.ts';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { ElectionStarted, ElectionStateChanged, ModuleStateChanged } from '../../consensus/effects.ts';
 import { ELECTION_STATES, MODULE_STATES, ROLES } from '../../consensus/states.ts';
-import type { ModuleDependencies } from '../base/module-dependencies.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import type { LogWatch } from '../log/log-watch.ts';
 
 /** Fractions of the session limit. The leader warns at the first, and can warn again after falling below the second. */
 const NEARLY_FULL = 0.9;
 const RELAXED = 0.8;
 
 export class StatusDisplay {
-  readonly #dependencies: ModuleDependencies;
+  readonly #dependencies: LogDependencies;
   readonly #view: ConsensusView;
   #snapshotStartNs = 0;
+  /** The recorded position at which the archive has more to record, and since when. */
+  #laggingPosition: number | undefined;
+  #laggingSinceNs = 0;
+  #shownAtNs: number | undefined;
   #catchupPosition: number | undefined;
   #hasWarnedOfSessions = false;
 
-  constructor(dependencies: ModuleDependencies, view: ConsensusView) {
+  constructor(dependencies: LogDependencies, view: ConsensusView) {
     this.#dependencies = dependencies;
     this.#view = view;
     dependencies.counters.electionCount.increment(); // a member starts with an election
@@ -28,6 +34,30 @@ export class StatusDisplay {
     counters.role.set(ROLES[this.#view.role]);
     counters.leadershipTermId.set(this.#view.leadershipTermId);
     this.#showCatchup();
+  }
+
+  /** Call it every few milliseconds. */
+  showPauses(nowNs: number, watch: LogWatch): void {
+    const { config, pauses, syncLevel } = this.#dependencies;
+    // A thread can also be held up while it sleeps, which is no part of a duty cycle.
+    const lateNs = nowNs - Math.max(this.#shownAtNs ?? nowNs, pauses.stallEndNs);
+    if (lateNs > config.cycleThresholdNs + longestParkNs(config)) {
+      pauses.onStall(lateNs);
+    }
+    this.#shownAtNs = nowNs;
+    pauses.poll(nowNs);
+    const position = this.#view.electionState === 'CLOSED' ? watch.pollLaggingPosition() : undefined;
+    if (position === this.#laggingPosition) {
+      return;
+    }
+    // A stall of this thread is reported by itself.
+    const durationNs = nowNs - Math.max(this.#laggingSinceNs, pauses.stallEndNs);
+    if (this.#laggingPosition !== undefined && durationNs > config.cycleThresholdNs) {
+      const work = syncLevel ? 'write and sync' : 'write';
+      pauses.report(durationNs, `its archive took that long to ${work} the log: logPosition=${this.#laggingPosition}`);
+    }
+    this.#laggingPosition = position;
+    this.#laggingSinceNs = nowNs;
   }
 
   showProblem(): void {
@@ -64,7 +94,7 @@ export class StatusDisplay {
   }
 
   onChange(effect: ElectionStarted | ElectionStateChanged | ModuleStateChanged, nowNs: number): void {
-    const { config, counters, notice, onError } = this.#dependencies;
+    const { config, counters, notice, onError, pauses } = this.#dependencies;
     this.showStates();
     if (effect.type === 'electionStarted') {
       counters.electionCount.increment();
@@ -88,6 +118,9 @@ export class StatusDisplay {
     } else if (effect.from === 'SNAPSHOT') {
       const durationNs = nowNs - this.#snapshotStartNs;
       counters.maxSnapshotDuration.proposeMax(durationNs);
+      if (durationNs > config.cycleThresholdNs && effect.to === 'ACTIVE' && this.#view.electionState === 'CLOSED') {
+        pauses.report(durationNs, 'the log waited until the services had reached a snapshot and copied their state');
+      }
       if (durationNs > config.totalSnapshotDurationThresholdNs) {
         counters.snapshotDurationThresholdExceeded.increment();
       }

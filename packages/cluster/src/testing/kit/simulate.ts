@@ -77,7 +77,10 @@ export async function simulate(
 ): Promise<SimulationReport> {
   validate(options);
   const { seed = 1, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options;
-  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log, options.memory);
+  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log, {
+    memory: options.memory,
+    hasFixedOrder: options.hasFixedOrder === true,
+  });
   const cluster = new SimulatedCluster(timeline, options);
   const report = (): SimulationReport => ({
     seed,

@@ -63,6 +63,8 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
   readonly log?: (line: string) => void;
   /** @internal Lets a series of simulations use the same memory. */
   readonly memory?: MemoryPool;
+  /** @internal No agent lags, for a test that counts steps. See ADR 210. */
+  readonly hasFixedOrder?: boolean;
 }
 
 const CLIENT_HOST = 'clients';

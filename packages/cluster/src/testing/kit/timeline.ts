@@ -28,8 +28,13 @@ export class Timeline {
   readonly #busyStepMs: number;
   #stepMs = 1;
 
-  constructor(seed: number, busyStepMs: number, log: ((line: string) => void) | undefined, memory?: MemoryPool) {
-    this.world = new SimulatedWorld(seed, { memory });
+  constructor(
+    seed: number,
+    busyStepMs: number,
+    log: ((line: string) => void) | undefined,
+    world: { readonly memory?: MemoryPool | undefined; readonly hasFixedOrder?: boolean } = {},
+  ) {
+    this.world = new SimulatedWorld(seed, world);
     this.#log = log;
     this.#busyStepMs = busyStepMs;
   }

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import { NS_PER_MS } from '@aeron/core/internal';
+import { SimulatedWorld } from '@aeron/core/testing';
+import { causeOf, Pauses } from './pauses.ts';
+
+interface FactsInMs {
+  readonly collecting?: number;
+  readonly syncing?: number;
+  readonly running?: number;
+  readonly runnable?: number;
+  readonly handler?: number;
+}
+
+it.each<[FactsInMs, string]>([
+  [{ collecting: 190, running: 195, handler: 198 }, 'garbage collection took 190 ms'],
+  [{ running: 199, handler: 198 }, 'a handler took 198 ms'],
+  [{ running: 1, handler: 198 }, 'a handler took 198 ms'],
+  [{ running: 10, runnable: 185, handler: 198 }, 'it waited for a processor for 185 ms'],
+  [{ running: 195, handler: 1 }, 'other code in its thread ran for 195 ms'],
+  [{ running: 5, syncing: 190 }, 'syncs of the disk blocked it for 190 ms'],
+  [{ running: 5 }, 'it was stopped, or blocked in a system call, for 195 ms'],
+  [
+    { running: 80, collecting: 70, runnable: 120 },
+    'it waited for a processor for 120 ms; garbage collection took 70 ms',
+  ],
+  [{ collecting: 150 }, 'garbage collection took 150 ms'],
+  [{ collecting: 5 }, 'the cause is unknown'],
+])('a pause of 200 ms with %j: %s', ({ collecting = 0, syncing = 0, running, runnable = 0, handler }, expected) => {
+  const cause = causeOf({
+    durationNs: 200 * NS_PER_MS,
+    collectingNs: collecting * NS_PER_MS,
+    syncingNs: syncing * NS_PER_MS,
+    scheduler: running === undefined ? undefined : { runningNs: running * NS_PER_MS, runnableNs: runnable * NS_PER_MS },
+    work: handler === undefined ? undefined : { name: 'a handler', durationNs: handler * NS_PER_MS },
+  });
+  expect(cause).toBe(expected);
+});
+
+it('counts each pause after the start, and prints at most ten in ten seconds', () => {
+  const world = new SimulatedWorld(1);
+  const platform = world.platform('member');
+  const lines: string[] = [];
+  let count = 0;
+  const counter = { isClosed: false, increment: () => count++ };
+  const pauses = new Pauses({ subject: 'member 0', counter, platform, notice: (text) => lines.push(text) });
+  pauses.onStall(500 * NS_PER_MS);
+  for (let i = 0; i < 12; i++) {
+    pauses.poll(platform.clock.nanoTime());
+    pauses.onStall(150 * NS_PER_MS);
+    world.step(200 * NS_PER_MS);
+  }
+  pauses.poll(platform.clock.nanoTime());
+  expect([count, lines]).toEqual([12, Array(10).fill('member 0 has paused for 150 ms: the cause is unknown')]);
+  world.step(10e9);
+  pauses.report(120 * NS_PER_MS, 'a cause');
+  expect(lines.at(-1)).toBe('member 0 has paused for 120 ms: a cause (earlier pauses without a line: count=2)');
+});
