@@ -59,7 +59,8 @@ interface SlowPeriod {
 
 if (values.role === 'member') {
   const { self, directory } = values;
-  const member = await serve(soakService, { self, peers: values.peers.split(','), directory });
+  const properties = { 'aeron.cluster.leadership.transfer.on.signal': 'false' }; // all members end
+  const member = await serve(soakService, { self, peers: values.peers.split(','), directory, properties });
   await once(process.stdin.resume(), 'end');
   await member.close();
 } else if (values.role === 'visitors') {
@@ -122,6 +123,7 @@ async function soak(): Promise<void> {
       return client.put(input, { idempotencyKey: `key-${index}` });
     };
     await callAtRate(call, rate, WARM_UP_MS, lines);
+    console.log(`the cluster is warm, and the run begins: minutes=${minutes} rate=${rate} length=${length}`);
     const startMs = performance.now();
     const timesMs = await callAtRate(call, rate, minutes * 60_000, lines);
     await sleep(LINE_DELAY_MS);
@@ -153,6 +155,10 @@ async function callAtRate(
   const timesMs = new Float64Array(Math.ceil((rate * durationMs) / 1000));
   const startMs = performance.now();
   let failure: { readonly error: unknown } | undefined;
+  const interrupt = (signal: string): void => {
+    failure ??= { error: new Error(`the run was interrupted: signal=${signal} endedCount=${endedCount}`) };
+  };
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   let endedCount = 0;
   for (let sentCount = 0; endedCount < timesMs.length; ) {
     for (; sentCount < Math.min(timesMs.length, ((performance.now() - startMs) * rate) / 1000); sentCount++) {
@@ -177,6 +183,7 @@ async function callAtRate(
       throw failure.error;
     }
   }
+  process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   return timesMs;
 }
 
