@@ -17,7 +17,7 @@ import type { Definition } from '../typed/service-definition.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
-const EVENT_BATCH_LENGTH = 64 * 1024;
+const BATCH_LENGTH = 64 * 1024;
 
 /** `connect` has defaults of its own for these. The environment and `properties` win over them. */
 const addressSettings = settingsTable({
@@ -122,7 +122,7 @@ export async function connect(
     nowMs: () => performance.now(),
     timeoutMs: connectTimeoutMs,
     signal,
-    eventBatchLength: EVENT_BATCH_LENGTH,
+    batchLength: BATCH_LENGTH,
     onClose: () => driver?.close(),
   });
 }

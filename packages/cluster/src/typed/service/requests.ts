@@ -6,10 +6,20 @@ import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
 import { limitProblem, memoryLimitsOf } from '../definition/memory-limits.ts';
 import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
-import { type Execution, refusal, type StoredOutcome, storable, workOfBytes } from '../state/budgets.ts';
-import type { ServiceState } from '../state/service-state.ts';
+import {
+  type Execution,
+  type PackedOutcome,
+  packed,
+  refusal,
+  restored,
+  type StoredOutcome,
+  storable,
+  unpacked,
+  workOfBytes,
+} from '../state/budgets.ts';
+import type { Caller, ServiceState } from '../state/service-state.ts';
 import { failure, messageOf } from '../wire/call-error.ts';
-import { encode } from '../wire/encoding.ts';
+import { ANSWER_HEADER_LENGTH, encode } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   type Activate,
@@ -20,11 +30,8 @@ import {
   answerFields,
   COMMAND,
   type Command,
-  CURSOR,
-  DROP_CONSUMER,
   decodeFirstVersion,
   decodeRequest,
-  FIELDS_LENGTH,
   type FirstVersion,
   type HandlerCall,
   HELLO,
@@ -37,7 +44,6 @@ import {
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
-  READ_EVENTS,
   type Request,
   SET_LIMIT,
   type ServiceStatus,
@@ -45,10 +51,12 @@ import {
   STATUS,
 } from '../wire/envelope.ts';
 import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
-import { EventRequests, type RequestDependencies } from './event-requests.ts';
-import { checkpointOf, Executor } from './executor.ts';
+import { isTopicCommand, isTopicQuery } from '../wire/topic-calls.ts';
+import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
 import { identityOf, isMember, mayBeMember, Replies, type Reply } from './replies.ts';
 import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
+import { TOPICS_TIMER_ID, TopicCommands } from './topic-commands.ts';
+import { TopicQueries } from './topic-queries.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
@@ -61,9 +69,11 @@ const SKIPPED = refusal(
   'the service hung on the message with this call, so an operator had it skipped',
 );
 const EXHAUSTED = refusal('NOT_STARTED', 'the commands before it in the same message have done too much work');
-const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and events without the name of a consumer');
+const READ_ONLY = failure('READ_ONLY', 'a standby serves only queries, and reads without the name of a consumer');
+const OUT_OF_ORDER = refusal('OUT_OF_ORDER', 'a later publish of this client has been applied already');
 const STARTING = failure('TOO_OLD', 'the standby has not caught up since its start');
-const copier = new FrozenCopier();
+const PUBLISH = 'aeron.publish';
+const copier = new FrozenCopier('result');
 
 /** A command, a query or a timer, as it was received. */
 export interface Call {
@@ -92,7 +102,8 @@ export class Requests {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
-  readonly #events: EventRequests;
+  readonly #topicCommands: TopicCommands;
+  readonly #topicQueries: TopicQueries;
   readonly #newest: Rules;
   readonly #listener: RequestListener;
   #isMigrating = false;
@@ -108,8 +119,11 @@ export class Requests {
     this.#replies = new Replies(cluster);
     const parts = { cluster, state, replies: this.#replies };
     this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
-    this.#events = new EventRequests(this.#dependencies);
-    this.screening = new Screening(this.#dependencies, (session, request) => this.#query(session, request));
+    this.#topicCommands = new TopicCommands(this.#dependencies);
+    this.#topicQueries = new TopicQueries(this.#dependencies);
+    this.screening = new Screening(this.#dependencies, this.#topicCommands, (session, request) =>
+      this.#query(session, request),
+    );
   }
 
   /** The rules of the current version. */
@@ -133,8 +147,8 @@ export class Requests {
   onSkippedMessage(session: ClientSession, message: unknown): void {
     for (const each of isList(message) ? message.slice(0, MAX_LIST_COUNT) : [message]) {
       const request = decodeRequest(each);
-      const stored = request?.type === COMMAND ? this.#onCommand(session, request, SKIPPED) : SKIPPED;
-      this.#replies.answer(session, idOf(each), stored?.outcome);
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, SKIPPED) : packed(SKIPPED);
+      this.#replies.answerCommand(session, idOf(each), stored);
     }
     this.#endEntry();
   }
@@ -155,7 +169,7 @@ export class Requests {
     return outcome === undefined ? 'wait' : undefined;
   }
 
-  /** @returns undefined while a read waits for events. */
+  /** @returns undefined while a read waits for messages. */
   #standbyOutcome(session: ClientSession, request: Request | undefined, query: StandbyQuery): Outcome | undefined {
     const { ageMs } = query;
     if (ageMs === Number.POSITIVE_INFINITY) {
@@ -164,19 +178,23 @@ export class Requests {
     if (request === undefined) {
       return INVALID.outcome;
     }
-    if (![QUERY, STATUS, READ_EVENTS].includes(request.type)) {
+    if (![QUERY, STATUS].includes(request.type)) {
       return READ_ONLY;
     }
     const outcome =
-      request.type === READ_EVENTS
-        ? this.#events.onStandbyRead(session, request, query)
+      request.type === QUERY && isTopicQuery(request.name)
+        ? this.#topicQueries.onStandbyQuery(session, request.name, request.input, query)
         : this.#query(session, request);
     return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
   }
 
-  #query(session: ClientSession, request: Request | undefined): Outcome {
+  /** @returns undefined while a query about a topic waits. */
+  #query(session: ClientSession, request: Request | undefined): Outcome | undefined {
     if (request?.type !== QUERY) {
       return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
+    }
+    if (isTopicQuery(request.name)) {
+      return this.#topicQueries.onQuery(session, request.id, request.name, request.input);
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor } = this.#dependencies;
@@ -186,13 +204,26 @@ export class Requests {
 
   onTimer(timerId: number): void {
     const [name, input] = this.#state.timers.delete(timerId) ?? [];
-    if (name !== undefined) {
+    if (timerId === TOPICS_TIMER_ID) {
+      this.#topicCommands.onTimer();
+    } else if (name !== undefined) {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
       const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
       this.#replies.requireSuccess(execution, `the timer ${name} is dropped`);
       this.#listener.onChange();
     }
     this.#endEntry();
+  }
+
+  onSessionClose(session: ClientSession): void {
+    this.#state.onSessionClose(session.id);
+    this.#topicQueries.onSessionClose(session.id);
+    this.#topicQueries.serveWaiting();
+    this.#listener.onChange();
+  }
+
+  onNewLeader(): void {
+    this.#topicQueries.onNewLeader();
   }
 
   /** Each leader of a new cluster offers one. The first in the log counts. */
@@ -211,17 +242,18 @@ export class Requests {
 
   #endEntry(): void {
     if (!this.#isMigrating) {
-      this.#events.serveWaiting();
+      this.#topicCommands.setTimer();
       this.#listener.onEntryEnd();
       this.#replies.flush();
+      this.#topicQueries.serveWaiting();
     }
   }
 
   #onRequest(session: ClientSession, message: unknown): void {
     const request = decodeRequest(message);
     if (request === undefined || request.type === COMMAND) {
-      const outcome = request === undefined ? INVALID.outcome : this.#onCommand(session, request)?.outcome;
-      this.#replies.answer(session, idOf(message), outcome);
+      const outcome = request === undefined ? packed(INVALID) : this.#onCommand(session, request);
+      this.#replies.answerCommand(session, idOf(message), outcome);
       if (isJunk(outcome)) {
         this.#cluster.markRefused();
       }
@@ -233,15 +265,6 @@ export class Requests {
     switch (request.type) {
       case HELLO:
         this.#onHello(session, request);
-        break;
-      case READ_EVENTS:
-        this.#events.onRead(session, request);
-        break;
-      case CURSOR:
-        this.#events.onCursor(session, request);
-        break;
-      case DROP_CONSUMER:
-        this.#events.onDropConsumer(session, request);
         break;
       case ANNOUNCE:
         this.#onAnnounce(session, request);
@@ -280,19 +303,21 @@ export class Requests {
     let room = 0;
     let isAllJunk = true;
     for (const message of messages) {
-      const refused = work.total < workEnd ? undefined : EXHAUSTED;
       const request = decodeRequest(message);
-      const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : INVALID;
-      isAllJunk &&= stored === EXHAUSTED || isJunk(stored?.outcome);
+      // A publish that came again later would lose its place. Its work is bounded by its length.
+      const refused =
+        work.total < workEnd || (request as Command | undefined)?.name === PUBLISH ? undefined : EXHAUSTED;
+      const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : packed(INVALID);
+      isAllJunk &&= (refused !== undefined && stored?.code === refused.outcome.code) || isJunk(stored);
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
-        room -= FIELDS_LENGTH + stored.length;
+        room -= ANSWER_HEADER_LENGTH + stored.length;
         if (list === undefined || room < 0) {
           list = this.#replies.beginList(session);
-          room = MAX_LIST_LENGTH - FIELDS_LENGTH - stored.length;
+          room = MAX_LIST_LENGTH - ANSWER_HEADER_LENGTH - stored.length;
         }
-        this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored.outcome);
+        this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored);
       }
     }
     if (isAllJunk) {
@@ -304,7 +329,7 @@ export class Requests {
    * @param refused takes the place of running the command.
    * @returns undefined for a late copy of a command that nobody waits for.
    */
-  #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): StoredOutcome | undefined {
+  #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
     const { id, callerId, secret, oldestPendingId, idempotencyKey: key, name, input } = command;
     const { callers, keys } = this.#state;
     const { executor } = this.#dependencies;
@@ -312,25 +337,42 @@ export class Requests {
     const identity = identityOf(session);
     const caller = callers.onCommand(callerId, identity, secret, refused === EXHAUSTED ? 0 : oldestPendingId, nowMs);
     if (caller === undefined) {
-      return refusal('CALLER_FORGOTTEN', forgotten(callerId).message);
+      return packed(refusal('CALLER_FORGOTTEN', forgotten(callerId).message));
     }
     if (id < caller.oldestPendingId) {
       return undefined;
     }
-    const stored = caller.answers.get(id);
+    const stored = callers.answerOf(caller, id);
     if (stored !== undefined) {
-      return stored;
+      return restored(stored);
     }
     keys.expire(nowMs, rules.limits);
     const call = callOf('commands', command, identity, key);
-    const apply = (): Execution =>
-      key === null ? executor.apply('commands', name, input, identity) : this.#applyOnce(identity, key, name, input);
+    const apply = (): Execution => {
+      if (isTopicCommand(name)) {
+        return this.#applyToTopic(session, caller, command);
+      }
+      return key === null
+        ? executor.apply('commands', name, input, identity)
+        : this.#applyOnce(identity, key, name, input);
+    };
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
     // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
-    callers.store(caller, id, storable(execution));
+    const outcome = execution.packed ?? packed(execution);
+    callers.store(caller, id, storable(outcome));
     callers.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
-    return this.#replies.track(execution, name);
+    this.#replies.track(execution, name);
+    return outcome;
+  }
+
+  /** A publish that one leader has refused before the log can reach the next one, behind a later publish. */
+  #applyToTopic(session: ClientSession, caller: Caller, { id, name, input }: Command): Execution {
+    if (name === PUBLISH && id < caller.lastPublishId) {
+      return OUT_OF_ORDER;
+    }
+    caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
+    return this.#topicCommands.apply(session, name as typeof PUBLISH, input);
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
@@ -346,7 +388,12 @@ export class Requests {
     const first = keys.get(identity, key);
     if (first !== undefined) {
       return first.callHash === callHash
-        ? { ...first, isRepeated: true }
+        ? {
+            outcome: unpacked(first.outcome),
+            length: first.outcome.length,
+            isRepeated: true,
+            packed: restored(first.outcome),
+          }
         : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
     if (!keys.makeRoom(identity, nowMs, rules.limits)) {
@@ -354,9 +401,11 @@ export class Requests {
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    if (!PASSING_REFUSALS.includes(execution.outcome.code as string)) {
-      keys.add(identity, key, { ...storable(execution), callHash, timeMs: nowMs });
+    if (PASSING_REFUSALS.includes(execution.outcome.code as string)) {
+      return execution;
     }
+    execution.packed = packed(execution);
+    keys.add(identity, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
     return execution;
   }
 
@@ -404,7 +453,7 @@ export class Requests {
   }
 
   #onSetLimit(session: ClientSession, { name, length }: SetLimit): Outcome {
-    const { events, scalars } = this.#state;
+    const { scalars } = this.#state;
     const permission = this.#asAdmin(session);
     const problem = limitProblem(name, length);
     if (permission.code !== null || problem !== undefined) {
@@ -417,7 +466,6 @@ export class Requests {
     scalars.operatorLimits = Object.fromEntries(length === null ? others : [...others, [name, length]]);
     const declared = requireRules(this.#newest, scalars.version, scalars.outline, this.#cluster.logPosition);
     this.#dependencies.executor = new Executor(this.#dependencies, declared);
-    events.trim(this.rules.limits);
     return { code: null, result: this.#status() };
   }
 
@@ -458,11 +506,11 @@ export class Requests {
   }
 
   #begin(executor: Executor, outline: string): void {
-    const { earlyHellos, events, scalars } = this.#state;
+    const { earlyHellos, scalars } = this.#state;
     this.#dependencies.executor = executor;
     scalars.version = executor.rules.version;
     scalars.outline = outline;
-    events.trim(executor.rules.limits);
+    this.#topicCommands.onRules();
     for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
       this.#onHello(this.#cluster.session(sessionId) as ClientSession, hello);
@@ -471,13 +519,11 @@ export class Requests {
   }
 
   #status(): ServiceStatus {
-    const { events, scalars } = this.#state;
+    const { scalars } = this.#state;
     return {
       version: scalars.version,
       readyMembers: this.#announced().map(({ memberId, version }) => ({ memberId, version })),
       failedVersion: scalars.failedVersion,
-      firstEventPosition: events.firstPosition,
-      nextEventPosition: events.nextPosition,
       checkpoint: checkpointOf(this.#state),
       tableMemoryUsed: this.#state.tableMemoryUsed,
       memoryLimits: memoryLimitsOf(this.rules),

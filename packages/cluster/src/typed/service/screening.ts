@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Refuses requests before they enter the log: those that are malformed, and those that their caller may not make. It runs
- * on the leader alone, and changes no replicated state. See ADR 221.
+ * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
+ * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  */
 import type { ClientSession } from '../../service/client-session.ts';
+import { restored, unpacked } from '../state/budgets.ts';
 import { failure } from '../wire/call-error.ts';
 import {
   ANNOUNCE,
@@ -20,10 +21,12 @@ import {
   type Request,
   STATUS,
 } from '../wire/envelope.ts';
-import type { RequestDependencies } from './event-requests.ts';
+import { isTopicCommand } from '../wire/topic-calls.ts';
+import type { RequestDependencies } from './executor.ts';
 import { identityOf, mayBeMember } from './replies.ts';
+import type { TopicCommands } from './topic-commands.ts';
 
-/** A caller that may call nothing can still connect and wait for events, because it may get a permission later. */
+/** A caller that may call nothing can still connect, because it may get a permission later. */
 const OUTSIDER_INTERVAL_NS = 1e9;
 const OUTSIDER_BURST_COUNT = 8;
 const JUNK_CODES = ['INVALID_MESSAGE', 'UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'CALLER_FORGOTTEN'];
@@ -32,22 +35,40 @@ const NO_ANSWER = 'no answer';
 
 export const INVALID_MESSAGE = failure('INVALID_MESSAGE', 'the message does not follow the envelope of typed services');
 
+const DISK_FULL: Failure = {
+  ...failure(
+    'DISK_FULL',
+    "the leader's disk is nearly full, so it takes no commands that need space. Free some, or add some",
+  ),
+  data: NOT_LOGGED,
+};
+
+/** The built-in commands of topics read, acknowledge and delete. Only publishing needs space. */
+function mayRunAtFullDisk(name: string): boolean {
+  return name.startsWith('aeron.') && name !== 'aeron.publish';
+}
+
 export function forgotten(callerId: number): Failure {
   return failure('CALLER_FORGOTTEN', `no caller has this id and secret: callerId=${callerId}`);
 }
 
 /** Whether the call was refused before its handler. @param outcome undefined for a copy that nobody waits for. */
-export function isJunk(outcome: Outcome | undefined): boolean {
+export function isJunk(outcome: Pick<Outcome, 'code'> | undefined): boolean {
   return outcome === undefined || (outcome.code !== null && JUNK_CODES.includes(outcome.code));
 }
 
+/** @returns undefined for a query that waits. */
+type QueryAnswerer = (session: ClientSession, request: Request) => Outcome | undefined;
+
 export class Screening {
   readonly #dependencies: RequestDependencies;
-  readonly #answerQuery: (session: ClientSession, request: Request) => Outcome;
+  readonly #topicCommands: TopicCommands;
+  readonly #answerQuery: QueryAnswerer;
   /** For the sessions of outsiders: the time at which their requests so far are paid for. */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
 
-  constructor(dependencies: RequestDependencies, answerQuery: (session: ClientSession, request: Request) => Outcome) {
+  constructor(dependencies: RequestDependencies, topicCommands: TopicCommands, answerQuery: QueryAnswerer) {
+    this.#topicCommands = topicCommands;
     this.#dependencies = dependencies;
     this.#answerQuery = answerQuery;
   }
@@ -58,7 +79,7 @@ export class Screening {
   }
 
   /** Answers the message, unless it has a request that needs the log. @returns whether it has one. */
-  screen(session: ClientSession, message: unknown): boolean {
+  screen(session: ClientSession, message: unknown, isDiskFull: boolean): boolean {
     const { executor, replies, state } = this.#dependencies;
     const hasCommands = isList(message) && message.length <= MAX_LIST_COUNT;
     const workEnd = state.work.total + executor.rules.limits.maxWork;
@@ -66,7 +87,7 @@ export class Screening {
     for (const each of hasCommands ? message : [message]) {
       const request = decodeRequest(each);
       const isValid = request !== undefined && (!hasCommands || request.type === COMMAND);
-      const answer = isValid ? this.#answerOf(session, request) : INVALID_MESSAGE;
+      const answer = isValid ? this.#answerOf(session, request, isDiskFull) : INVALID_MESSAGE;
       if (answer === undefined || state.work.total > workEnd) {
         return true;
       }
@@ -80,12 +101,12 @@ export class Screening {
   }
 
   /** @returns undefined if the request needs the log. */
-  #answerOf(session: ClientSession, request: Request): Outcome | typeof NO_ANSWER | undefined {
+  #answerOf(session: ClientSession, request: Request, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
     if (request.type === COMMAND) {
-      return this.#refusalOf(identityOf(session), request);
+      return this.#refusalOf(session, request, isDiskFull);
     }
     if (request.type === QUERY || request.type === STATUS) {
-      return this.#answerQuery(session, request);
+      return this.#answerQuery(session, request) ?? NO_ANSWER;
     }
     if (request.type === ANNOUNCE) {
       return mayBeMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
@@ -102,7 +123,8 @@ export class Screening {
   }
 
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
-  #refusalOf(identity: string, command: Command): Outcome | typeof NO_ANSWER | undefined {
+  #refusalOf(session: ClientSession, command: Command, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
+    const identity = identityOf(session);
     const { id, callerId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
     const caller = state.callers.find(callerId, identity, secret);
@@ -112,15 +134,20 @@ export class Screening {
     if (id < caller.oldestPendingId) {
       return NO_ANSWER;
     }
-    const stored = caller.answers.get(id)?.outcome;
+    const stored = state.callers.answerOf(caller, id);
     if (stored !== undefined) {
-      return isJunk(stored) ? stored : undefined;
+      return isJunk(restored(stored)) ? unpacked(stored) : undefined;
     }
     if (idempotencyKey !== null && state.keys.get(identity, idempotencyKey) !== undefined) {
       return undefined;
     }
-    const outcome = executor.check(name, input, identity);
-    return outcome.code !== null && isJunk(outcome) ? { ...outcome, data: NOT_LOGGED } : undefined;
+    const outcome = isTopicCommand(name)
+      ? this.#topicCommands.check(session, name, input).outcome
+      : executor.check(name, input, identity);
+    if (outcome.code !== null && isJunk(outcome)) {
+      return { ...outcome, data: NOT_LOGGED };
+    }
+    return isDiskFull && !mayRunAtFullDisk(name) ? DISK_FULL : undefined;
   }
 
   #tryPay(session: ClientSession): boolean {

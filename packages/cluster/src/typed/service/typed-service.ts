@@ -83,11 +83,9 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
   const service: ClusteredService = {
     hasTypedCalls: true,
     async onStart(given, snapshot) {
-      const { config, onError } = given.context;
-      const directory = `${config.clusterDirectoryName}/typed-events`;
       cluster = given;
       rules = options.rules(cluster);
-      state = new ServiceState({ directory, files: cluster.aeron.platform.files, onError });
+      state = new ServiceState(cluster.files);
       isSnapshotDue = false;
       if (snapshot !== undefined) {
         await state.load(snapshot, ({ version, outline }) =>
@@ -101,13 +99,14 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     onSkippedMessage: (session, buffer, offset, length) =>
       session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
-    onScreen: (session, buffer, offset, length) =>
-      requests.screening.screen(session, decodeMessage(buffer, offset, length)),
+    onScreen: (session, buffer, offset, length, isDiskFull) =>
+      requests.screening.screen(session, decodeMessage(buffer, offset, length), isDiskFull),
     onStandbyQuery: (session, query) =>
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
-    onSessionClose: (session) => state.onSessionClose(session.id),
+    onSessionClose: (session) => requests.onSessionClose(session),
     onNewLeadershipTerm() {
+      requests.onNewLeader();
       if (state.scalars.version === 0) {
         offerFirstVersion(cluster, rules);
       }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import fc from 'fast-check';
-import { decode, encode } from './encoding.ts';
+import { decode, encode, PackedWriter } from './encoding.ts';
 import { answerFields, decodeAnswer, decodeRequest, requestFields } from './envelope.ts';
 import { FrozenCopier } from './frozen-copier.ts';
 
-const frozenCopy = (value: unknown, copier = new FrozenCopier()) => copier.copy(value, 'value', 1_000_000);
+const frozenCopy = (value: unknown, copier = new FrozenCopier('state')) => copier.copy(value, 'value', 1_000_000);
 const roundTrip = (value: unknown) => decode(encode(value).slice());
 
 describe('frozen copies', () => {
@@ -16,7 +16,7 @@ describe('frozen copies', () => {
     const anything = fc.anything({ withBigInt: true, withUnicodeString: true, withNullPrototype: true });
     fc.assert(
       fc.property(fc.oneof(anything, text, fc.uint8Array(), fc.double(), fc.bigInt()), (value) => {
-        const copier = new FrozenCopier();
+        const copier = new FrozenCopier('state');
         let frozen: unknown;
         try {
           frozen = frozenCopy(value, copier);
@@ -40,7 +40,7 @@ describe('frozen copies', () => {
   });
 
   it('of different types have different hashes', () => {
-    const copier = new FrozenCopier();
+    const copier = new FrozenCopier('state');
     const values = [0, -1, -2, -3, -4, '', 'a', true, false, null, [], {}, Uint8Array.of(), Uint8Array.of(97), 1n, '1'];
     expect(new Set(values.map((value) => frozenCopy([value], copier) && copier.hash)).size).toBe(values.length);
   });
@@ -91,8 +91,8 @@ describe('the envelope', () => {
     [[0, 1, 1]],
     [[1, 1, 1, 1, 1, null]],
     [[1, 1, 1, 1, 1, '', 'a']],
-    [[3, 1, -1, 1]],
-    [[3, 1, 0.5, 1]],
+    [[5, 1, -1]],
+    [[5, 1, 0.5]],
     [['length']],
     [{ 0: 5, 1: 1 }],
   ])('is not followed by %j', (message) => expect(decodeRequest(message)).toBeUndefined());
@@ -112,12 +112,10 @@ describe('the envelope', () => {
     [[1, 9, 2, 3, 4, null, 'a'], { ...command, idempotencyKey: null }],
     [[1, 9, 2, 3, 4, 'k', ['a', traceparent], 7], { ...command, idempotencyKey: 'k', traceparent, input: 7 }],
     [[2, 9, ['a', traceparent], null], { type: 2, id: 9, name: 'a', traceparent, input: null }],
-    [[3, 9, 2, 100, ['e'], 5], { type: 3, id: 9, position: 2, maxLength: 100, names: ['e'], fingerprint: 5 }],
-    [[4, 9, 'c', 2, 5], { type: 4, id: 9, name: 'c', position: 2, fingerprint: 5 }],
-    [[5, 9], { type: 5, id: 9 }],
-    [[6, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 6, announcement, secret: 's' }],
-    [[7, 9, 2], { type: 7, id: 9, version: 2 }],
-    [[8, 9, 'c', 'shop'], { type: 8, id: 9, name: 'c', identity: 'shop' }],
+    [[3, 9], { type: 3, id: 9 }],
+    [[4, 1, [0, 1], 2, 3, 'o', true, 's'], { type: 4, announcement, secret: 's' }],
+    [[5, 9, 2], { type: 5, id: 9, version: 2 }],
+    [[6, 9, 'limit', null], { type: 6, id: 9, name: 'limit', length: null }],
   ])('names the fields of the request %j, and writes them back', (fields, named) => {
     expect(decodeRequest(fields)).toEqual(named);
     expect(requestFields(named as never)).toStrictEqual(fields);
@@ -132,4 +130,34 @@ describe('the envelope', () => {
     expect(decodeAnswer(fields)).toEqual({ id: 9, outcome });
     expect(answerFields(9, outcome)).toStrictEqual(fields);
   });
+});
+
+it('the writer makes the bytes that the encoder makes of the same answers', () => {
+  const ids = [null, 0, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
+  const writer = new PackedWriter();
+  for (const count of [1, 15, 16, 300]) {
+    const answers = Array.from({ length: count }, (_, index) => [ids[index % ids.length], null, 'x'.repeat(3 * index)]);
+    const start = writer.beginList();
+    for (const [id, ...fields] of answers) {
+      writer.addWithId(id as number | null, encode(fields));
+    }
+    expect(Buffer.compare(writer.message(start, writer.length, count), encode(answers))).toBe(0);
+  }
+});
+
+it('a copy for a result has the hash and the length of one for the state, and shares its bytes', () => {
+  const value = { text: '\u00e9'.repeat(100), short: Uint8Array.of(1), long: new Uint8Array(100) };
+  const [state, result] = [new FrozenCopier('state'), new FrozenCopier('result')];
+  expect(state.copy(value, 'value', 1000).long).not.toBe(value.long);
+  expect(result.copy(value, 'value', 1000).long).toBe(value.long);
+  expect([result.hash, result.length]).toEqual([state.hash, state.length]);
+  const changes = [
+    { text: `${value.text.slice(1)}e` },
+    { short: Uint8Array.of(2) },
+    { long: new Uint8Array(100).fill(1, 99) },
+  ];
+  for (const change of changes) {
+    result.copy({ ...value, ...change }, 'value', 1000);
+    expect(result.hash).not.toBe(state.hash);
+  }
 });
