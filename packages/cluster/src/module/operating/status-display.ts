@@ -40,8 +40,8 @@ export class StatusDisplay {
   showPauses(nowNs: number, watch: LogWatch): void {
     const { config, pauses, syncLevel } = this.#dependencies;
     // A thread can also be held up while it sleeps, which is no part of a duty cycle.
-    const lateNs = nowNs - Math.max(this.#shownAtNs ?? nowNs, pauses.stallEndNs);
-    if (lateNs > config.cycleThresholdNs + longestParkNs(config)) {
+    const lateNs = nowNs - Math.max(this.#shownAtNs ?? nowNs, pauses.stallEndNs) - longestParkNs(config);
+    if (lateNs > config.cycleThresholdNs) {
       pauses.onStall(lateNs);
     }
     this.#shownAtNs = nowNs;
