@@ -435,6 +435,7 @@ describe('a service container', () => {
     await old.openLog();
     await stage.settle(oldContainer.close());
     const container = await launch(new ListService());
+    await stage.until(() => old.canSend);
     old.send('ServiceTerminationPosition', { logPosition: 0, ackRequired: false });
     await stage.advance(10);
     await old.close();

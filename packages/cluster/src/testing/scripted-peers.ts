@@ -207,6 +207,11 @@ export class ScriptedModule {
   }
 
   /** Sends to the service. */
+  /** Whether `send` would succeed. The driver moves the limit some time after a service has subscribed. */
+  get canSend(): boolean {
+    return this.#publication.isConnected && this.#publication.availableWindow > 0;
+  }
+
   send<Name extends keyof Messages>(name: Name, fields: Fields<Name>): void {
     if (this.#publication.offer(encode(name, fields)) < 0) {
       throw new Error(`the service does not take a message: ${name}`);
