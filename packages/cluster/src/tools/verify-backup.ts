@@ -71,8 +71,8 @@ async function runServices(
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
           isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        // The service replays a whole log, so it is behind on purpose.
-        notice: (text) => (text.includes('behind the committed log') ? undefined : call.print(text)),
+        // The service replays a whole log, so it is behind on purpose. No client waits for it, so its pauses do not matter.
+        notice: (text) => (/behind the committed log| has paused for /.test(text) ? undefined : call.print(text)),
       });
       container.closed.catch((error) => failure.abort(error));
       containers.push(container);
