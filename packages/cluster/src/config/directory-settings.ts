@@ -33,18 +33,18 @@ export const directorySettings = settingsTable(
     }),
     servicesDirectoryName: text({
       property: 'aeron.cluster.services.dir',
-      doc: 'Directory with the mark files of the services, for tools. Unset: the cluster directory.',
+      doc: 'The cluster directory of the services, which has their mark files and their replicated files. Unset: the cluster directory.',
     }),
     storageReserveLength: size({
       property: 'aeron.cluster.storage.reserve',
       default: '0',
       doc:
-        'With less free space, a leader takes no messages, and transfers leadership to a follower that has space. At twice as much it warns, and takes a snapshot if retention is on. ' +
+        'With less free space, a leader takes no messages, and transfers leadership to a follower that has space. A typed service goes on with queries and deletions down to a quarter of it. At twice as much it warns, and takes a snapshot if retention is on. ' +
         '0: no reserve. If `aeron-cluster` runs the archive too, the default is its low storage threshold plus four segments. Add the size of a snapshot to that.',
     }),
     storageDirectoryName: text({
       property: 'aeron.cluster.storage.dir',
-      doc: 'Where free space is measured. Unset: the archive directory if `aeron-cluster` runs the archive too, otherwise the cluster directory.',
+      doc: 'Where free space is measured, besides the directory of the files of the services. Unset: the archive directory if `aeron-cluster` runs the archive too, otherwise the cluster directory.',
     }),
     deleteClusterOnStart: boolean({
       default: false,
