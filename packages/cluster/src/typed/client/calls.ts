@@ -2,17 +2,16 @@
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
 import { isAeronError } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import type { Envelope } from '../../client/pending-requests.ts';
+import type { Envelope, RequestLimits } from '../../client/pending-requests.ts';
 import { type Schema, validate } from '../definition/shape.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
-import { decode, encode } from '../wire/encoding.ts';
+import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
-  CURSOR,
-  DROP_CONSUMER,
+  type Command,
   decodeAnswer,
-  FIELDS_LENGTH,
+  decodeRequest,
   HELLO,
   isList,
   isName,
@@ -23,7 +22,6 @@ import {
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
-  READ_EVENTS,
   type Request,
   requestFields,
   SET_LIMIT,
@@ -35,13 +33,23 @@ import { activeTraceparent } from '../wire/tracing.ts';
 /** Longer than an election and a new session. */
 export const DEFAULT_TIMEOUT_MS = 30_000;
 /** A service that keeps forgetting new callers has too little memory for answers. */
-const MAX_ATTEMPTS = 3;
-const copier = new FrozenCopier();
+export const MAX_REGISTRATIONS = 3;
+/** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
+const MIN_ITEM_LENGTH = 64;
+const copier = new FrozenCopier('request');
+const writer = new PackedWriter();
 
 /** Commands that are called together share a message, because the way through the log costs more than most handlers. */
 const ENVELOPE: Envelope = {
   maxListLength: MAX_LIST_LENGTH,
-  pack: (commands) => Buffer.from(encode(commands)),
+  pack(commands) {
+    writer.clear();
+    const start = writer.beginList();
+    for (const command of commands) {
+      writer.add(command as Uint8Array);
+    }
+    return writer.message(start, writer.length, commands.length);
+  },
   unpack(data, onAnswer) {
     const message = decode(data);
     for (const fields of isList(message) ? message : [message]) {
@@ -72,8 +80,11 @@ export interface CommandOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+/** The options of a request that does no harm if it is handled twice. */
+export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'waitsForNews'> {}
+
 /** The service gives the id. The secret keeps other clients from using it. */
-interface Caller {
+export interface Caller {
   readonly id: number;
   readonly secret: number;
 }
@@ -91,6 +102,11 @@ export class Calls {
     this.nowMs = nowMs;
     this.#client = client;
     client.useEnvelope(ENVELOPE);
+  }
+
+  /** Undefined if the next command has to register first. */
+  get caller(): Caller | undefined {
+    return this.#caller;
   }
 
   /** Gets an id that outlives sessions. */
@@ -114,28 +130,39 @@ export class Calls {
     }
   }
 
-  async command(name: string, schema: Schema, input: unknown, options: CommandOptions = {}): Promise<unknown> {
+  /**
+   * @param schema undefined for a command about topics, whose input is plain data already.
+   * @param pinned the command is sent only under this caller, and fails if the service has forgotten that.
+   */
+  async command(
+    name: string,
+    schema: Schema | undefined,
+    input: unknown,
+    options: CommandOptions = {},
+    pinned?: Caller,
+  ): Promise<unknown> {
     const { idempotencyKey = null, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
-    const frozen = checkedInput(name, schema, input);
+    let plain = schema === undefined ? input : checkedInput(name, schema, input);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
     }
     const traceparent = activeTraceparent();
-    const fieldsLength = traceparent === undefined ? FIELDS_LENGTH : 2 * FIELDS_LENGTH;
-    const length = fieldsLength + copier.length + 3 * (name.length + (idempotencyKey?.length ?? 0));
-    const deadlineMs = this.nowMs() + timeoutMs;
     const isPatient = options.timeoutMs === undefined;
-    const remainingMs = (): number => Math.max(0, deadlineMs - this.nowMs());
-    const wait = (): CallOptions => ({ signal, timeoutMs: isPatient ? undefined : remainingMs() });
+    const deadlineMs = isPatient ? undefined : this.nowMs() + timeoutMs;
     let forgottenCount = 0;
+    let command: Buffer | undefined;
     for (let attempt = 1; ; attempt++) {
-      const isFirst = attempt === 1 && this.#caller !== undefined;
-      const caller = this.#caller ?? (await this.register(wait));
+      const isFirst = attempt === 1 && (pinned ?? this.#caller) !== undefined;
+      if (!isFirst) {
+        // The caller may change the bytes of its input while this call waits.
+        plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
+      }
+      const caller = pinned ?? this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
       while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
         this.#oldestPendingId++;
       }
-      const command = requestFields({
+      const fields = requestFields({
         type: COMMAND,
         id,
         callerId: caller.id,
@@ -144,19 +171,20 @@ export class Calls {
         idempotencyKey,
         name,
         traceparent,
-        input: frozen,
+        input: plain,
       });
+      command = Buffer.from(encode(fields));
       let sendCount = 0;
       let answer: Outcome;
       try {
         answer = await this.#client.addRequest<Outcome>(command, id, {
           signal,
-          timeoutMs: isFirst || isPatient ? timeoutMs : remainingMs(),
+          timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
           isPatient,
           isRepeatable: true,
           isQuery: false,
           onSent: () => sendCount++,
-          itemLength: length,
+          itemLength: Math.max(command.length, MIN_ITEM_LENGTH),
         });
       } catch (error) {
         throw unanswered(name, error, signal, sendCount > 0);
@@ -173,31 +201,33 @@ export class Calls {
       }
       this.#caller = this.#caller === caller ? undefined : this.#caller;
       // An earlier copy may have been applied before the service forgot this caller.
-      if (sendCount > 1 || ++forgottenCount === MAX_ATTEMPTS) {
+      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
   }
 
+  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Caller> {
+    return this.register(() => ({ signal, timeoutMs: this.#remainingMs(deadlineMs) }));
+  }
+
+  #remainingMs(deadlineMs: number | undefined): number | undefined {
+    return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - this.nowMs());
+  }
+
   async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
-    const frozen = checkedInput(name, schema, input);
-    return this.ask(
-      (id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: frozen }),
-      name,
-      options,
-    );
+    const plain = checkedInput(name, schema, input);
+    return this.ask((id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }), name, options);
   }
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
-  async ask(build: (id: number) => Request, what: string, options: CallOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
+    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(requestFields(request)));
     const isQuery = request.type === QUERY || request.type === STATUS || this.#client.config.settings.readsStandby;
-    const mayApply = request.type === ACTIVATE || request.type === DROP_CONSUMER || request.type === SET_LIMIT;
-    // These carry a fingerprint of the events before them, which the service checks.
-    const outlivesHistory = request.type === READ_EVENTS || request.type === CURSOR;
+    const mayApply = request.type === ACTIVATE || request.type === SET_LIMIT;
     const limits = {
       signal,
       timeoutMs,
@@ -207,6 +237,7 @@ export class Calls {
       onSent: undefined,
       itemLength: 0,
       outlivesHistory,
+      waitsForNews,
     };
     const answered = this.#client.addRequest<Outcome | Buffer>(bytes, id, limits);
     const answer = await this.#client.aeron.waits.turns
@@ -225,7 +256,11 @@ export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
 }
 
-/** The input is sent as given, because the server's schema transforms it itself. */
+function detached(plain: unknown): unknown {
+  return plain === undefined ? undefined : decode(Buffer.from(encode(plain)));
+}
+
+/** The input is sent as given, because the server's schema transforms it itself. The result shares its bytes. */
 function checkedInput(name: string, schema: Schema, input: unknown): unknown {
   try {
     validate(schema, input, 'input');

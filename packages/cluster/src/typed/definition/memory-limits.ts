@@ -10,12 +10,12 @@ import type { MemoryLimits } from './shape.ts';
 /**
  * The default of each limit is at most this share of the heap. The rest is for the garbage collector, for the old rows
  * that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the limit.
+ * Those two are outside the heap, but its size stands for the memory that the process was given.
  */
 const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
   tableMemoryLength: 1 / 4,
   keyMemoryLength: 1 / 8,
   answerMemoryLength: 1 / 32,
-  eventMemoryLength: 1 / 64,
 };
 /** Limits that add up to more than this share of a member's heap can exhaust it. */
 const SAFE_HEAP_SHARE = 3 / 4;
@@ -42,8 +42,8 @@ export function withMemoryLimits(rules: Rules, { heapLength, operatorLimits }: M
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
-  const { tableMemoryLength, keyMemoryLength, answerMemoryLength, eventMemoryLength } = limits;
-  return { tableMemoryLength, keyMemoryLength, answerMemoryLength, eventMemoryLength };
+  const { tableMemoryLength, keyMemoryLength, answerMemoryLength } = limits;
+  return { tableMemoryLength, keyMemoryLength, answerMemoryLength };
 }
 
 /** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */

@@ -4,6 +4,7 @@
  * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  */
 import type { ClientSession } from '../../service/client-session.ts';
+import { restored, unpacked } from '../state/budgets.ts';
 import { failure } from '../wire/call-error.ts';
 import {
   ANNOUNCE,
@@ -20,10 +21,12 @@ import {
   type Request,
   STATUS,
 } from '../wire/envelope.ts';
-import type { RequestDependencies } from './event-requests.ts';
+import { isTopicCommand } from '../wire/topic-calls.ts';
+import type { RequestDependencies } from './executor.ts';
 import { identityOf, mayBeMember } from './replies.ts';
+import type { TopicCommands } from './topic-commands.ts';
 
-/** A caller that may call nothing can still connect and wait for events, because it may get a permission later. */
+/** A caller that may call nothing can still connect, because it may get a permission later. */
 const OUTSIDER_INTERVAL_NS = 1e9;
 const OUTSIDER_BURST_COUNT = 8;
 const JUNK_CODES = ['INVALID_MESSAGE', 'UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'CALLER_FORGOTTEN'];
@@ -50,17 +53,22 @@ export function forgotten(callerId: number): Failure {
 }
 
 /** Whether the call was refused before its handler. @param outcome undefined for a copy that nobody waits for. */
-export function isJunk(outcome: Outcome | undefined): boolean {
+export function isJunk(outcome: Pick<Outcome, 'code'> | undefined): boolean {
   return outcome === undefined || (outcome.code !== null && JUNK_CODES.includes(outcome.code));
 }
 
+/** @returns undefined for a query that waits. */
+type QueryAnswerer = (session: ClientSession, request: Request) => Outcome | undefined;
+
 export class Screening {
   readonly #dependencies: RequestDependencies;
-  readonly #answerQuery: (session: ClientSession, request: Request) => Outcome;
+  readonly #topicCommands: TopicCommands;
+  readonly #answerQuery: QueryAnswerer;
   /** For the sessions of outsiders: the time at which their requests so far are paid for. */
   readonly #paidAtNs = new WeakMap<ClientSession, number>();
 
-  constructor(dependencies: RequestDependencies, answerQuery: (session: ClientSession, request: Request) => Outcome) {
+  constructor(dependencies: RequestDependencies, topicCommands: TopicCommands, answerQuery: QueryAnswerer) {
+    this.#topicCommands = topicCommands;
     this.#dependencies = dependencies;
     this.#answerQuery = answerQuery;
   }
@@ -95,10 +103,10 @@ export class Screening {
   /** @returns undefined if the request needs the log. */
   #answerOf(session: ClientSession, request: Request, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
     if (request.type === COMMAND) {
-      return this.#refusalOf(identityOf(session), request, isDiskFull);
+      return this.#refusalOf(session, request, isDiskFull);
     }
     if (request.type === QUERY || request.type === STATUS) {
-      return this.#answerQuery(session, request);
+      return this.#answerQuery(session, request) ?? NO_ANSWER;
     }
     if (request.type === ANNOUNCE) {
       return mayBeMember(session) && request.secret === this.#dependencies.state.scalars.memberSecret
@@ -115,7 +123,8 @@ export class Screening {
   }
 
   /** A copy of a command that has run gets its first answer, even if the caller has lost the permission since then. */
-  #refusalOf(identity: string, command: Command, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
+  #refusalOf(session: ClientSession, command: Command, isDiskFull: boolean): Outcome | typeof NO_ANSWER | undefined {
+    const identity = identityOf(session);
     const { id, callerId, secret, idempotencyKey, name, input } = command;
     const { executor, state } = this.#dependencies;
     const caller = state.callers.find(callerId, identity, secret);
@@ -125,14 +134,16 @@ export class Screening {
     if (id < caller.oldestPendingId) {
       return NO_ANSWER;
     }
-    const stored = caller.answers.get(id)?.outcome;
+    const stored = state.callers.answerOf(caller, id);
     if (stored !== undefined) {
-      return isJunk(stored) ? stored : undefined;
+      return isJunk(restored(stored)) ? unpacked(stored) : undefined;
     }
     if (idempotencyKey !== null && state.keys.get(identity, idempotencyKey) !== undefined) {
       return undefined;
     }
-    const outcome = executor.check(name, input, identity);
+    const outcome = isTopicCommand(name)
+      ? this.#topicCommands.check(session, name, input).outcome
+      : executor.check(name, input, identity);
     if (outcome.code !== null && isJunk(outcome)) {
       return { ...outcome, data: NOT_LOGGED };
     }

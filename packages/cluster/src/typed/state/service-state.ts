@@ -8,30 +8,16 @@ import {
   type Announcement,
   announcementFields,
   decodeAnnouncement,
-  decodePlace,
   decodeRequest,
-  type EventPlace,
   endingWith,
   type Hello,
   MAX_VALUE_LENGTH,
-  placeFields,
   requestFields,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
-import {
-  decodeOutcomeRow,
-  ENTRY_LENGTH,
-  memoryOf,
-  type OutcomeRow,
-  outcomeRows,
-  Shares,
-  type StoredOutcome,
-  type Usage,
-  Work,
-} from './budgets.ts';
-import type { EventFiles } from './event-blocks.ts';
-import { EventLog, MAX_CONSUMERS } from './event-log.ts';
+import { Shares, type Usage, Work } from './budgets.ts';
 import { OrderedMap } from './ordered-map.ts';
+import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
 import {
   type Pieces,
   type RowLoader,
@@ -41,30 +27,19 @@ import {
   writeSections,
 } from './sections.ts';
 import { TableStore } from './tables.ts';
+import type { TopicFiles } from './topic-log.ts';
+import { MAX_CONSUMERS, MAX_TOPICS, Topics } from './topics.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
 /** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
 export const TIMER_LENGTH = 512;
-const copier = new FrozenCopier();
-
-/** A request for events that has reached their end. All members keep it, so all give the same answers. */
-export interface WaitingRead {
-  readonly id: number;
-  readonly start: EventPlace;
-  /** The events before it are not wanted. */
-  readonly position: number;
-  readonly maxLength: number;
-  readonly names: readonly string[] | null;
-}
+/** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
+const MAX_DROPS_PER_STEP = 1000;
+const copier = new FrozenCopier('state');
 
 /** What can run out. */
-export type Resource =
-  | 'tableMemoryLength'
-  | 'keyMemoryLength'
-  | 'answerMemoryLength'
-  | 'eventDiskLength'
-  | 'consumerNames';
+export type Resource = 'tableMemoryLength' | 'keyMemoryLength' | 'answerMemoryLength' | 'topicNames' | 'consumerNames';
 
 export class ServiceState {
   readonly scalars = {
@@ -76,33 +51,32 @@ export class ServiceState {
     failedVersion: 0,
     /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
     memberSecret: '',
-    /** The hash of the changes, results, events and timers of all handlers so far, and of the events that each read has got. */
+    /** The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics. */
     resultHash: 0,
     heapLength: 0,
     operatorLimits: {} as MemoryFacts['operatorLimits'],
     lastCallerId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
-    tailPosition: 0,
-    tailFingerprint: 0,
+    lastTopicId: 0,
+    lastToken: 0,
+    topicTimerMs: null as number | null,
   };
   readonly work = new Work();
   /** A migration replaces it. */
   tables = new TableStore(this.work);
   readonly callers = new Callers(this.work);
   readonly keys = new IdempotencyKeys(this.scalars);
-  readonly events: EventLog;
+  readonly topics: Topics;
   /** Keyed by id. An id is never used again, so a late event of a cancelled timer finds nothing. */
   readonly timers = new OrderedMap<number, StoredTimer>();
   /** Keyed by member id. An announcement ends with its session, or when a member that was rolled back withdraws it. */
   readonly announcements = new Map<number, { readonly sessionId: number; readonly announcement: Announcement }>();
   /** The HELLO requests that wait for the first version, by session id. */
   readonly earlyHellos = new Map<number, Hello>();
-  /** Keyed by session id. The lists never change. */
-  readonly waitingReads = new Map<number, readonly WaitingRead[]>();
 
-  constructor(disk: EventFiles) {
-    this.events = new EventLog(this.scalars, disk);
+  constructor(files: TopicFiles) {
+    this.topics = new Topics(files, this.scalars);
   }
 
   /** Later changes do not show in the result. */
@@ -115,19 +89,14 @@ export class ServiceState {
       this.earlyHellos,
       ([sessionId, hello]) => [sessionId, requestFields(hello)] as const,
     );
-    const waitingReads = Array.from(
-      this.waitingReads,
-      ([sessionId, reads]) => [sessionId, reads.map((read) => ({ ...read, start: placeFields(read.start) }))] as const,
-    );
     return writeSections([
       [['scalars'], Object.entries(this.scalars)],
       [['timers'], this.timers.frozen()],
       [['announcements'], announcements],
       [['earlyHellos'], earlyHellos],
-      [['waitingReads'], waitingReads],
       ...this.callers.sections(),
       ...this.keys.sections(),
-      ...this.events.sections(),
+      ...this.topics.sections(),
       ...this.tables.sections(),
     ]);
   }
@@ -144,7 +113,7 @@ export class ServiceState {
         rules = this.scalars.version === 0 ? NO_RULES : withMemoryLimits(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
-      return this.#loaderOf(name, rules ?? NO_RULES);
+      return this.#loaderOf(name);
     });
   }
 
@@ -154,20 +123,18 @@ export class ServiceState {
   }
 
   usage(limits: ServiceLimits): Readonly<Record<Resource, Usage>> {
-    const { callers, events, keys } = this;
-    const { identity = '' } = events.slowest ?? {};
-    const used = Math.max(0, events.length - limits.eventMemoryLength);
+    const { callers, keys, topics } = this;
     return {
       tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
       keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
       answerMemoryLength: callers.shares.usage(limits.answerMemoryLength),
-      eventDiskLength: { identity, used, limit: limits.eventDiskLength },
-      consumerNames: events.consumerShares.usage(MAX_CONSUMERS),
+      topicNames: topics.topicShares.usage(MAX_TOPICS),
+      consumerNames: topics.consumerShares.usage(MAX_CONSUMERS),
     };
   }
 
   onSessionClose(sessionId: number): void {
-    this.waitingReads.delete(sessionId);
+    this.topics.onSessionClose(sessionId);
     this.earlyHellos.delete(sessionId);
     for (const [memberId, announced] of this.announcements) {
       if (announced.sessionId === sessionId) {
@@ -176,7 +143,7 @@ export class ServiceState {
     }
   }
 
-  #loaderOf([kind, detail]: SectionName, { limits }: Rules): RowLoader<never, never> {
+  #loaderOf([kind, detail]: SectionName): RowLoader<never, never> {
     switch (kind) {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
@@ -191,24 +158,17 @@ export class ServiceState {
           this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
       case 'earlyHellos':
         return (sessionId, fields) => this.earlyHellos.set(sessionId, decodeRequest(fields) as Hello);
-      case 'waitingReads':
-        return (sessionId, reads: WaitingRead[]) =>
-          this.waitingReads.set(
-            sessionId,
-            reads.map((read) => ({ ...read, start: decodePlace(read.start) })),
-          );
       case 'callers':
         return this.callers.load;
       case 'answers':
         return this.callers.answerLoader(detail as number);
       case 'keys':
-        return (key, row) => this.keys.add(detail as string, key, decodeOutcomeRow<KeyRecord>(row));
+        return (key, [timeMs, callHash, outcome]: StoredRecord) =>
+          this.keys.add(detail as string, key, { timeMs, callHash, outcome });
+      case 'topics':
+        return this.topics.loadTopic;
       case 'consumers':
-        return this.events.loadConsumer;
-      case 'eventBlocks':
-        return this.events.blockLoader(limits);
-      case 'events':
-        return this.events.loadEvent;
+        return this.topics.loadConsumer;
       case 'table':
         return this.tables.loader(detail as string);
       default:
@@ -220,9 +180,6 @@ export class ServiceState {
 // Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
 // them. A caller that was dropped is refused, so its commands never run twice. See section 6.3 of Ongaro's thesis.
 
-/** More than the real cost. It bounds the number of callers, and with it the sections of a snapshot. */
-const CALLER_LENGTH = 4096;
-
 export interface Caller {
   readonly identity: string;
   /** Chosen by the caller. Without it, a client could read the answers of another, or suppress its commands. */
@@ -231,10 +188,19 @@ export interface Caller {
   oldestPendingId: number;
   /** When it was last heard of. */
   timeMs: number;
-  readonly answers: Map<number, StoredOutcome>;
+  /** A publish with a lower id would break the order of its producer. */
+  lastPublishId: number;
+  /** The outcomes, with the id of their command as key and as rank. */
+  readonly answers: RecordQueue;
 }
 
-type StoredCaller = readonly [identity: string, secret: number, oldestPendingId: number, timeMs: number];
+type StoredCaller = readonly [
+  identity: string,
+  secret: number,
+  oldestPendingId: number,
+  timeMs: number,
+  lastPublishId: number,
+];
 
 class Callers {
   readonly shares = new Shares();
@@ -243,6 +209,8 @@ class Callers {
   readonly #callers = new Map<number, Caller>();
   /** The same for each identity, so that finding its silent callers does not visit those of others. */
   readonly #idsByIdentity = new Map<string, Set<number>>();
+  /** The caller that was appended last, so it need not move. */
+  #last: Caller | undefined;
 
   constructor(work: Work) {
     this.#work = work;
@@ -251,23 +219,32 @@ class Callers {
   sections(): Section[] {
     const callers = [...this.#callers];
     return [
-      [['callers'], callers.map(([id, each]) => [id, [each.identity, each.secret, each.oldestPendingId, each.timeMs]])],
-      ...callers.map(([id, { answers }]): Section => [['answers', id], outcomeRows([...answers])]),
+      [
+        ['callers'],
+        callers.map(([id, each]) => [
+          id,
+          [each.identity, each.secret, each.oldestPendingId, each.timeMs, each.lastPublishId],
+        ]),
+      ],
+      ...callers.map(([id, { answers }]): Section => [['answers', id], answers.frozen()]),
     ];
   }
 
-  readonly load: RowLoader<number, StoredCaller> = (callerId, [identity, secret, oldestPendingId, timeMs]) => {
-    this.add(callerId, identity, secret, timeMs).oldestPendingId = oldestPendingId;
+  readonly load: RowLoader<number, StoredCaller> = (
+    callerId,
+    [identity, secret, oldestPendingId, timeMs, lastPublishId],
+  ) => {
+    Object.assign(this.add(callerId, identity, secret, timeMs), { oldestPendingId, lastPublishId });
   };
 
-  answerLoader(callerId: number): RowLoader<number, OutcomeRow<StoredOutcome>> {
-    return (id, row) => this.store(this.#callers.get(callerId) as Caller, id, decodeOutcomeRow(row));
+  answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
+    return (_key, [id, , outcome]) => this.store(this.#callers.get(callerId) as Caller, id, outcome);
   }
 
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
-    const caller = { identity, secret, oldestPendingId: 0, timeMs, answers: new Map() };
+    const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
     this.#append(callerId, caller);
-    this.shares.add(identity, CALLER_LENGTH);
+    this.shares.add(identity, QUEUE_LENGTH); // that bounds the number of callers, and with it the sections of a snapshot
     return caller;
   }
 
@@ -283,33 +260,33 @@ class Callers {
     if (caller === undefined) {
       return undefined;
     }
-    if (caller.timeMs !== nowMs) {
-      caller.timeMs = nowMs;
+    if (caller.timeMs !== nowMs && caller !== this.#last) {
       this.#remove(callerId, caller);
       this.#append(callerId, caller);
     }
+    caller.timeMs = nowMs;
+    caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
+    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that long.
     const { answers } = caller;
-    // The caller chooses the ids, so the range can be far longer than the map.
-    const rangeLength = Math.max(0, oldestPendingId - caller.oldestPendingId);
-    this.#work.total += Math.min(rangeLength, answers.size);
-    if (rangeLength > answers.size) {
-      for (const id of answers.keys()) {
-        if (id < oldestPendingId) {
-          this.#drop(caller, id);
-        }
-      }
-    } else {
-      for (let id = caller.oldestPendingId; id < oldestPendingId; id++) {
-        this.#drop(caller, id);
-      }
+    const { memoryLength } = answers;
+    for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
+      this.#work.total++;
     }
-    caller.oldestPendingId += rangeLength;
+    if (answers.memoryLength < memoryLength) {
+      this.shares.add(identity, answers.memoryLength - memoryLength);
+    }
     return caller;
   }
 
-  store({ identity, answers }: Caller, id: number, stored: StoredOutcome): void {
-    answers.set(id, stored);
-    this.shares.add(identity, ENTRY_LENGTH + memoryOf(stored));
+  /** @returns what `store` has got. */
+  answerOf({ answers }: Caller, id: number): Uint8Array | undefined {
+    return id > answers.highestRank ? undefined : answers.get(id)?.[2];
+  }
+
+  store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {
+    const { memoryLength } = answers;
+    answers.add(id, id, 0, outcome);
+    this.shares.add(identity, answers.memoryLength - memoryLength);
   }
 
   /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
@@ -327,15 +304,14 @@ class Callers {
       if (!goesOn(caller)) {
         return;
       }
-      for (const id of caller.answers.keys()) {
-        this.#drop(caller, id);
-      }
       this.#remove(callerId, caller);
-      this.shares.add(caller.identity, -CALLER_LENGTH);
+      this.#last = undefined; // it must not keep the answers alive
+      this.shares.add(caller.identity, -QUEUE_LENGTH - caller.answers.memoryLength);
     }
   }
 
   #append(callerId: number, caller: Caller): void {
+    this.#last = caller;
     this.#callers.set(callerId, caller);
     const ids = this.#idsByIdentity.get(caller.identity) ?? new Set();
     this.#idsByIdentity.set(caller.identity, ids.add(callerId));
@@ -348,24 +324,17 @@ class Callers {
       this.#idsByIdentity.delete(identity);
     }
   }
-
-  #drop({ identity, answers }: Caller, id: number): void {
-    const stored = answers.get(id);
-    if (stored !== undefined) {
-      answers.delete(id);
-      this.shares.add(identity, -ENTRY_LENGTH - memoryOf(stored));
-    }
-  }
 }
 
 // The first result for each idempotency key of each identity. A key holds for `keyMaxTtlMs` if there is room, and
 // always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
 
-/** Bounds the pause after a quiet time, in which all keys have expired. */
-const MAX_DROPS_PER_SWEEP = 5000;
+/** So many of the shortest keys make room for the longest. */
+const MAX_DROPS_FOR_ROOM = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-export interface KeyRecord extends StoredOutcome {
+export interface KeyRecord {
+  readonly outcome: Uint8Array;
   /** The hash of the command's name and input. */
   readonly callHash: number;
   readonly timeMs: number;
@@ -373,7 +342,7 @@ export interface KeyRecord extends StoredOutcome {
 
 class IdempotencyKeys {
   readonly shares = new Shares();
-  readonly #byIdentity = new Map<string, OrderedMap<string, KeyRecord>>();
+  readonly #byIdentity = new Map<string, RecordQueue>();
   readonly #scalars: { nextKeySweepMs: number };
 
   constructor(scalars: { nextKeySweepMs: number }) {
@@ -381,25 +350,30 @@ class IdempotencyKeys {
   }
 
   sections(): Section[] {
-    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], outcomeRows(records.frozen())]);
+    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
   }
 
   get(identity: string, key: string): KeyRecord | undefined {
-    return this.#byIdentity.get(identity)?.get(key);
+    const record = this.#byIdentity.get(identity)?.get(key);
+    return record && { timeMs: record[0], callHash: record[1], outcome: record[2] };
   }
 
-  add(identity: string, key: string, record: KeyRecord): void {
-    const records = this.#byIdentity.get(identity) ?? new OrderedMap();
-    this.#byIdentity.set(identity, records);
-    const { outcome, length, heapLength, callHash, timeMs } = record;
-    records.set(key, { outcome, length, heapLength, callHash, timeMs }); // a literal takes a third of what a spread does
-    this.shares.add(identity, lengthOf(key, record));
+  add(identity: string, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
+    let records = this.#byIdentity.get(identity);
+    if (records === undefined) {
+      records = new RecordQueue();
+      this.#byIdentity.set(identity, records);
+      this.shares.add(identity, QUEUE_LENGTH);
+    }
+    const { memoryLength } = records;
+    records.add(key, timeMs, callHash, outcome);
+    this.shares.add(identity, records.memoryLength - memoryLength);
   }
 
   /** @returns whether the identity has room for another key. */
   makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
     for (let count = 0; this.shares.isFull(identity, keyMemoryLength); count++) {
-      if (count === MAX_DROPS_PER_SWEEP || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
+      if (count === MAX_DROPS_FOR_ROOM || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
         return false;
       }
     }
@@ -410,10 +384,12 @@ class IdempotencyKeys {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
-    let dropsLeft = MAX_DROPS_PER_SWEEP;
-    const beforeMs = (): number => nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs);
+    let dropsLeft = MAX_DROPS_PER_STEP;
     for (const identity of this.#byIdentity.keys()) {
-      while (dropsLeft > 0 && this.#dropOldest(identity, beforeMs())) {
+      while (
+        dropsLeft > 0 &&
+        this.#dropOldest(identity, nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs))
+      ) {
         dropsLeft--;
       }
     }
@@ -424,19 +400,15 @@ class IdempotencyKeys {
   /** @returns false if the identity has no key from before that time. */
   #dropOldest(identity: string, beforeMs: number): boolean {
     const records = this.#byIdentity.get(identity);
-    const oldest = records?.oldest;
-    if (records === undefined || oldest === undefined || oldest.value.timeMs >= beforeMs) {
+    const memoryLength = records?.memoryLength ?? 0;
+    if (records === undefined || !records.dropOldest(beforeMs)) {
       return false;
     }
-    records.delete(oldest.key);
-    this.shares.add(identity, -lengthOf(oldest.key, oldest.value));
+    this.shares.add(identity, records.memoryLength - memoryLength);
     if (records.size === 0) {
       this.#byIdentity.delete(identity);
+      this.shares.add(identity, -QUEUE_LENGTH);
     }
     return true;
   }
-}
-
-function lengthOf(key: string, record: KeyRecord): number {
-  return 2 * ENTRY_LENGTH + key.length + memoryOf(record);
 }

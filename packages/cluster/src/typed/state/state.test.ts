@@ -3,9 +3,14 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { NO_RULES, nextRules } from '../definition/rules.ts';
 import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
-import type { EventBatch } from '../wire/envelope.ts';
-import { Shares } from './budgets.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import type { Outcome } from '../wire/envelope.ts';
+import { decodeRecord, encodeRecord } from '../wire/records.ts';
+import { packed, Shares, storable } from './budgets.ts';
+import { Deliveries } from './deliveries.ts';
+import { memoryFiles } from './fixtures/memory-files.ts';
 import { ServiceState } from './service-state.ts';
+import { DEFAULT_SETTINGS } from './topics.ts';
 
 interface Row {
   readonly a?: number | undefined;
@@ -17,20 +22,15 @@ type Indexes = { both: readonly [number, number] };
 const rules = nextRules(NO_RULES, {
   version: 1,
   state: { rows: table<Row>().index('both', ['a', '-b']) },
-  limits: { eventMemoryLength: 400, eventDiskLength: 4000, keyMemoryLength: 3000 },
+  limits: { keyMemoryLength: 3000 },
 });
 const { limits } = rules;
+const bytesOf = (outcome: Outcome) => storable(packed({ outcome, length: 0 })).slice();
+const NO_RESULT = bytesOf({ code: null, result: undefined });
 const rowsOf = <Each>({ tables }: ServiceState) => tables.view(['rows'])['rows'] as Table<Each, TableKey, Indexes>;
 
-function newState(contents = new Map<string, Uint8Array>(), errors: Error[] = []): ServiceState {
-  const files = {
-    createDirectories() {},
-    deleteTree: () => contents.clear(),
-    deleteFile: (path: string) => contents.delete(path),
-    read: (path: string) => contents.get(path) as Uint8Array,
-    write: (path: string, bytes: Uint8Array) => contents.set(path, bytes.slice()),
-  };
-  const state = new ServiceState({ directory: 'events', files, onError: (error) => errors.push(error) });
+function newState(contents?: Map<string, Buffer>): ServiceState {
+  const state = new ServiceState(memoryFiles(contents));
   state.scalars.version = 1;
   state.tables.declare(rules.tables);
   return state;
@@ -42,25 +42,57 @@ function commit(state: ServiceState, change: () => unknown): void {
   state.tables.commit();
 }
 
-async function load(pieces: Iterable<Uint8Array>): Promise<ServiceState> {
+async function load(pieces: Iterable<Uint8Array>, files?: Map<string, Buffer>): Promise<ServiceState> {
   async function* messages() {
     for (const data of pieces) {
       yield { data };
     }
   }
-  const state = newState();
+  const state = newState(files);
   await state.load(messages(), () => rules);
   return state;
 }
 
-function emit({ events }: ServiceState, count: number, given = limits): void {
+/** The first call makes the topic, with a consumer of each kind. */
+function publish({ topics }: ServiceState, count: number): void {
+  const moment = { nowMs: 1, logPosition: 32 };
+  const topic = topics.all.get('t') ?? topics.create('t', 'shop', DEFAULT_SETTINGS, moment);
+  if (topic.consumers.size === 0) {
+    const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
+    const deliveries = new Deliveries([[0, 7, 1, 99, 500, [1, 2]]]);
+    const named = { owner: 'shop', offset: 3 };
+    topics.addConsumer(topic, {
+      kind: 'shared',
+      name: 'billing',
+      ...named,
+      policy,
+      deliveries,
+      dueMs: 500,
+      deadOffset: 0,
+    });
+    topics.addConsumer(topic, {
+      kind: 'single',
+      name: 'journal',
+      ...named,
+      initialOffset: 0,
+      epoch: 5,
+      instance: 6,
+      sessionId: 9,
+    });
+  }
   for (let i = 0; i < count; i++) {
-    events.append({ length: 40, hash: 7, name: 'counted', timeMs: 1, data: events.nextPosition }, given);
+    const value = encode(topic.log.nextOffset);
+    topics.append(
+      topic,
+      encodeRecord({ key: undefined, id: undefined, headers: {}, value, isPacked: true }),
+      1,
+      moment,
+    );
   }
 }
 
-const dataFrom = ({ events }: ServiceState, position: number | null): unknown[] =>
-  (events.read(position, 1e6, () => true) as { result: EventBatch }).result.events.map(({ data }) => data);
+const valuesOf = ({ topics }: ServiceState): unknown[] =>
+  Array.from(topics.get('t').log.batchesFrom(0), ({ records }) => decode(decodeRecord(records, 0).value));
 
 describe('a table', () => {
   const keys = fc.constantFrom<TableKey>('a', 'b', '', '1', 1, 1n, 0, -0, Number.NaN, ...Array(60).keys());
@@ -164,56 +196,58 @@ describe('a table', () => {
 });
 
 describe('a snapshot', () => {
-  function filled(): ServiceState {
-    const state = newState();
+  function filled(files?: Map<string, Buffer>): ServiceState {
+    const state = newState(files);
     commit(state, () => {
       for (let i = 0; i < 500; i++) {
         const row = i % 100 === 0 ? { long: new Uint8Array(7900 + 100 * i).fill(i) } : { n: BigInt(i), a: i % 3, b: 1 };
         rowsOf(state).set(`key ${i}`, row);
       }
     });
-    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, {
-      outcome: { code: null, result: 'kept' },
-      length: 20,
-    });
-    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
-    state.events.advance('shop', 'journal', 0);
-    emit(state, 101);
+    state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
+    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
+    publish(state, 101);
     state.timers.set(1, ['expire', 'id'], 538);
     return state;
   }
 
   it('holds the state of its beginning, whatever changes while it is written', async () => {
-    const state = filled();
+    const files = new Map<string, Buffer>();
+    const state = filled(files);
     const pieces: Uint8Array[] = [];
     const snapshot = state.snapshot();
-    state.events.dropConsumer('shop', 'journal');
-    emit(state, 10);
+    for (const consumer of state.topics.get('t').consumers.values()) {
+      consumer.offset++;
+      if (consumer.kind === 'shared') {
+        consumer.deliveries.add(3, 7);
+      }
+    }
+    publish(state, 10);
     for (const piece of snapshot) {
       pieces.push(piece);
       commit(state, () => {
         rowsOf(state).delete(`key ${500 - pieces.length}`);
         rowsOf(state).set('key 450', pieces.length);
       });
-      emit(state, 2); // uses the encoder
+      publish(state, 2); // uses the encoder
       state.callers.onCommand(7, 'shop', 42, 5, 0);
     }
-    const loaded = await load(pieces);
+    const loaded = await load(pieces, files);
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(8192);
     expect([...rowsOf(loaded)]).toEqual([...rowsOf(filled())]);
     expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
-    expect(dataFrom(loaded, 0)).toEqual([...Array(101).keys()]);
+    expect(valuesOf(loaded)).toEqual([...Array(101).keys()]);
     expect(loaded.usage(limits)).toEqual(filled().usage(limits));
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
 
-  it('keeps messages and events as arrays, in the bytes that earlier releases have written', async () => {
+  it('has the bytes that earlier releases have written', async () => {
     const state = newState();
     const caller = state.callers.add(7, 'shop', 42, 0);
-    state.callers.store(caller, 4, { outcome: { code: null, result: 'kept' }, length: 20 });
-    state.callers.store(caller, 5, { outcome: { code: 'SOLD_OUT', message: 'text', data: 3 }, length: 20 });
-    state.keys.add('shop', 'key', { outcome: { code: null, result: undefined }, length: 0, callHash: -1, timeMs: 5 });
+    state.callers.store(caller, 4, bytesOf({ code: null, result: 'kept' }));
+    state.callers.store(caller, 5, bytesOf({ code: 'SOLD_OUT', message: 'text', data: 3 }));
+    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     const announcement = {
       memberId: 1,
       voterIds: [0, 1],
@@ -224,15 +258,13 @@ describe('a snapshot', () => {
     };
     state.announcements.set(1, { sessionId: 9, announcement });
     state.earlyHellos.set(9, { type: 0, id: 3, protocolVersion: 1, secret: 42 });
-    const start = { position: 2, fingerprint: 77 };
-    state.waitingReads.set(9, [{ id: 4, start, position: 3, maxLength: 100, names: ['counted'] }]);
-    emit(state, 3);
+    publish(state, 3);
     const hashOf = (each: ServiceState): string =>
       createHash('sha256')
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['1e28d392128f0619', '1e28d392128f0619']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['113c372e300ee90c', '113c372e300ee90c']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {
@@ -248,53 +280,24 @@ describe('a snapshot', () => {
   });
 });
 
-describe('events', () => {
-  it('are on disk while a named consumer lacks them, up to the limit', () => {
-    const files = new Map<string, Uint8Array>();
-    const state = newState(files);
-    emit(state, 100);
-    expect([files.size, state.events.firstPosition > 50]).toEqual([0, true]);
-    state.events.advance('', 'journal', 100);
-    emit(state, 200);
-    expect([files.size > 10, dataFrom(state, 100).length]).toEqual([true, 200]);
-    emit(state, 200);
-    expect(state.events.read(100, 1, () => true).code).toBe('EVENTS_GONE');
-    expect(state.events.length).toBeLessThanOrEqual(4400);
-    state.events.advance('', 'journal', 500);
-    state.events.trim(limits);
-    expect(files.size).toBe(0);
-  });
-
-  it('stay in memory while the disk is full, and a damaged file is never read', () => {
-    const files = new Map<string, Uint8Array>();
-    const errors: Error[] = [];
-    const state = newState(files, errors);
-    const full = jest.spyOn(files, 'set').mockImplementation(() => JSON.parse('ENOSPC'));
-    state.events.advance('', 'journal', 0);
-    emit(state, 100);
-    expect([dataFrom(state, 0).length, errors.length]).toEqual([100, 1]);
-    full.mockRestore();
-    emit(state, 2);
-    files.get('events/0.dat')?.fill(1, 9, 10);
-    expect(() => dataFrom(state, 0)).toThrow('a file of events is damaged: path=events/0.dat');
-  });
-});
-
 it('a caller keeps only the answers that it may lack, and no other identity can push it out', () => {
   const { callers } = newState();
   const small = { ...limits, answerMemoryLength: 20_000 };
   callers.add(1, 'shop', 42, 0);
   for (let id = 0; id < 1000; id++) {
-    callers.store(callers.onCommand(1, 'shop', 42, id - 2, id) as never, id, {
-      outcome: { code: null, result: undefined },
-      length: 100,
-    });
+    callers.store(
+      callers.onCommand(1, 'shop', 42, id - 2, id) as never,
+      id,
+      bytesOf({ code: null, result: 'x'.repeat(100) }),
+    );
     callers.trim('shop', id, small);
     callers.add(2 + id, 'greedy', 1, id);
     callers.trim('greedy', id, small);
   }
   expect(callers.shares.usage(20_000).used).toBeLessThan(20_000);
-  expect([...(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.keys() ?? [])]).toEqual([997, 998, 999]);
+  expect(Array.from(callers.onCommand(1, 'shop', 42, 0, 0)?.answers.frozen() ?? [], ([, [id]]) => id)).toEqual([
+    997, 998, 999,
+  ]);
   expect(callers.onCommand(1, 'greedy', 42, 0, 0)).toBeUndefined();
   expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
 });
@@ -308,25 +311,25 @@ it('identities that have gone leave room for new ones', () => {
     callers.trim(identity, timeMs, scaled);
     keys.expire(timeMs, scaled);
     for (let key = 0; key < 20 && keys.makeRoom(identity, timeMs, scaled); key++) {
-      keys.add(identity, `${key}`, { outcome: { code: null, result: undefined }, length: 0, callHash: 0, timeMs });
+      keys.add(identity, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs });
     }
     return callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get(identity, '19') !== undefined;
   });
   expect(admitted.indexOf(false)).toBe(-1);
 });
 
-it('the default limits carry 5,000 keys a second for good, each for two minutes', () => {
+it('the default limits carry 10,000 keys a second for good, each for two minutes', () => {
   const { keyMemoryLength, keyTtlMs } = NO_RULES.limits;
   const { keys } = newState();
   // A hundredth of the rate in a hundredth of the memory, with UUIDs as keys and results of 100 bytes.
   const scaled = { ...NO_RULES.limits, keyMemoryLength: keyMemoryLength / 100 };
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
-  for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 20) {
+  for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 10) {
     if (keys.makeRoom('', timeMs, scaled)) {
-      keys.add('', keyAt(timeMs), { outcome: { code: null, result: undefined }, length: 100, callHash: 0, timeMs });
+      keys.add('', keyAt(timeMs), { outcome: new Uint8Array(100), callHash: 0, timeMs });
     }
   }
-  const held = Array.from({ length: keyTtlMs / 20 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 20 * age)));
+  const held = Array.from({ length: keyTtlMs / 10 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 10 * age)));
   expect([keyTtlMs, held.includes(undefined), keys.get('', keyAt(0))]).toEqual([120_000, false, undefined]);
 });
 
