@@ -49,6 +49,30 @@ it.each<[string, NodeKind[]]>([
 );
 
 it(
+  'a service keeps its files under a module of the reference, and the reference loads a snapshot that names them',
+  async () => {
+    const kinds = ['reference module, our service', 'ours', 'reference'] as const;
+    await using nodes = await startMixedNodes([kinds[0]], { service: join(__dirname, 'programs/journal-service.mjs') });
+    let count = 0;
+    for (const kind of kinds) {
+      if (kind !== kinds[0]) {
+        await nodes.stop(0);
+        await nodes.startNode(0, ofKind(kind));
+      }
+      await untilLevel(nodes);
+      await using ours = await CountingClient.connect(nodes.ingressEndpoints);
+      ours.count = count;
+      await ours.ask('in the snapshot');
+      await ours.client.requestSnapshot();
+      await until(() => nodes.status(0)?.snapshotCount === 1, `a snapshot of ${kind}`);
+      await ours.ask('behind it');
+      count = ours.count;
+    }
+  },
+  300 * SECONDS,
+);
+
+it(
   "our module challenges the reference's client",
   async () => {
     await using nodes = await startMixedNodes(['ours'], {

@@ -166,3 +166,28 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
     await cluster.until(() => hasReported(node, 'has diverged') && !node.service.isFaulty);
     await site.expectWhole();
   }));
+
+it('retention keeps a deleted file while a member copies it', () =>
+  onFileSite(OPTIONS, async (site) => {
+    const { cluster } = site;
+    const [node, other] = site.followers;
+    await site.append('slow', 100, 30);
+    await site.append('last', 100);
+    await writeAndPurge(site);
+    node.wipeDisk();
+    node.start();
+    await cluster.until(() => site.has(node, 'slow'));
+    node.disk.slowSyncs(100);
+    await site.delete('last');
+    const count = site.leader.counter('SNAPSHOT_COUNT')?.get() ?? 0;
+    cluster.requestSnapshot();
+    await cluster.until(() =>
+      [site.leader, other].every((each) => each.counter('SNAPSHOT_COUNT')?.get() === count + 1),
+    );
+    expect(site.has(node, 'last')).toBe(false);
+    await cluster.until(() => site.has(node, 'last'));
+    node.disk.heal();
+    await site.expectWhole();
+    await cluster.until(() => [site.leader, other].every((each) => !site.has(each, 'last')));
+    expect(hasReported(node, 'no intact copy')).toBe(false);
+  }));

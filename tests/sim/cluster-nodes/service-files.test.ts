@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files of a service on whole nodes: snapshots, starts, deletion and disks that fail. See ADR 237. */
 import { hasReported } from './counter-service.ts';
-import { contentOf } from './file-service.ts';
+import { contentOf, createService } from './file-service.ts';
 import { FILES_DIRECTORY, onFileSite, pathOf } from './file-site.ts';
 
 const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
@@ -154,3 +154,25 @@ it('after a failed sync the member restarts, and writes the bytes again', () =>
     await cluster.recover();
     await site.expectWhole();
   }));
+
+it('a start that takes long, as with many files, ends although the replay of its empty snapshot is over by then', () => {
+  let pause: (() => Promise<void>) | undefined;
+  const service = () => {
+    const { onStart, ...rest } = createService();
+    return {
+      ...rest,
+      async onStart(...args: Parameters<NonNullable<typeof onStart>>) {
+        await pause?.();
+        await onStart?.apply(this, args);
+      },
+    };
+  };
+  return onFileSite({ service, nodes: 1, stepMs: 8 }, async (site) => {
+    await site.append('a', 10);
+    await site.cluster.snapshot();
+    pause = () => site.cluster.advance(8000);
+    site.leader.kill();
+    await site.cluster.recover();
+    await site.expectWhole();
+  });
+});

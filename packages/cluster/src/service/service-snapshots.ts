@@ -419,7 +419,9 @@ async function* messagesOf(
   stopPosition: number,
   read: { position: number },
 ): AsyncGenerator<Message, void> {
-  for await (const message of replay.subscription.messages({ endOnDisconnect: true })) {
+  // The image of a snapshot without a body may be gone by now, and the iterator would wait for another one.
+  const hasBody = read.position < stopPosition;
+  for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
     read.position = message.position;
     yield message;
   }

@@ -2,6 +2,7 @@
 /** Backups, restores, a forced new cluster and the snapshots of a standby carry the files of a service. See ADR 238. */
 import { AeronArchive } from '@aeron/archive/low-level';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+import { MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
 import { hasReported } from '../counter-service.ts';
 import { type FileSite, onFileSite, pathOf } from '../file-site.ts';
 import { BACKUP, BackupStage, PROPERTIES, VAULT } from './backup-stage.ts';
@@ -119,3 +120,52 @@ it('with keys, a replica may read the files, and no name leads out of their dire
       }
     },
   ));
+
+it.each(['when asked', 'when it starts'])(
+  "a member takes the snapshot of a standby %s, with that snapshot's files",
+  (when) =>
+    onFileSite(
+      { nodes: 1, stepMs: 4, properties: { 'aeron.cluster.accept.standby.snapshots': 'true' } },
+      async (site) => {
+        const { cluster, leader } = site;
+        const stage = stageOf(site);
+        const tool = (command: string) => stage.tool('node0', '/data/cluster', [command]);
+        const countOf = (type: string) =>
+          stage.entries('node0', '/data/cluster').filter((entry) => entry.type === type && entry.isValid).length;
+        await site.append('a', 70_000, 2);
+        await cluster.snapshot();
+        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        const { platform } = await stage.startArchive();
+        const { aeron, session } = await AeronArchive.connect({ platform });
+        session.request('ShareFilesRequest', { clusterId: 0, directory: Buffer.from(`${BACKUP}/service-files`) });
+        // The state stays the same over this entry, so the backup's snapshot is what a standby would take.
+        expect(await tool('standby-snapshot')).toMatch(/^0 /);
+        const set = stage.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT');
+        const position = (): number => leader.counter('COMMIT_POSITION')?.get() ?? 0;
+        await cluster.until(() => position() > (set[0]?.logPosition ?? 0));
+        const snapshots = set.map((entry) => ({ ...entry, logPosition: position(), archiveEndpoint: `${VAULT}:8010` }));
+        const answerTo = { responseStreamId: 1, responseChannel: `aeron:udp?endpoint=${VAULT}:8030` };
+        await aeron.addSubscription(answerTo.responseChannel, answerTo.responseStreamId);
+        const publication = await aeron.addExclusivePublication('aeron:udp?endpoint=node0:9003', 108);
+        const fields = { ...answerTo, correlationId: 7, encodedCredentials: new Uint8Array(0), version: 0, snapshots };
+        await cluster.until(() => new MessageWriter().send(publication, 'StandbySnapshot', fields));
+        await cluster.until(() => countOf('STANDBY_SNAPSHOT') === 2);
+        if (when === 'when asked') {
+          await tool('replicate-standby-snapshot');
+        } else {
+          await leader.stop();
+          leader.disk.delete(pathOf('a1'));
+          leader.start();
+        }
+        await cluster.until(() =>
+          stage
+            .entries('node0', '/data/cluster')
+            .some(
+              (entry) =>
+                entry.type === 'SNAPSHOT' && entry.serviceId === -1 && entry.logPosition === snapshots[0]?.logPosition,
+            ),
+        );
+        await site.expectWhole();
+      },
+    ),
+);
