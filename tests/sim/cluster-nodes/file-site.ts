@@ -96,7 +96,23 @@ export function onFileSite(
   const seed = Number(process.env.SEED ?? 1);
   const trace: string[] = [];
   const log = (line: string): void => void trace.push(line);
-  return simulate({ service: createService, seed, log, ...options }, async (cluster) =>
+  return simulate({ service: createService, seed, stepMs: 4, log, ...options }, async (cluster) =>
     script(new FileSite(cluster, await cluster.connect(), trace)),
+  );
+}
+
+const RETAINING = { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' };
+export const PURGING = {
+  stepMs: 8,
+  properties: { ...RETAINING, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
+};
+
+/** Afterwards no member has the start of the log, so none can write the files again by a replay. */
+export async function writeAndPurge(site: FileSite): Promise<void> {
+  await site.append('a', 70_000, 3);
+  await site.fillLog();
+  await site.cluster.snapshot();
+  await site.cluster.until(() =>
+    site.cluster.nodes.every(({ disk }) => !disk.files().includes('/data/archive/0-0.rec')),
   );
 }

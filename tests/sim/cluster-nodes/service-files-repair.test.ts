@@ -1,23 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A member that lacks a part of its service's files gets it from the others. See ADR 238. */
 import { hasReported } from './counter-service.ts';
-import { type FileNode, type FileSite, onFileSite, pathOf } from './file-site.ts';
-
-const RETAINING = { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' };
-const OPTIONS = {
-  stepMs: 8,
-  properties: { ...RETAINING, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
-};
-
-/** Afterwards no member has the start of the log, so none can write the files again by a replay. */
-async function writeAndPurge(site: FileSite): Promise<void> {
-  await site.append('a', 70_000, 3);
-  await site.fillLog();
-  await site.cluster.snapshot();
-  await site.cluster.until(() =>
-    site.cluster.nodes.every(({ disk }) => !disk.files().includes('/data/archive/0-0.rec')),
-  );
-}
+import { type FileNode, type FileSite, onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
 
 /** Starts a node. @returns the files that it writes until it is whole. */
 async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
@@ -28,7 +12,7 @@ async function copiesOf(site: FileSite, node: FileNode): Promise<string[]> {
 }
 
 it('a start copies only the missing and the short file, and keeps its snapshots', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const [node] = site.followers;
     await writeAndPurge(site);
     await node.stop();
@@ -41,7 +25,7 @@ it('a start copies only the missing and the short file, and keeps its snapshots'
   }));
 
 it('an empty disk, a member that joins and a standby get all files, and one left behind gets what is new', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     const [wiped, behind] = site.followers;
     await site.append('gone', 100);
@@ -66,7 +50,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
   }));
 
 it('reportDamage ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     leader.disk.flip(pathOf('a1'), 5);
@@ -79,7 +63,7 @@ it('reportDamage ends the entry without an answer, even if the service catches i
   }));
 
 it('a member alone repairs from its log what lies after a snapshot, and otherwise says what to do', () =>
-  onFileSite({ ...OPTIONS, nodes: 1, allowsNodeFailures: true }, async (site) => {
+  onFileSite({ ...PURGING, nodes: 1, allowsNodeFailures: true }, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
     await site.append('a', 70_000);
@@ -104,7 +88,7 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
   }));
 
 it('the scrub finds a flipped bit that nobody reads, and the repair passes over a source with a damaged copy', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
     const damaged = cluster.nodes.slice(0, 2);
@@ -118,7 +102,7 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
   }));
 
 it('members that each lack other files repair each other, in whatever order they start', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     await writeAndPurge(site);
     for (const node of cluster.nodes) {
@@ -137,25 +121,8 @@ it('members that each lack other files repair each other, in whatever order they
     await site.expectWhole();
   }));
 
-it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
-  onFileSite(OPTIONS, async (site) => {
-    const { cluster } = site;
-    const [node] = site.followers;
-    await writeAndPurge(site);
-    for (const callCount of [2, 3, 4, 6, 8]) {
-      node.kill();
-      node.disk.cut(pathOf('a'), 100);
-      node.disk.delete(pathOf('a1'));
-      node.start();
-      node.crashAtDiskCall(callCount, 'power', 'service-files');
-      await cluster.until(() => !node.isRunning);
-      await cluster.recover();
-      await site.expectWhole();
-    }
-  }));
-
 it('a member whose files differ is outvoted at the next snapshot, and writes them again', () =>
-  onFileSite({ ...OPTIONS, checksDeterminism: false }, async (site) => {
+  onFileSite({ ...PURGING, checksDeterminism: false }, async (site) => {
     const { cluster } = site;
     const [node] = site.followers;
     await writeAndPurge(site);
@@ -168,7 +135,7 @@ it('a member whose files differ is outvoted at the next snapshot, and writes the
   }));
 
 it('retention keeps a deleted file while a member copies it', () =>
-  onFileSite(OPTIONS, async (site) => {
+  onFileSite(PURGING, async (site) => {
     const { cluster } = site;
     const [node, other] = site.followers;
     await site.append('slow', 100, 30);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Random faults under a service with files. Snapshots are frequent, so that members fall behind the retained log. */
+/** The long tests of a service's files: random faults, ten quiet minutes, and a power cut at each step of a copy. */
 import { createHash } from 'node:crypto';
 import { simulate } from '@aeron/cluster/testing';
 import { createService } from './file-service.ts';
+import { onFileSite, PURGING, pathOf, writeAndPurge } from './file-site.ts';
 
 const FIRST_SEED = Number(process.env.SEED ?? 1);
 
+/** Snapshots are frequent, so that members fall behind the retained log. */
 const properties = {
   'aeron.cluster.snapshot.interval': '2s',
   'aeron.cluster.retention.snapshots': '2',
@@ -41,3 +43,34 @@ it.each(Array.from({ length: 6 }, (_, index) => FIRST_SEED + index))(
       expect(contents[0]).toMatch(/[\da-f]{40}/);
     }),
 );
+
+it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
+  onFileSite(
+    { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
+    async (site) => {
+      const { cluster, leader } = site;
+      await site.append('a', 100);
+      await cluster.snapshot();
+      await site.delete('a');
+      cluster.setCalmStep(100);
+      await cluster.until(() => !site.has(leader, 'a'), 615_000);
+      expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
+    },
+  ));
+
+it('a power cut at any point of a copy leaves no unverified bytes in use', () =>
+  onFileSite(PURGING, async (site) => {
+    const { cluster } = site;
+    const [node] = site.followers;
+    await writeAndPurge(site);
+    for (const callCount of [2, 3, 4, 6, 8]) {
+      node.kill();
+      node.disk.cut(pathOf('a'), 100);
+      node.disk.delete(pathOf('a1'));
+      node.start();
+      node.crashAtDiskCall(callCount, 'power', 'service-files');
+      await cluster.until(() => !node.isRunning);
+      await cluster.recover();
+      await site.expectWhole();
+    }
+  }));

@@ -87,20 +87,6 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
     await site.expectWhole();
   }));
 
-it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
-  onFileSite(
-    { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
-    async (site) => {
-      const { cluster, leader } = site;
-      await site.append('a', 100);
-      await cluster.snapshot();
-      await site.delete('a');
-      cluster.setCalmStep(100);
-      await cluster.until(() => !site.has(leader, 'a'), 615_000);
-      expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
-    },
-  ));
-
 it('at a low disk the leader takes those snapshots at once, and no more', () =>
   onFileSite(
     { stepMs: 4, properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve': '8m' } },
