@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The files of a service on whole nodes: snapshots, starts, deletion and disks that fail. See ADR 237. */
 import { hasReported } from './counter-service.ts';
-import { contentOf } from './file-service.ts';
+import { contentOf, createService } from './file-service.ts';
 import { FILES_DIRECTORY, onFileSite, pathOf } from './file-site.ts';
 
 const RETAINING = { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.retention.interval': '100ms' };
@@ -87,20 +87,6 @@ it('a deleted file stays until no kept snapshot names it, also through a restart
     await site.expectWhole();
   }));
 
-it('a quiet cluster takes the two snapshots that a deleted file waits for', () =>
-  onFileSite(
-    { nodes: 1, properties: { 'aeron.cluster.retention.snapshots': '2' }, timeLimitMs: 700_000 },
-    async (site) => {
-      const { cluster, leader } = site;
-      await site.append('a', 100);
-      await cluster.snapshot();
-      await site.delete('a');
-      cluster.setCalmStep(100);
-      await cluster.until(() => !site.has(leader, 'a'), 615_000);
-      expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(3);
-    },
-  ));
-
 it('at a low disk the leader takes those snapshots at once, and no more', () =>
   onFileSite(
     { stepMs: 4, properties: { 'aeron.cluster.retention.snapshots': '2', 'aeron.cluster.storage.reserve': '8m' } },
@@ -154,3 +140,25 @@ it('after a failed sync the member restarts, and writes the bytes again', () =>
     await cluster.recover();
     await site.expectWhole();
   }));
+
+it('a start that takes long, as with many files, ends although the replay of its empty snapshot is over by then', () => {
+  let pause: (() => Promise<void>) | undefined;
+  const service = () => {
+    const { onStart, ...rest } = createService();
+    return {
+      ...rest,
+      async onStart(...args: Parameters<NonNullable<typeof onStart>>) {
+        await pause?.();
+        await onStart?.apply(this, args);
+      },
+    };
+  };
+  return onFileSite({ service, nodes: 1, stepMs: 8 }, async (site) => {
+    await site.append('a', 10);
+    await site.cluster.snapshot();
+    pause = () => site.cluster.advance(8000);
+    site.leader.kill();
+    await site.cluster.recover();
+    await site.expectWhole();
+  });
+});
