@@ -47,6 +47,7 @@ it('counts each pause after the start, and prints at most ten in ten seconds', (
   for (let i = 0; i < 12; i++) {
     pauses.poll(platform.clock.nanoTime());
     pauses.onStall(150 * NS_PER_MS);
+    pauses.onStall(150 * NS_PER_MS); // the same one again
     world.step(200 * NS_PER_MS);
   }
   pauses.poll(platform.clock.nanoTime());

@@ -111,7 +111,9 @@ export class Pauses {
 
   /** A duty cycle of this thread has taken too long. */
   readonly onStall = (durationNs: number): void => {
-    if (!this.#isWatching) {
+    const nowNs = this.#dependencies.platform.clock.nanoTime();
+    // A module that shares its thread can run several times in one pass, and learns of the same stall each time.
+    if (!this.#isWatching || nowNs - this.stallEndNs < durationNs / 2) {
       return;
     }
     const [before, after] = [this.#sample, this.#watch?.times()];
@@ -122,7 +124,7 @@ export class Pauses {
       };
     const syncingNs = (after?.syncingNs ?? 0) - (before?.syncingNs ?? 0);
     this.#sample = after;
-    this.stallEndNs = this.#dependencies.platform.clock.nanoTime();
+    this.stallEndNs = nowNs;
     this.#stalls.push({ durationNs, endNs: this.stallEndNs, scheduler, syncingNs, work: this.takeWork?.() });
     this.#count();
   };
