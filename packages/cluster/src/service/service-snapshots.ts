@@ -47,6 +47,8 @@ interface Body {
 }
 
 export class ServiceSnapshots {
+  /** The longest step since it was reset. It can explain a pause. */
+  longestStepNs = 0;
   readonly #dependencies: ServiceDependencies;
   #task: Task<void> | undefined;
   #step = '';
@@ -92,6 +94,7 @@ export class ServiceSnapshots {
     this.#writtenCount = 0;
     const { done, value } = this.#task.next();
     const endNs = clock.nanoTime();
+    this.longestStepNs = Math.max(this.longestStepNs, endNs - startNs);
     this.#restUntilNs = endNs + Math.min(REST_FACTOR * (endNs - startNs), LONGEST_REST_NS);
     this.#step = done ? '' : value;
     if (done) {
@@ -419,7 +422,9 @@ async function* messagesOf(
   stopPosition: number,
   read: { position: number },
 ): AsyncGenerator<Message, void> {
-  for await (const message of replay.subscription.messages({ endOnDisconnect: true })) {
+  // The image of a snapshot without a body may be gone by now, and the iterator would wait for another one.
+  const hasBody = read.position < stopPosition;
+  for await (const message of hasBody ? replay.subscription.messages({ endOnDisconnect: true }) : []) {
     read.position = message.position;
     yield message;
   }
