@@ -124,6 +124,7 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     expect(await texts(topic.read({ from: between, end: 'now' }))).toEqual(['d']);
     expect(await texts(topic.read({ from, end: between }))).toEqual(['b', 'c']);
     await expect(texts(topic.read({ from: { offset: 5 } }))).rejects.toThrow(/beyond the end/);
+    expect(() => topic.read({ from: new Date(date().getTime() + 60_000) })).toThrow(/in the future/);
     expect(() => topic.read({ from: 2 as never })).toThrow(/A number alone is refused/);
     const live = follow((signal) => topic.read({ from: 'now', signal }));
     await topic.info();

@@ -26,6 +26,20 @@ async function untilApplied(cluster: SimulatedCluster, count: number): Promise<v
 }
 
 describe('a command', () => {
+  it('of a batch whose answers are larger than their memory is answered, because the batch confirms them as it goes', () => {
+    const service = defineService({ version: 1, limits: { answerMemoryLength: 1024 ** 2 } }).command(
+      'echo',
+      v.string(),
+      (_, text) => text,
+    );
+    return simulateService({ service, nodes: 1 }, async ({ cluster, connect }) => {
+      const client = await connect();
+      const texts = Array.from({ length: 2000 }, (_, index) => String(index).padEnd(1500));
+      expect(await Promise.all(texts.map((text) => client.echo(text)))).toEqual(texts);
+      expect(cluster.leader?.errors.join()).not.toMatch(/answerMemoryLength/);
+    });
+  });
+
   it('gives typed results and errors, and leaves nothing behind when it fails', async () => {
     await simulateService({ service: bankV1, nodes: 1 }, async ({ connect }) => {
       const client = await connect();

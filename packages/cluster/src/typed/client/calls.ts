@@ -26,6 +26,7 @@ import {
   requestFields,
   SET_LIMIT,
   STATUS,
+  withOldestPendingId,
 } from '../wire/envelope.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
@@ -36,20 +37,14 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
 export const MAX_REGISTRATIONS = 3;
 /** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
 const MIN_ITEM_LENGTH = 64;
+/** With so few commands before it, what a command says about the answers is recent enough. */
+const FRESH_COUNT = 32;
 const copier = new FrozenCopier('request');
 const writer = new PackedWriter();
 
 /** Commands that are called together share a message, because the way through the log costs more than most handlers. */
-const ENVELOPE: Envelope = {
+const ENVELOPE: Omit<Envelope, 'pack'> = {
   maxListLength: MAX_LIST_LENGTH,
-  pack(commands) {
-    writer.clear();
-    const start = writer.beginList();
-    for (const command of commands) {
-      writer.add(command as Uint8Array);
-    }
-    return writer.message(start, writer.length, commands.length);
-  },
   unpack(data, onAnswer) {
     const message = decode(data);
     for (const fields of isList(message) ? message : [message]) {
@@ -95,13 +90,15 @@ export class Calls {
   #nextId = 0;
   /** No command with a lower id waits for its answer. */
   #oldestPendingId = 0;
+  /** The last command that was made behind a long queue. */
+  #behindUntilId = -1;
   #caller: Caller | undefined;
   #isRegistering = false;
 
   constructor(client: ClusterClient, nowMs: () => number) {
     this.nowMs = nowMs;
     this.#client = client;
-    client.useEnvelope(ENVELOPE);
+    client.useEnvelope({ ...ENVELOPE, pack: (commands) => this.#pack(commands as Uint8Array[]) });
   }
 
   /** Undefined if the next command has to register first. */
@@ -159,9 +156,8 @@ export class Calls {
       }
       const caller = pinned ?? this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
-      while (this.#oldestPendingId < id && !this.#client.hasItem(this.#oldestPendingId)) {
-        this.#oldestPendingId++;
-      }
+      this.#advanceOldest(id);
+      this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
       const fields = requestFields({
         type: COMMAND,
         id,
@@ -205,6 +201,32 @@ export class Calls {
         return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
       }
     }
+  }
+
+  #advanceOldest(endId: number): void {
+    while (this.#oldestPendingId < endId && !this.#client.hasItem(this.#oldestPendingId)) {
+      this.#oldestPendingId++;
+    }
+  }
+
+  /**
+   * A command that has waited in a long queue tells which answers have come since it was made. Otherwise the service
+   * would keep the answers to the whole queue, and forget this client when they fill its memory.
+   */
+  #pack(commands: readonly Uint8Array[]): Uint8Array {
+    writer.clear();
+    const start = writer.beginList();
+    let next = 0;
+    if (this.#oldestPendingId < this.#behindUntilId) {
+      this.#advanceOldest(this.#nextId);
+      for (const part of withOldestPendingId(commands[next++] as Uint8Array, encode(this.#oldestPendingId))) {
+        writer.add(part);
+      }
+    }
+    while (next < commands.length) {
+      writer.add(commands[next++] as Uint8Array);
+    }
+    return writer.message(start, writer.length, commands.length);
   }
 
   #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Caller> {

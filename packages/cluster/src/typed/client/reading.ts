@@ -3,7 +3,7 @@
  * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
  * messages, so a failover can cause neither gaps nor repeats.
  */
-import { AeronError } from '@aeron/core';
+import { AeronError, isAeronError } from '@aeron/core';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
 import { invalid } from './calls.ts';
@@ -92,15 +92,14 @@ class Cursor {
       ? this.#read(this.#plan.from, null)
       : this.#nextResult(this.#place));
     const messages: MessageFacts[] = [];
-    const firstOffset = this.#place?.offset ?? 0;
     try {
-      decodeRuns(this.#source, result, { firstOffset, endOffset: this.#endOffset }, messages);
+      decodeRuns(this.#source, result, this.#endOffset, messages);
     } catch (error) {
       this.#failure = error;
-      return { messages, nextOffset: (messages.at(-1)?.offset ?? Math.max(firstOffset, result.start.offset) - 1) + 1 };
+      return { messages, nextOffset: (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
     }
-    this.#place = result.next.offset < firstOffset ? (this.#place as Place) : result.next;
-    return { messages, nextOffset: this.#place.offset };
+    this.#place = result.next;
+    return { messages, nextOffset: result.next.offset };
   }
 
   close(): void {
@@ -109,7 +108,7 @@ class Cursor {
     this.#plan.signal?.removeEventListener('abort', this.#onAbort);
   }
 
-  /** @returns an answer that begins at or before the place. */
+  /** A read names the place that the loop had when it was sent. If a new leader has gone by that, the loop asks again. */
   async #nextResult(place: Place): Promise<ReadResult> {
     const { link } = this.#source;
     for (;;) {
@@ -122,12 +121,14 @@ class Cursor {
       const oldest = this.#ahead.shift() as { offset: number; result: Promise<ReadResult> };
       try {
         const result = await oldest.result;
-        if (result.start.offset <= place.offset) {
+        if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
           return result;
         }
       } catch (error) {
-        // A new leader has judged an old read by the place that the loop had then.
-        if (!(hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset)) {
+        // After a restore, the service tells by the fingerprint whether it has all that this loop has seen.
+        const isRestored =
+          this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_HISTORY_CHANGED');
+        if (!(isRestored || (hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset))) {
           throw error;
         }
       }
@@ -139,13 +140,13 @@ class Cursor {
   #read(from: Start, reader: number | null): Promise<ReadResult> {
     const { link, topic } = this.#source;
     const input = { topic, from, maxLength: link.readLength, only: this.#plan.only, reader, ...this.#holder };
-    // With a fingerprint, the service can tell whether a restore has taken messages that this loop has seen.
-    const outlivesHistory = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
+    // An offset alone would be taken on trust in the next history.
+    const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
       waitsForNews: reader !== null,
-      outlivesHistory,
+      outlivesHistory: reader === null && isPortable,
     });
   }
 
@@ -160,20 +161,18 @@ class Cursor {
   }
 }
 
-/** Adds the messages within the range to the list. */
+/** Adds the messages before `endOffset` to the list. */
 export function decodeRuns(
   { decode }: Source,
   { runs }: ReadResult,
-  { firstOffset, endOffset }: { readonly firstOffset: number; readonly endOffset: number },
+  endOffset: number,
   messages: MessageFacts[],
 ): void {
   for (const [runOffset, timeMs, fingerprint, bytes] of runs) {
     const records = bufferOf(bytes);
     const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
     for (let start = 0, offset = runOffset; start < records.length && offset < endOffset; offset++) {
-      if (offset >= firstOffset) {
-        messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
-      }
+      messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
       start = recordEndOf(records, start);
     }
   }
@@ -267,7 +266,8 @@ class Tenure {
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
-    const isRecent = this.#source.link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS;
+    const { link } = this.#source;
+    const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS && this.#confirmedMs >= link.sessionLostMs;
     return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
   }
 

@@ -22,6 +22,8 @@ const LINGER_MS = 5000;
 /** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
+/** The time may come from a machine whose clock is a little ahead. */
+const FUTURE_SLACK_MS = 1000;
 
 /** Milliseconds, or a text with a unit: `500ms`, `30s`, `5m`, `12h`, `7d`. */
 export type Duration = number | string;
@@ -44,12 +46,17 @@ export class TopicLink {
   readonly beforeClose = new Set<() => Promise<unknown>>();
   isClosing = false;
   loopCount = 0;
+  /** The cluster frees the names of a session that has ended. */
+  sessionLostMs = Number.NEGATIVE_INFINITY;
   #lastReader = 0;
 
   constructor(cluster: ClusterClient, calls: Calls, batchLength: number) {
     this.cluster = cluster;
     this.calls = calls;
     this.batchLength = batchLength;
+    cluster.on('sessionLost', () => {
+      this.sessionLostMs = this.nowMs();
+    });
   }
 
   get isStandby(): boolean {
@@ -216,12 +223,15 @@ export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_
   return given;
 }
 
-export function startOf(name: string, given: Position): Start {
+export function startOf({ cluster }: TopicLink, name: string, given: Position): Start {
   if (given === 'start' || given === 'now') {
     return given as Start;
   }
   // Not `instanceof`: a test runner has more than one Date.
   const timeMs = (given as Date | undefined)?.getTime?.();
+  if (timeMs !== undefined && timeMs > cluster.config.platform.clock.epochMs() + FUTURE_SLACK_MS) {
+    throw invalid(`a place can't be in the future: ${name}=${(given as Date).toISOString()}`);
+  }
   const offset = (given as { offset?: number } | undefined)?.offset;
   const start = isCount(timeMs) ? { timeMs } : isCount(offset) ? { offset } : parseCheckpoint(given);
   if (start === undefined) {

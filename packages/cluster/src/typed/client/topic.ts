@@ -306,7 +306,7 @@ class TopicHandle {
     const { concurrency = 10, deadline = '30s', maxDeliveries = 5, backoff = '1s', maxBackoff = '5m' } = options;
     const worker = new Worker(this.#source, {
       consumer,
-      from: newConsumerStart(options.from),
+      from: newConsumerStart(this.#link, options.from),
       concurrency: countOf('concurrency', concurrency, MAX_CONCURRENCY),
       deadlineMs: millisecondsOf('deadline', deadline, 100),
       maxDeliveries: countOf('maxDeliveries', maxDeliveries),
@@ -331,7 +331,7 @@ class TopicHandle {
     } as const;
     const messages: MessageFacts[] = [];
     const result = await this.#link.query('aeron.read', input, options);
-    decodeRuns(this.#source, result, { firstOffset: 0, endOffset: result.next.offset }, messages);
+    decodeRuns(this.#source, result, result.next.offset, messages);
     return messages[0];
   }
 
@@ -347,7 +347,11 @@ class TopicHandle {
   }
 
   async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerInfo> {
-    return this.#link.command('aeron.reset', { ...this.#named(consumer), from: startOf('to', to) }, options);
+    return this.#link.command(
+      'aeron.reset',
+      { ...this.#named(consumer), from: startOf(this.#link, 'to', to) },
+      options,
+    );
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
@@ -381,8 +385,8 @@ class TopicHandle {
     refuseUnknown('read', options, ['from', 'end', 'only', 'signal']);
     const { from = 'start', end, only, signal } = options;
     return {
-      from: startOf('from', from),
-      end: end === undefined ? undefined : startOf('end', end),
+      from: startOf(this.#link, 'from', from),
+      end: end === undefined ? undefined : startOf(this.#link, 'end', end),
       only: this.#filterOf(only),
       signal,
     };
@@ -397,7 +401,7 @@ class TopicHandle {
         `checkpoint must be a function, because it is read anew at each takeover: type=${typeof checkpoint}`,
       );
     }
-    return { from: newConsumerStart(from), checkpoint, only: this.#filterOf(only), signal };
+    return { from: newConsumerStart(this.#link, from), checkpoint, only: this.#filterOf(only), signal };
   }
 
   #filterOf(only: readonly string[] | undefined): readonly string[] | null {
@@ -414,8 +418,8 @@ class TopicHandle {
 }
 
 /** A checkpoint that was read at the start of a program is out of date when its instance takes over. */
-function newConsumerStart(from: Position = 'start') {
-  const start = startOf('from', from);
+function newConsumerStart(link: TopicLink, from: Position = 'start') {
+  const start = startOf(link, 'from', from);
   if (typeof start === 'object' && 'fingerprint' in start) {
     const advice = 'To go on at a checkpoint that you store, pass consume the option checkpoint: () => yourCheckpoint';
     throw invalid(`from says only where a new consumer begins: from=${from}. ${advice}`);

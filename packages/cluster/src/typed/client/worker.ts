@@ -9,6 +9,7 @@ import { bufferOf, decodeRecord } from '../wire/records.ts';
 import {
   type Held,
   MAX_ERROR_LENGTH,
+  MAX_FAILED_COUNT,
   MAX_TAKE_COUNT,
   type RetryPolicy,
   type Start,
@@ -93,6 +94,8 @@ export class Worker {
   readonly #abort = new AbortController();
   #handlerMs = WITHOUT_END;
   #mayHaveWork = true;
+  /** The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without room. */
+  #owesRequest = false;
   /** The reader id of the wait for work. */
   #awaiting: number | undefined;
   #isStopping = false;
@@ -150,12 +153,10 @@ export class Worker {
 
   /** Runs until the worker has stopped, and has reported all its messages. */
   async #exchange(checkHistory: () => void): Promise<void> {
-    let isLastSent = false;
     for (;;) {
       const hasReport = this.#done.length + this.#failed.length + this.#returned.length + this.#extensions.length > 0;
-      // The last request also wakes another worker, if this one was woken for work that it does not take.
-      if (hasReport || (this.#isStopping ? !isLastSent : this.#mayHaveWork && this.#wantedCount > 0)) {
-        isLastSent = this.#isStopping;
+      if (hasReport || this.#owesRequest || (this.#mayHaveWork && this.#wantedCount > 0)) {
+        this.#owesRequest = false;
         checkHistory();
         await this.#take();
       } else if (this.#isStopping && (this.#running.size === 0 || this.#isClosing)) {
@@ -188,7 +189,10 @@ export class Worker {
       maxLength: link.readLength,
       deadlineMs,
       done: this.#done.splice(0, reportCount),
-      failed: this.#failed.splice(0, Math.ceil((reportCount * REPORT_ENTRY_LENGTH) / (4 * MAX_ERROR_LENGTH))),
+      failed: this.#failed.splice(
+        0,
+        Math.min(MAX_FAILED_COUNT, Math.ceil((reportCount * REPORT_ENTRY_LENGTH) / (4 * MAX_ERROR_LENGTH))),
+      ),
       returned: this.#returned.splice(0, reportCount),
       extended: extensions.map(({ holding, durationMs }) => [holding.taken[0], holding.lease, durationMs] as const),
     };
@@ -238,7 +242,7 @@ export class Worker {
     link.query('aeron.await', input, { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true }).then(
       () => {
         this.#awaiting = undefined;
-        this.#mayHaveWork = true;
+        this.#owesRequest = true;
         this.#wake?.();
       },
       (error) => this.#isStopping || this.#fail(error),
@@ -393,6 +397,7 @@ export class Worker {
   #stop(): void {
     if (this.#awaiting !== undefined && !this.#isStopping) {
       this.#source.link.stop(this.#awaiting);
+      this.#owesRequest = true; // the answer may be on its way
     }
     this.#isStopping = true;
     this.#abort.abort();

@@ -282,13 +282,14 @@ describe('a caller', () => {
     ]);
   });
 
-  it('only uses up its own share of keys and of consumer names', () => {
+  it('only uses up its own share of keys, and a topic has a limit of consumers', () => {
     const { callerOf, send } = start(service);
     const [ada, bob] = [callerOf('ada'), callerOf('bob')];
     const codes = Array.from({ length: 20 }, (_, key) => ada('join', 'a@x', `${key}`)?.[0]);
     expect([codes[0], codes[19], bob('join', 'b@x', '0')]).toEqual([null, 'LIMIT_REACHED', [null]]);
-    const names = Array.from({ length: 10_001 }, (_, name) => ada('aeron.acquire', consumerOf(`${name}`))?.[0]);
-    expect([names[9999], names[10_000]]).toEqual([null, 'LIMIT_REACHED']);
+    const names = Array.from({ length: 1001 }, (_, name) => ada('aeron.acquire', consumerOf(`${name}`))?.[0]);
+    expect([names[999], names[1000]]).toEqual([null, 'LIMIT_REACHED']);
+    ada('aeron.dropConsumer', consumerOf('0'));
     expect(['guest', 'bob'].map((name) => callerOf(name)('aeron.acquire', consumerOf(name))?.[0])).toEqual([
       'FORBIDDEN',
       null,

@@ -27,7 +27,7 @@ export function hasWork(topics: Topics, topic: Topic, consumer: SharedConsumer):
   const hasUnseen =
     consumer.offset < topic.log.nextOffset ||
     consumer.deadOffset < (topics.deadLettersOf(topic, consumer.name) as Topic).sentBackOffset;
-  return consumer.deliveries.ready.size > 0 || (hasUnseen && hasRoom(topics, consumer));
+  return !consumer.isReset && (consumer.deliveries.ready.size > 0 || (hasUnseen && hasRoom(topics, consumer)));
 }
 
 function hasRoom({ deliveryMemoryLength }: Topics, { deliveries }: SharedConsumer): boolean {
@@ -85,7 +85,7 @@ export class SharedWork {
       const settled = deliveries.settle(input, this.#rules);
       this.#wakeAt(settled.dueMs);
       let room = Math.min(input.maxLength, MAX_VALUE_LENGTH);
-      for (const delivery of this.#candidates(() => messages.length < input.count)) {
+      for (const delivery of this.#candidates(() => messages.length < input.count && !this.#consumer.isReset)) {
         const batch = delivery === undefined ? undefined : this.#batchOf(delivery.item);
         if (delivery === undefined || (batch === undefined && delivery.item >= 0)) {
           if (messages.length === 0) {
@@ -119,14 +119,22 @@ export class SharedWork {
   }
 
   #changing<Result>(change: () => Result): Result {
-    const { deliveries } = this.#consumer;
-    const { memoryLength } = deliveries;
+    const consumer = this.#consumer;
+    const { memoryLength } = consumer.deliveries;
     try {
       return change();
     } finally {
-      this.#topics.deliveryMemoryLength += deliveries.memoryLength - memoryLength;
+      if (consumer.isReset) {
+        consumer.deliveries = consumer.deliveries.held();
+        consumer.isReset = consumer.deliveries.count > 0;
+      }
+      if (consumer.deliveries.sentBackCount === 0) {
+        this.#dead.doneOffset = consumer.deadOffset;
+      }
+      this.#topics.deliveryMemoryLength += consumer.deliveries.memoryLength - memoryLength;
       this.#topics.changed.add(this.#topic);
       this.#topics.trim(this.#topic);
+      this.#topics.trim(this.#dead);
     }
   }
 
@@ -186,10 +194,15 @@ export class SharedWork {
     return batch;
   }
 
-  #bury({ item, count }: Delivery, error: string): boolean {
+  #bury({ item, count }: Delivery, error: string): ReturnType<FailureRules['bury']> {
     const batch = this.#batchOf(item);
     if (batch === undefined) {
-      return false;
+      return 'gone';
+    }
+    // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
+    const hasAllowance = item < 0 && this.#dead.log.length < 2 * (this.#dead.settings.maxBytes ?? 0);
+    if (!hasAllowance && this.#topics.isFull(this.#dead)) {
+      return 'full';
     }
     const record = batch.recordAt(offsetOf(item));
     const earlier = item < 0 ? decodeRecord(record, 0).headers : {};
@@ -201,7 +214,7 @@ export class SharedWork {
     });
     this.#work.total += workOfBytes(letter.length);
     this.#topics.append(this.#dead, letter, 1, this.#moment);
-    return true;
+    return 'stored';
   }
 
   #wakeAt(dueMs: number): void {

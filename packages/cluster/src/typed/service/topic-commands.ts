@@ -3,12 +3,14 @@
 import type { ClientSession } from '../../service/client-session.ts';
 import { type Execution, reject, workOfBytes } from '../state/budgets.ts';
 import { Deliveries } from '../state/deliveries.ts';
+import { identityOfIds } from '../state/service-state.ts';
 import {
   type Consumer,
   DEFAULT_SETTINGS,
   deadLetterCountOf,
   locate,
   MAX_CONSUMERS,
+  MAX_CONSUMERS_PER_TOPIC,
   MAX_TOPICS,
   type Moment,
   type SharedConsumer,
@@ -42,6 +44,16 @@ const EXPIRED_TOPICS_PER_ENTRY = 32;
 /** The answer has an entry for each duplicate, and must fit a message. */
 const MAX_PUBLISH_COUNT = 10_000;
 const NUMBER_LENGTH = 9;
+const MAX_ACCESS_LENGTH = 4096;
+/** For the dead letters of a topic that has no `maxBytes`. */
+const DEAD_LETTERS_LENGTH = 1024 ** 3;
+/** What a command costs at least, for the consumers and deliveries that it may look at. The others may look at all topics. */
+const LEAST_WORK: Readonly<Partial<Record<keyof Signatures, number>>> = {
+  'aeron.publish': 0,
+  'aeron.commit': 2000,
+  'aeron.take': 30_000,
+};
+const RARE_COMMAND_WORK = 200_000;
 
 interface Request {
   readonly guard: TopicGuard;
@@ -69,7 +81,7 @@ export function consumerOf(topic: Topic, name: string): Consumer {
 /** @throws Rejection FENCED or UNKNOWN_CONSUMER. */
 export function activeConsumerOf(topic: Topic, name: string, epoch: number): SingleConsumer {
   const consumer = consumerOf(topic, name);
-  return consumer.kind === 'single' && consumer.epoch === epoch
+  return consumer.kind === 'single' && consumer.epoch === epoch && !consumer.isReset
     ? consumer
     : reject(
         'FENCED',
@@ -106,6 +118,7 @@ export class TopicCommands {
         topic.log.deleteBefore(topic.log.nextOffset); // its consumer goes on using it
         topics.changed.add(topic);
       } else {
+        this.#dependencies.state.keys.delete(identityOfIds(topic));
         topics.delete(topic);
       }
       return undefined;
@@ -119,13 +132,24 @@ export class TopicCommands {
       if (consumer.sessionId !== null && consumer.instance !== instance) {
         return null;
       }
-      Object.assign(consumer, { epoch: topics.nextToken(this.#moment.nowMs), instance, sessionId: session.id });
+      Object.assign(consumer, {
+        epoch: topics.nextToken(this.#moment.nowMs),
+        instance,
+        sessionId: session.id,
+        isReset: false,
+      });
       topics.changed.add(topic);
       return { epoch: consumer.epoch, offset: consumer.offset, initialOffset: consumer.initialOffset, isNew };
     },
     'aeron.commit': ({ guard, session }, { topic: topicName, consumer: name, epoch, offset, isLast }) => {
       const { topics } = this.#dependencies.state;
       const topic = guard.requireConsumer(topicName, name);
+      const fenced = consumerOf(topic, name);
+      if (isLast && fenced.kind === 'single' && fenced.isReset && fenced.epoch === epoch) {
+        fenced.sessionId = null;
+        topics.changed.add(topic);
+        return undefined;
+      }
       const consumer = activeConsumerOf(topic, name, epoch);
       if (offset > topic.log.nextOffset) {
         reject('INVALID_INPUT', `the offset is beyond the end: offset=${offset} nextOffset=${topic.log.nextOffset}`);
@@ -152,7 +176,7 @@ export class TopicCommands {
       const topic = guard.requireConsumer(input.topic, input.consumer);
       const consumer = this.#shared(topic, input.consumer);
       const work = new SharedWork(this.#dependencies.state, { topic, consumer }, this.#moment);
-      return work.take(input, guard.filterOf(topic, null));
+      return work.take(input, guard.filterOf(topic, null, consumer.name));
     },
     'aeron.reset': ({ guard }, { topic: topicName, consumer: name, from }) => {
       const { topics } = this.#dependencies.state;
@@ -161,11 +185,12 @@ export class TopicCommands {
       const consumer = consumerOf(topic, name);
       consumer.offset = locate(topic, from);
       if (consumer.kind === 'single') {
-        Object.assign(consumer, { initialOffset: consumer.offset, epoch: topics.nextToken(nowMs), sessionId: null });
+        Object.assign(consumer, { initialOffset: consumer.offset, isReset: true });
       } else {
-        topics.deliveryMemoryLength -= consumer.deliveries.memoryLength;
+        const held = consumer.deliveries.held();
+        topics.deliveryMemoryLength += held.memoryLength - consumer.deliveries.memoryLength;
         this.#keepSentBack(topic, consumer);
-        consumer.deliveries = new Deliveries();
+        Object.assign(consumer, { deliveries: held, isReset: held.count > 0 });
       }
       topics.changed.add(topic);
       topics.trim(topic);
@@ -183,7 +208,7 @@ export class TopicCommands {
         topics.dropConsumer(topic, consumer);
         topics.trim(topic);
       }
-      if (dead?.log.isEmpty === true) {
+      if (dead?.log.isEmpty === true && dead.consumers.size === 0) {
         topics.delete(dead);
       }
       return consumer !== undefined;
@@ -207,6 +232,7 @@ export class TopicCommands {
     const { executor, state } = this.#dependencies;
     return executor.runBuiltIn(true, () => {
       requireValid(name, input);
+      state.work.total += LEAST_WORK[name] ?? RARE_COMMAND_WORK;
       const guard = new TopicGuard(executor, state.topics, session, true);
       const result = this.#handlers[name]({ guard, session }, input as never);
       return { outcome: { code: null, result }, length: lengthOf(name, result) };
@@ -310,13 +336,12 @@ export class TopicCommands {
     return [nextOffset, ...duplicates];
   }
 
-  /** Remembers the new ids. They are idempotency keys, of which each topic has a share as a caller does. */
+  /** Remembers the new ids, as idempotency keys. */
   #withoutDuplicates(topic: Topic, given: Buffer): { records: Buffer; duplicates: [number, number][] } {
     const { executor, state } = this.#dependencies;
     const { nowMs, rules } = executor;
     const { duplicateWindowMs } = topic.settings;
-    // No identity of a caller begins with "hex:" and goes on like this.
-    const owner = `hex:topic-${topic.log.scalars.topicId}`;
+    const owner = identityOfIds(topic);
     // A key is sure to hold for keyTtlMs from its time on.
     const timeMs = nowMs + duplicateWindowMs - rules.limits.keyTtlMs;
     const duplicates: [number, number][] = [];
@@ -375,12 +400,24 @@ export class TopicCommands {
       const advice = 'Remove those that are no longer used with dropConsumer';
       reject('LIMIT_REACHED', `this caller has too many consumers: consumer=${name}. ${advice}`);
     }
+    if (topic.consumers.size === MAX_CONSUMERS_PER_TOPIC) {
+      reject('LIMIT_REACHED', `the topic has too many consumers: topic=${topic.name} limit=${MAX_CONSUMERS_PER_TOPIC}`);
+    }
     return locate(topic, from);
   }
 
   #addSingle(topic: Topic, name: string, owner: string, from: Start): SingleConsumer {
     const offset = this.#newOffset(topic, name, owner, from);
-    const consumer = { name, owner, offset, initialOffset: offset, epoch: 0, instance: 0, sessionId: null };
+    const consumer = {
+      name,
+      owner,
+      offset,
+      initialOffset: offset,
+      epoch: 0,
+      instance: 0,
+      sessionId: null,
+      isReset: false,
+    };
     this.#dependencies.state.topics.addConsumer(topic, { kind: 'single', ...consumer });
     return topic.consumers.get(name) as SingleConsumer;
   }
@@ -393,7 +430,12 @@ export class TopicCommands {
     }
     const offset = this.#newOffset(topic, name, owner, from);
     const dead =
-      topics.deadLettersOf(topic, name) ?? this.#create(deadLetterTopicOf(topic.name, name), owner, DEFAULT_SETTINGS);
+      topics.deadLettersOf(topic, name) ??
+      this.#create(deadLetterTopicOf(topic.name, name), owner, {
+        ...DEFAULT_SETTINGS,
+        maxBytes: topic.settings.maxBytes ?? DEAD_LETTERS_LENGTH,
+        keepUnread: true,
+      });
     const deliveries = new Deliveries();
     topics.addConsumer(topic, {
       kind: 'shared',
@@ -401,6 +443,7 @@ export class TopicCommands {
       offset,
       deliveries,
       dueMs: null,
+      isReset: false,
       deadOffset: dead.sentBackOffset,
     });
   }
@@ -408,17 +451,21 @@ export class TopicCommands {
   /** Dead letters that were sent back, and are not done, count as dead again when their consumer forgets its messages. */
   #keepSentBack(topic: Topic, consumer: SharedConsumer): void {
     const dead = this.#dependencies.state.topics.deadLettersOf(topic, consumer.name) as Topic;
-    for (const [item, , , , , behind] of consumer.deliveries.rows()) {
-      for (const each of [item, ...behind].filter((other) => other < 0)) {
-        consumer.deadOffset = Math.min(consumer.deadOffset, -1 - each);
-      }
-    }
-    dead.sentBackOffset = consumer.deadOffset;
+    consumer.deadOffset = dead.doneOffset;
+    dead.sentBackOffset = dead.doneOffset;
   }
 }
 
+/** @throws Rejection INVALID_INPUT. */
 function merged(settings: TopicSettings, changes: Partial<TopicSettings>): TopicSettings {
   const lists = Object.entries({ ...settings.access, ...changes.access }).filter(([, callers]) => callers !== null);
+  const { length } = encode(lists);
+  if (length > MAX_ACCESS_LENGTH) {
+    reject(
+      'INVALID_INPUT',
+      `the access lists of a topic are too long: length=${length} maxLength=${MAX_ACCESS_LENGTH}`,
+    );
+  }
   return { ...settings, ...changes, access: Object.fromEntries(lists) };
 }
 

@@ -85,8 +85,12 @@ export class TopicGuard {
     );
   }
 
-  /** @returns undefined if the caller gets all records, so that the member need not decode them. */
-  filterOf(topic: Topic, only: readonly string[] | null): RecordFilter | undefined {
+  /**
+   * A consumer passes over the events that its creator may not see. Another caller must not do that in its name.
+   *
+   * @returns undefined if the caller gets all records, so that the member need not decode them.
+   */
+  filterOf(topic: Topic, only: readonly string[] | null, consumer: string | null): RecordFilter | undefined {
     const { events, permissions } = this.#executor.rules;
     const isGuarded = permissions.has('*') || [...permissions.keys()].some((name) => events.has(name));
     if (!hasEvents(topic) || (only === null && !isGuarded)) {
@@ -94,7 +98,15 @@ export class TopicGuard {
     }
     return (record) => {
       const { name, data } = decode(decodeRecord(record, 0).value) as { name: string; data?: unknown };
-      return (only === null || only.includes(name)) && this.#allows(name, data);
+      if (only !== null && !only.includes(name)) {
+        return false;
+      }
+      const isAllowed = this.#allows(name, data);
+      if (!isAllowed && consumer !== null && topic.consumers.get(consumer)?.owner !== this.caller) {
+        const facts = `consumer=${consumer} caller=${this.caller}`;
+        reject('FORBIDDEN', `the caller may not see the next event of a consumer that another has made: ${facts}`);
+      }
+      return isAllowed;
     };
   }
 

@@ -7,10 +7,17 @@ import type { ClientSession } from '../../service/client-session.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
 import { reject, Shares } from '../state/budgets.ts';
 import type { Batch } from '../state/topic-log.ts';
-import { locate, type Topic, topicInfo } from '../state/topics.ts';
+import { type Consumer, locate, rootNameOf, type Topic, type Topics, topicInfo } from '../state/topics.ts';
 import { encode } from '../wire/encoding.ts';
 import { MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
-import type { Place, ReadResult, Run, TopicQueries as Signatures, TopicInput } from '../wire/topic-calls.ts';
+import {
+  invalidFieldOf,
+  type Place,
+  type ReadResult,
+  type Run,
+  type TopicQueries as Signatures,
+  type TopicInput,
+} from '../wire/topic-calls.ts';
 import type { RequestDependencies } from './executor.ts';
 import { identityOf } from './replies.ts';
 import { hasWork } from './shared-work.ts';
@@ -44,13 +51,22 @@ interface Reader {
   /** Its `from` is where the last answer has ended. Undefined for a loop that waits for a name or for work. */
   read: Read | undefined;
   readonly consumer: string | null;
+  isWoken: boolean;
+}
+
+/** The readers of a topic that wait for the same thing, the longest waiting first. */
+interface Group {
+  readonly isReading: boolean;
+  readonly consumer: string | null;
+  /** The result of `stampOf` when the group was last looked at. */
+  stamp: readonly unknown[];
+  readonly readers: Set<Reader>;
 }
 
 export class TopicQueries {
   readonly #dependencies: RequestDependencies;
   readonly #bySession = new Map<number, Map<number, Reader>>();
-  /** The readers with requests that wait, the longest waiting first. */
-  readonly #waiting = new Map<Topic, Set<Reader>>();
+  readonly #waiting = new Map<Topic, Map<string, Group>>();
   readonly #shares = new Shares();
 
   constructor(dependencies: RequestDependencies) {
@@ -88,9 +104,8 @@ export class TopicQueries {
       }
       return { code: null, result: name === 'aeron.stop' ? undefined : this.#answer(guard, name, input) };
     }) as Outcome;
-    const { from, reader, topic } = (
-      outcome.code === 'INVALID_INPUT' && !isAheadOf(input) ? {} : input
-    ) as Partial<Read>;
+    const isValid = (name === 'aeron.read' || name === 'aeron.locate') && invalidFieldOf(name, input) === undefined;
+    const { from, reader, topic } = (isValid ? input : {}) as Partial<Read>;
     const nextOffset = this.#dependencies.state.topics.all.get(topic as string)?.log.nextOffset;
     const offset = typeof from === 'object' && 'offset' in from ? from.offset : -1;
     // A topic or a checkpoint can come from the leader. Only a state that is newer than the request proves it wrong.
@@ -168,7 +183,7 @@ export class TopicQueries {
     if (name === 'aeron.locate') {
       return topic.log.placeAt(locate(topic, (input as TopicInput<'aeron.locate'>).from));
     }
-    return readFrom(topic, input as Read, guard.filterOf(topic, (input as Read).only));
+    return readFrom(topic, input as Read, guard.filterOf(topic, (input as Read).only, (input as Read).consumer));
   }
 
   #enqueue(guard: TopicGuard, session: ClientSession, requestId: number, name: keyof Signatures, input: Read): Reader {
@@ -193,7 +208,15 @@ export class TopicQueries {
         consumer,
         epoch,
       } as const;
-      reader = { id, session, topic, requestIds: [], read: name === 'aeron.read' ? read : undefined, consumer };
+      reader = {
+        id,
+        session,
+        topic,
+        requestIds: [],
+        read: name === 'aeron.read' ? read : undefined,
+        consumer,
+        isWoken: false,
+      };
       this.#bySession.set(session.id, readers.set(id, reader));
       this.#shares.add(identityOf(session), 1);
     }
@@ -203,23 +226,45 @@ export class TopicQueries {
       }
       reader.requestIds.push(requestId);
     }
-    this.#waiting.set(reader.topic, (this.#waiting.get(reader.topic) ?? new Set()).add(reader));
+    const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
+    const isReading = reader.read !== undefined;
+    const group = groups.get(groupKeyOf(reader)) ?? {
+      isReading,
+      consumer: reader.consumer,
+      stamp: [],
+      readers: new Set(),
+    };
+    group.readers.add(reader);
+    this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
     return reader;
   }
 
+  /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
   #serveTopic(topic: Topic, sent: Shares): void {
-    // One instance of a consumer is woken. What it then does is another change, which wakes the next.
-    const woken = new Set<string | null>();
-    for (const reader of this.#waiting.get(topic) ?? []) {
+    const { topics } = this.#dependencies.state;
+    const isDeleted = topics.all.get(topic.name) !== topic;
+    for (const group of this.#waiting.get(topic)?.values() ?? []) {
+      const consumer = group.consumer === null ? undefined : topic.consumers.get(group.consumer);
+      const stamp = stampOf(topics, topic, consumer);
+      const hasChanged = isDeleted || stamp.some((each, index) => each !== group.stamp[index]);
+      group.stamp = stamp;
+      if (group.isReading ? hasChanged : consumer === undefined || isAvailable(topics, topic, consumer)) {
+        this.#serveGroup(group, !group.isReading && consumer?.kind === 'shared', sent);
+      }
+    }
+  }
+
+  /** @param wakesOne what a worker does next is another change, which wakes the next one. */
+  #serveGroup({ readers }: Group, wakesOne: boolean, sent: Shares): void {
+    for (const reader of readers) {
       const identity = identityOf(reader.session);
-      if (reader.read === undefined) {
-        if (!woken.has(reader.consumer) && this.#serve(reader) > 0 && topic.consumers.has(reader.consumer as string)) {
-          woken.add(reader.consumer);
-        }
-      } else if (sent.isFull(identity, SERVED_LENGTH)) {
+      if (reader.read !== undefined && sent.isFull(identity, SERVED_LENGTH)) {
         this.#end(reader, nothingAt(reader.read.from as Place));
       } else {
         sent.add(identity, this.#serve(reader));
+      }
+      if (wakesOne && reader.isWoken) {
+        return;
       }
     }
   }
@@ -261,9 +306,8 @@ export class TopicQueries {
         guard.requireConsumer(topic.name, reader.consumer as string),
         reader.consumer as string,
       );
-      return (consumer.kind === 'single' ? consumer.sessionId === null : hasWork(topics, topic, consumer))
-        ? DONE
-        : undefined;
+      reader.isWoken = isAvailable(topics, topic, consumer);
+      return reader.isWoken ? DONE : undefined;
     }
     if (read.consumer !== null) {
       activeConsumerOf(topic, read.consumer, read.epoch);
@@ -271,7 +315,7 @@ export class TopicQueries {
     if ((read.from as Place).offset === topic.log.nextOffset) {
       return undefined;
     }
-    const result = readFrom(topic, read, guard.filterOf(topic, read.only));
+    const result = readFrom(topic, read, guard.filterOf(topic, read.only, read.consumer));
     reader.read = { ...read, from: result.next };
     return { code: null, result };
   }
@@ -293,16 +337,27 @@ export class TopicQueries {
   }
 
   #stopWaiting(reader: Reader): void {
-    const waiting = this.#waiting.get(reader.topic);
-    if (waiting?.delete(reader) && waiting.size === 0) {
+    const groups = this.#waiting.get(reader.topic);
+    const { readers } = groups?.get(groupKeyOf(reader)) ?? {};
+    if (readers?.delete(reader) && readers.size === 0 && groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
       this.#waiting.delete(reader.topic);
     }
   }
 }
 
-/** Whether the input has the form of a read or a search from an offset, so that only that offset can be wrong. */
-function isAheadOf(input: unknown): boolean {
-  return Number.isSafeInteger((input as { from?: Partial<Place> } | null | undefined)?.from?.offset);
+function groupKeyOf({ read, consumer }: Reader): string {
+  return `${read === undefined ? 'await' : 'read'} ${consumer ?? ''}`;
+}
+
+/** All that can end the wait of a read. */
+function stampOf(topics: Topics, topic: Topic, consumer: Consumer | undefined): unknown[] {
+  const holder = consumer?.kind === 'single' && !consumer.isReset && consumer.epoch;
+  return [topic.log.nextOffset, topics.all.get(rootNameOf(topic.name))?.settings, holder];
+}
+
+/** Whether the name of a single consumer is free, or a shared one has work. */
+function isAvailable(topics: Topics, topic: Topic, consumer: Consumer): boolean {
+  return consumer.kind === 'single' ? consumer.sessionId === null : hasWork(topics, topic, consumer);
 }
 
 function nothingAt(place: Place): Outcome<ReadResult> {

@@ -18,6 +18,8 @@ import type { RetryPolicy, Settlement } from '../wire/topic-calls.ts';
 const DELIVERY_LENGTH = 384;
 const BEHIND_LENGTH = 16;
 const NOT_HELD = 0;
+/** The least wait of a message for which the dead letters have no room. */
+const FULL_WAIT_MS = 10_000;
 const DEADLINE_ERROR = 'the deadline has passed';
 
 export interface Delivery {
@@ -45,8 +47,8 @@ export type DeliveryRow = readonly [
 export interface FailureRules {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
-  /** Stores a dead letter. @returns false if the message no longer exists. */
-  readonly bury: (delivery: Delivery, error: string) => boolean;
+  /** Stores a dead letter, unless the message no longer exists, or the dead letters have no room. */
+  readonly bury: (delivery: Delivery, error: string) => 'stored' | 'gone' | 'full';
 }
 
 export class Deliveries {
@@ -54,12 +56,17 @@ export class Deliveries {
   readonly ready = new Set<Delivery>();
   /** All messages that are not done. */
   count = 0;
+  /** Those that are dead letters which were sent back. */
+  sentBackCount = 0;
   /** An estimate of the heap that they take. It is the same on all members. */
   memoryLength = 0;
   /** The held and the delayed ones, by item. */
   readonly #timed = new Map<number, Delivery>();
   /** Each key that has a delivery, and the items behind that. */
   readonly #behind = new Map<number, number[]>();
+
+  /** Undefined when it has to be searched. Each publish to a full topic asks for it. */
+  #lowestOffset: number | undefined;
 
   constructor(rows: readonly DeliveryRow[] = []) {
     for (const [item, keyHash, count, lease, dueMs, behind] of rows) {
@@ -80,6 +87,11 @@ export class Deliveries {
 
   /** The lowest offset among them; Infinity if there is none. */
   get lowestOffset(): number {
+    this.#lowestOffset ??= this.#findLowestOffset();
+    return this.#lowestOffset;
+  }
+
+  #findLowestOffset(): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const { item, keyHash } of [...this.ready, ...this.#timed.values()]) {
       const offset = item >= 0 ? item : this.#behind.get(keyHash)?.find((each) => each >= 0);
@@ -103,10 +115,20 @@ export class Deliveries {
     ];
   }
 
+  /** Only the messages that workers hold, without those behind them. */
+  held(): Deliveries {
+    const held = [...this.#timed.values()].filter(({ lease }) => lease !== NOT_HELD);
+    return new Deliveries(
+      held.map(({ item, keyHash, count, lease, dueMs }) => [item, keyHash, count, lease, dueMs, []]),
+    );
+  }
+
   /** Takes note of the next message. @returns its delivery, which is ready; undefined if it waits behind its key. */
   add(item: number, keyHash: number): Delivery | undefined {
     const behind = this.#behind.get(keyHash);
     this.count++;
+    this.sentBackCount += item < 0 ? 1 : 0;
+    this.#lowestOffset = undefined;
     if (behind !== undefined) {
       behind.push(item);
       this.memoryLength += BEHIND_LENGTH;
@@ -133,6 +155,8 @@ export class Deliveries {
     this.ready.delete(delivery);
     this.#timed.delete(item);
     this.count--;
+    this.sentBackCount -= item < 0 ? 1 : 0;
+    this.#lowestOffset = undefined;
     if (next === undefined) {
       this.#behind.delete(keyHash);
       this.memoryLength -= DELIVERY_LENGTH;
@@ -200,11 +224,12 @@ export class Deliveries {
 
   /** @returns the end of its wait; Infinity if it does not wait. */
   #fail(delivery: Delivery, error: string, { policy, nowMs, bury }: FailureRules): number {
-    const isLast = delivery.count >= policy.maxDeliveries;
-    const waitMs = Math.min(policy.backoffMs * 2 ** Math.min(delivery.count - 1, 50), policy.maxBackoffMs);
-    if (isLast && bury(delivery, error)) {
+    const burial = delivery.count >= policy.maxDeliveries ? bury(delivery, error) : undefined;
+    const backoffMs = Math.min(policy.backoffMs * 2 ** Math.min(delivery.count - 1, 50), policy.maxBackoffMs);
+    const waitMs = burial === 'full' ? Math.max(backoffMs, FULL_WAIT_MS) : backoffMs;
+    if (burial === 'stored') {
       this.finish(delivery);
-    } else if (isLast || waitMs === 0) {
+    } else if (burial === 'gone' || waitMs === 0) {
       this.#release(delivery); // if retention has deleted the message, the next worker learns of that
     } else {
       delivery.lease = NOT_HELD;

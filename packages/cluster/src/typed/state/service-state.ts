@@ -28,7 +28,7 @@ import {
 } from './sections.ts';
 import { TableStore } from './tables.ts';
 import type { TopicFiles } from './topic-log.ts';
-import { MAX_CONSUMERS, MAX_TOPICS, Topics } from './topics.ts';
+import { MAX_CONSUMERS, MAX_TOPICS, type Topic, Topics } from './topics.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 
@@ -340,6 +340,18 @@ export interface KeyRecord {
   readonly timeMs: number;
 }
 
+/** No identity of a caller begins like this. */
+const TOPIC_IDS = 'hex:topic-';
+
+/** The ids of a topic's messages are keys of this identity. They count for the share of the topic's creator. */
+export function identityOfIds({ log, owner }: Topic): string {
+  return `${TOPIC_IDS}${log.scalars.topicId} ${owner}`;
+}
+
+function holderOf(identity: string): string {
+  return identity.startsWith(TOPIC_IDS) ? identity.slice(identity.indexOf(' ') + 1) : identity;
+}
+
 class IdempotencyKeys {
   readonly shares = new Shares();
   readonly #byIdentity = new Map<string, RecordQueue>();
@@ -363,16 +375,16 @@ class IdempotencyKeys {
     if (records === undefined) {
       records = new RecordQueue();
       this.#byIdentity.set(identity, records);
-      this.shares.add(identity, QUEUE_LENGTH);
+      this.shares.add(holderOf(identity), QUEUE_LENGTH);
     }
     const { memoryLength } = records;
     records.add(key, timeMs, callHash, outcome);
-    this.shares.add(identity, records.memoryLength - memoryLength);
+    this.shares.add(holderOf(identity), records.memoryLength - memoryLength);
   }
 
   /** @returns whether the identity has room for another key. */
   makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
-    for (let count = 0; this.shares.isFull(identity, keyMemoryLength); count++) {
+    for (let count = 0; this.shares.isFull(holderOf(identity), keyMemoryLength); count++) {
       if (count === MAX_DROPS_FOR_ROOM || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
         return false;
       }
@@ -388,13 +400,25 @@ class IdempotencyKeys {
     for (const identity of this.#byIdentity.keys()) {
       while (
         dropsLeft > 0 &&
-        this.#dropOldest(identity, nowMs - (this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs))
+        this.#dropOldest(
+          identity,
+          nowMs - (identity.startsWith(TOPIC_IDS) || this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs),
+        )
       ) {
         dropsLeft--;
       }
     }
     // All commands of an entry have the same time, so only the first one sweeps.
     this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
+  }
+
+  /** Drops all keys of the identity. */
+  delete(identity: string): void {
+    const records = this.#byIdentity.get(identity);
+    if (records !== undefined) {
+      this.#byIdentity.delete(identity);
+      this.shares.add(holderOf(identity), -records.memoryLength - QUEUE_LENGTH);
+    }
   }
 
   /** @returns false if the identity has no key from before that time. */
@@ -404,10 +428,10 @@ class IdempotencyKeys {
     if (records === undefined || !records.dropOldest(beforeMs)) {
       return false;
     }
-    this.shares.add(identity, records.memoryLength - memoryLength);
+    this.shares.add(holderOf(identity), records.memoryLength - memoryLength);
     if (records.size === 0) {
       this.#byIdentity.delete(identity);
-      this.shares.add(identity, -QUEUE_LENGTH);
+      this.shares.add(holderOf(identity), -QUEUE_LENGTH);
     }
     return true;
   }

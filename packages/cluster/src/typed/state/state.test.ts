@@ -60,7 +60,7 @@ function publish({ topics }: ServiceState, count: number): void {
   if (topic.consumers.size === 0) {
     const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
     const deliveries = new Deliveries([[0, 7, 1, 99, 500, [1, 2]]]);
-    const named = { owner: 'shop', offset: 3 };
+    const named = { owner: 'shop', offset: 3, isReset: false };
     topics.addConsumer(topic, {
       kind: 'shared',
       name: 'billing',
@@ -264,7 +264,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['113c372e300ee90c', '113c372e300ee90c']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['3d91345764f170db', '3d91345764f170db']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

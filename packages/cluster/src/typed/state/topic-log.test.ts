@@ -121,7 +121,7 @@ it('deliveries end each message once, in the order of its key, and never give a 
     const ended: number[] = [];
     const held = new Map<number, number>();
     const policy = { maxDeliveries: 2, backoffMs: 1, maxBackoffMs: 5 };
-    const bury = ({ item }: Delivery): boolean => ended.push(item) > 0;
+    const bury = ({ item }: Delivery) => (ended.push(item) > 0 ? 'stored' : 'gone');
     const none = { done: [], failed: [], returned: [], extended: [] };
     let deliveries = new Deliveries();
     let [nowMs, lease] = [0, 0];

@@ -374,7 +374,9 @@ export class TopicLog {
     if (last !== undefined) {
       const maxLength = Math.min(MAX_SEGMENT_LENGTH, (maxBytes ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT);
       const maxSpanMs = (maxAgeMs ?? Number.POSITIVE_INFINITY) / SEGMENTS_PER_LIMIT;
-      if (last.length < maxLength && nowMs - last.firstTimeMs < maxSpanMs) {
+      // While a consumer keeps old messages, short segments would free nothing, and pile up.
+      const isHeldBack = nowMs - scalars.firstTimeMs > 2 * (maxAgeMs ?? 0);
+      if (last.length < maxLength && (nowMs - last.firstTimeMs < maxSpanMs || isHeldBack)) {
         return last;
       }
       const trailer = Buffer.concat([scalars.index], scalars.index.length + CHECKSUM_LENGTH);

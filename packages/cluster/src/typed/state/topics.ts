@@ -19,6 +19,8 @@ import { BlockCache, type LogScalars, type SegmentRow, type TopicFiles, TopicLog
 /** Each caller has a share of these. */
 export const MAX_TOPICS = 10_000;
 export const MAX_CONSUMERS = 10_000;
+/** A publish may have to look at each. */
+export const MAX_CONSUMERS_PER_TOPIC = 1000;
 /** Each deletion by age is an entry of the log, so it waits until this share of the age has passed as well. */
 const AGE_SLACK = 1 / 16;
 
@@ -63,6 +65,8 @@ export interface SingleConsumer extends ConsumerBase {
   instance: number;
   /** That of the active instance; null while the name is free. */
   sessionId: number | null;
+  /** The active instance is fenced, but has the name until it has stopped. */
+  isReset: boolean;
 }
 
 /** The instances share the messages. */
@@ -74,6 +78,8 @@ export interface SharedConsumer extends ConsumerBase {
   dueMs: number | null;
   /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
   deadOffset: number;
+  /** After a reset, it hands out nothing until the workers have ended what they hold. */
+  isReset: boolean;
 }
 
 export type Consumer = SingleConsumer | SharedConsumer;
@@ -84,6 +90,8 @@ export interface Topic {
   settings: TopicSettings;
   /** For a dead-letter topic: the end of the messages that were sent back. */
   sentBackOffset: number;
+  /** For a dead-letter topic: the messages before it were sent back, and are done. */
+  doneOffset: number;
   /** When retention by age looks at the topic next. */
   dueMs: number | null;
   readonly log: TopicLog;
@@ -104,7 +112,9 @@ export function hasEvents({ name }: Topic): boolean {
 
 /** The oldest message that the consumer may still need. */
 function neededOffsetOf(consumer: Consumer): number {
-  return consumer.kind === 'single' ? consumer.offset : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
+  return consumer.kind === 'single' || consumer.isReset
+    ? consumer.offset
+    : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
 }
 
 export class Topics {
@@ -166,18 +176,30 @@ export class Topics {
     const text = `${this.#scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
     const scalars = TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16));
     const log = new TopicLog(this.#files, this.#cache, scalars);
-    return this.#add({ name, owner, settings, sentBackOffset: 0, dueMs: null, log, consumers: new Map() });
+    return this.#add({
+      name,
+      owner,
+      settings,
+      sentBackOffset: 0,
+      doneOffset: 0,
+      dueMs: null,
+      log,
+      consumers: new Map(),
+    });
   }
 
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
     topic.settings = settings;
+    for (const each of this.#withDeadLetters(topic)) {
+      this.changed.add(each); // their readers may have lost their access
+    }
     this.trim(topic);
     this.expire(topic, nowMs);
   }
 
   /** Deletes a topic with its consumers and its dead letters. */
   delete(topic: Topic): void {
-    for (const each of [topic, ...[...this.all.values()].filter(({ name }) => name.startsWith(`${topic.name}/`))]) {
+    for (const each of this.#withDeadLetters(topic)) {
       for (const consumer of each.consumers.values()) {
         this.dropConsumer(each, consumer);
       }
@@ -295,9 +317,14 @@ export class Topics {
     this.wakeAtMs = Math.min(this.wakeAtMs, topic.dueMs ?? this.wakeAtMs);
   }
 
+  #withDeadLetters(topic: Topic): Topic[] {
+    return [topic, ...[...this.all.values()].filter(({ name }) => name.startsWith(`${topic.name}/`))];
+  }
+
   /** Retention deletes nothing from this offset on. */
-  #keptOffset({ consumers, settings }: Topic): number {
-    let offset = Number.POSITIVE_INFINITY;
+  #keptOffset({ consumers, doneOffset, name, sentBackOffset, settings }: Topic): number {
+    const keepsLetters = name.includes('/') && (settings.keepUnread || sentBackOffset > doneOffset);
+    let offset = keepsLetters ? doneOffset : Number.POSITIVE_INFINITY;
     for (const consumer of settings.keepUnread ? consumers.values() : []) {
       offset = Math.min(offset, neededOffsetOf(consumer));
     }

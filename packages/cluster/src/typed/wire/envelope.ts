@@ -7,6 +7,7 @@
  * All other code has objects with named fields, and converts them here:
  * `decodeX` takes the array, and `xFields` makes it.
  */
+import { skipPackedValues } from '../../protocol/typed-calls.ts';
 import { isTraceparent } from './tracing.ts';
 
 export const PROTOCOL_VERSION = 1;
@@ -261,6 +262,12 @@ export function requestFields(request: Request): RequestFields {
     case SET_LIMIT:
       return [SET_LIMIT, request.id, request.name, request.length];
   }
+}
+
+/** The parts of an encoded command in which that field is replaced. @param value in MessagePack. */
+export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uint8Array[] {
+  const start = skipPackedValues(command, 1, command.length, 4); // type, id, callerId and secret
+  return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
 }
 
 function callNameOf({ name, traceparent }: HandlerCall): CallName {

@@ -12,6 +12,8 @@ export const TOPIC_NAME_RULE =
   '1 to 100 letters, digits, dots, hyphens and underscores, beginning with a letter or digit';
 /** The most messages that one `aeron.take` hands out, or settles in each way. */
 export const MAX_TAKE_COUNT = 1000;
+/** Each can make the members write a dead letter. */
+export const MAX_FAILED_COUNT = 32;
 export const MAX_ERROR_LENGTH = 200;
 export const MIN_TOPIC_LENGTH = 1024 ** 2;
 export const MIN_AGE_MS = 1000;
@@ -217,9 +219,9 @@ const someOf =
   (checks: Checks): Check =>
   (field) =>
     isRecord(field) && Object.keys(field).every((name) => Object.hasOwn(checks, name) && checks[name]?.(field[name]));
-const heldWith = (check: Check): Check =>
+const heldWith = (check: Check, maxCount = MAX_TAKE_COUNT): Check =>
   listOf(
-    MAX_TAKE_COUNT,
+    maxCount,
     (each) => Array.isArray(each) && Number.isSafeInteger(each[0]) && isCount(each[1]) && check(each[2]),
   );
 
@@ -262,7 +264,7 @@ const COMMAND_CHECKS: Readonly<Record<keyof TopicCommands, Checks>> = {
     maxLength: isCount,
     deadlineMs: isDuration,
     done: heldWith(() => true),
-    failed: heldWith((error) => typeof error === 'string' && error.length <= MAX_ERROR_LENGTH),
+    failed: heldWith((error) => typeof error === 'string' && error.length <= MAX_ERROR_LENGTH, MAX_FAILED_COUNT),
     returned: heldWith(() => true),
     extended: heldWith(isDuration),
   },

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Restores, resets and wake-ups that meet a loop or a worker at the worst moment. */
+import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { follow, range, run } from './stage.ts';
+
+it('a live read does not skip in silence after a restore', () =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const stage = new BackupStage(cluster as never);
+      const topic = await client.topic('t');
+      await topic.publish('old0');
+      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+      const loop = follow((signal) => topic.read({ signal }));
+      let end: unknown = 'runs';
+      void loop.ended.then((error) => {
+        end = error?.code;
+      });
+      await cluster.until(() => loop.items.length === 1);
+      await cluster.advance(100);
+      await Promise.all(['lost1', 'lost2', 'lost3'].map((text) => topic.publish(text)));
+      await cluster.until(() => loop.items.length === 4);
+      await cluster.advance(100);
+      cluster.permitLoss();
+      await stage.restoreAll();
+      const other = await (await connect()).topic('t');
+      await Promise.all(range(5, 1).map((n) => other.publish(`new${n}`)));
+      await cluster.until(() => end !== 'runs');
+      expect({ end, seen: loop.items.map(({ value }) => `${value}`).join() }).toEqual({
+        end: 'HISTORY_CHANGED',
+        seen: 'old0,lost1,lost2,lost3',
+      });
+    },
+    { nodes: 1, stepMs: 1 },
+  ));
+
+it('a message does not wait while a worker is idle, after another was woken without room', () =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const topic = await client.topic('t');
+      const begun: string[] = [];
+      const ends = new Map<string, () => void>();
+      const startWorker = async (name: string, concurrency: number) => {
+        const own = await (await connect()).topic('t');
+        void own.work('w', { concurrency, deadline: '1h' }, ({ value }) => {
+          begun.push(`${name}:${value}`);
+          return new Promise<void>((resolve) => ends.set(`${value}`, resolve));
+        });
+        await cluster.advance(300);
+      };
+      await startWorker('A', 2);
+      await topic.publish('first');
+      await cluster.advance(300);
+      await startWorker('B', 10);
+      await topic.publish('b'); // wakes A ...
+      await cluster.advance(300);
+      ends.get('b')?.(); // ... which then waits behind B
+      await cluster.advance(300);
+      const published = Promise.all([topic.publish('long1'), topic.publish('long2')]); // wakes B
+      await cluster.advance(1);
+      ends.get('first')?.(); // A's report takes both before B does
+      await published;
+      await cluster.advance(1000);
+      await topic.publish('urgent');
+      await cluster.until(() => begun.join().includes('urgent'), 1000);
+    },
+    { nodes: 1 },
+  ));
+
+it.each([12, 32])('the third instance takes over if the second stops %d ms after the first', (delay) =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const topic = await client.topic('t');
+      await Promise.all(range(5).map((n) => topic.publish(`${n}`)));
+      const open = async () => (await connect()).topic('t');
+      const [a, b, c] = [await open(), await open(), await open()];
+      const first = a.consume('j');
+      await first.next();
+      const second = follow(
+        (signal) => b.consume('j', { signal }),
+        () => cluster.advance(1000),
+      );
+      await cluster.advance(200);
+      const third = follow((signal) => c.consume('j', { signal }));
+      await cluster.advance(200);
+      void first.return();
+      await cluster.advance(delay);
+      await second.stop();
+      await cluster.poll(async () => (await topic.consumers())[0]?.lagMessages === 0);
+      expect({ got: third.items.length > 0, info: (await topic.consumers())[0] }).toMatchObject({
+        got: true,
+        info: { isActive: true, lagMessages: 0 },
+      });
+    },
+    { nodes: 1 },
+  ),
+);
+
+it.each([
+  ['reset', 0],
+  ['reset', 70],
+  ['reconnect', 35],
+] as const)('at most one instance begins messages after a %s, phase %d', (kind, phaseMs) =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const topic = await client.topic('t');
+      await Promise.all(range(300).map((n) => topic.publish(`${n}`)));
+      const begun: string[] = [];
+      const clients = [await connect(), await connect()];
+      for (const [index, each] of clients.entries()) {
+        const own = await each.topic('t');
+        follow(
+          (signal) => own.consume('j', { signal }),
+          ({ offset }) => begun.push(`${'AB'[index]}${offset}`) && cluster.advance(10),
+        );
+        await cluster.advance(210);
+      }
+      await cluster.advance(phaseMs);
+      await (kind === 'reset' ? topic.resetConsumer('j', 'start') : clients[0]?.cluster.subscription?.close());
+      await cluster.advance(2000);
+      const firstB = begun.findIndex((each) => each[0] === 'B');
+      const lateA = firstB < 0 ? [] : begun.slice(firstB, firstB + 20).filter((each) => each[0] === 'A');
+      expect(lateA.length === 0 ? '' : begun.slice(firstB - 1, firstB + 14).join()).toBe('');
+    },
+    { nodes: 1, stepMs: 1 },
+  ),
+);
+
+it('after a reset no two workers hold one key within the deadline', () =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const topic = await client.topic('t');
+      await topic.publish('m', { key: 'k' });
+      const holders: AbortSignal[] = [];
+      for (const _ of range(2)) {
+        const own = await (await connect()).topic('t');
+        void own.work(
+          'w',
+          { concurrency: 1, deadline: '7s' },
+          ({ signal }) => holders.push(signal) && new Promise(() => undefined),
+        );
+      }
+      await cluster.advance(500);
+      await topic.resetConsumer('w', 'start');
+      await cluster.advance(5000);
+      expect(holders.map(({ aborted }) => aborted)).toEqual([false]);
+      await cluster.until(() => holders.length === 2);
+      expect(holders.map(({ aborted }) => aborted)).toEqual([true, false]);
+    },
+    { nodes: 1 },
+  ));
+
+it('dead letters that were sent back are not dropped in silence', () =>
+  run(
+    async ({ client, cluster }) => {
+      const topic = await client.topic('t');
+      await topic.publish('m');
+      const abort = new AbortController();
+      const options = { maxDeliveries: 1, onError: () => undefined, signal: abort.signal };
+      const failing = topic.work('w', options, () => Promise.reject(new Error('no')));
+      await cluster.poll(async () => (await topic.consumers())[0]?.deadLetterCount === 1);
+      abort.abort();
+      await failing;
+      await topic.deadLetters('w').configure({ maxAge: '10s', keepUnread: false });
+      expect(await topic.redeliver('w')).toBe(1);
+      await cluster.advance(12_000);
+      const [info] = await topic.consumers();
+      const outcomes: string[] = [];
+      topic.work('w', ({ value }) => outcomes.push(`${value}`)).catch(({ code }) => outcomes.push(code));
+      await cluster.until(() => outcomes.length > 0);
+      expect([outcomes, info?.lagMessages]).toEqual([['m'], 1]);
+    },
+    { nodes: 1 },
+  ));
