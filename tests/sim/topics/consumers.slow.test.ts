@@ -93,7 +93,7 @@ describe('shared work', () => {
         (await (await connect()).topic('t')).work('billing', { signal: abort.signal }, async ({ key = '', offset }) => {
           expect(held.has(key)).toBe(false);
           held.add(key);
-          await cluster.advance(cluster.random.nextInt(20));
+          await cluster.advance(50 + cluster.random.nextInt(100));
           handled.set(key, [...(handled.get(key) ?? []), offset]);
           held.delete(key);
           (counts[index] as number)++;

@@ -165,6 +165,12 @@ export const URI_PARAMETERS = {
     doc: 'Length of the socket receive buffer in bytes. 0: default of the operating system.',
   },
   receiverWindowLength: { name: 'rcv-wnd', kind: size(), sides: 'S', doc: 'Initial receiver window in bytes.' },
+  receiverBacklogLength: {
+    name: 'rcv-backlog',
+    kind: size(),
+    sides: 'S',
+    doc: 'Bytes that have arrived, and may wait for the subscribers without taking from the receiver window. With the window, at most half a term. Only for the static window. The reference ignores it. A cluster sets it for its log.',
+  },
   mediaReceiveTimestampOffset: {
     name: 'media-rcv-ts-offset',
     kind: int32Or('reserved'),

@@ -101,7 +101,12 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.congestionControl = fields.congestionControl;
     this.lossDetector = fields.lossDetector;
     this.rebuild = { rebuildPosition: joinPosition, hwmPosition: joinPosition, isCutShort: false, initialTermId };
-    this.progress = { consumptionPosition: joinPosition, lastStatusMessagePosition: joinPosition, hasFoundLoss: false };
+    this.progress = {
+      consumptionPosition: joinPosition,
+      rebuildPosition: joinPosition,
+      lastStatusMessagePosition: joinPosition,
+      hasFoundLoss: false,
+    };
     this.highest.value = joinPosition;
     this.smPosition.value = joinPosition;
     this.quota = fields.quota;
@@ -155,6 +160,7 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;
+    progress.rebuildPosition = this.complete.value;
     progress.lastStatusMessagePosition = this.smPosition.value;
     progress.hasFoundLoss = this.lossDetector.hasFoundLoss && !this.isSilent;
     const isForced = congestionControl.onTrackRebuild(progress, now.ns);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Chooses how an image requests lost data and how its receiver window changes. Conductor only. */
-import { DRIVER_COUNTERS, SETUP_GROUP_FLAG } from '@aeron/codecs/internal';
+import { DRIVER_COUNTERS, SETUP_GROUP_FLAG, uriParameter } from '@aeron/codecs/internal';
 import type { AtomicCounter } from '@aeron/core/internal';
 import { parseChannel } from '../channels/parse-channel.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -9,6 +9,7 @@ import type { DriverConfig } from '../config/driver-config.ts';
 import { congestionControlName } from '../rules/network-subscription-rules.ts';
 import { type GroupConsideration, receiverWindowLength } from '../rules/subscription-params.ts';
 import {
+  BacklogCongestionControl,
   type CongestionControl,
   type CongestionControlRequest,
   CubicCongestionControl,
@@ -83,9 +84,13 @@ export function createCongestionControl(
   if (supplier !== undefined) {
     return supplier({ ...stream, maxWindowLength, nowNs });
   }
-  const name = congestionControlName(parseChannel(channel.uri, 'udp'), config.congestionControlSupplier);
-  if (name === 'static') {
-    return new StaticWindowCongestionControl(maxWindowLength);
+  const uri = parseChannel(channel.uri, 'udp');
+  if (congestionControlName(uri, config.congestionControlSupplier) === 'static') {
+    const backlogLength = uriParameter(uri, 'receiverBacklogLength') ?? 0;
+    const withBacklog = receiverWindowLength(termLength, maxWindowLength + backlogLength);
+    return withBacklog > maxWindowLength
+      ? new BacklogCongestionControl(maxWindowLength, withBacklog)
+      : new StaticWindowCongestionControl(maxWindowLength);
   }
   const rtt = newCounter(DRIVER_COUNTERS.CUBIC_RTT);
   const window = newCounter(DRIVER_COUNTERS.CUBIC_WINDOW);

@@ -179,7 +179,7 @@ describe('the congestion control of an image', () => {
   it('grows like TCP if configured and cubic is slower', () => {
     const grownWindow = (cubicTcpMode: boolean): number => {
       const { control } = make({ congestionControlSupplier: 'cubic', cubicTcpMode, cubicInitialRttNs: '1ms' });
-      const progress = { consumptionPosition: 0, lastStatusMessagePosition: 0, hasFoundLoss: true };
+      const progress = { consumptionPosition: 0, rebuildPosition: 0, lastStatusMessagePosition: 0, hasFoundLoss: true };
       control.onTrackRebuild(progress, 1e9); // reduces 10 MTUs to 8
       control.onTrackRebuild({ ...progress, hasFoundLoss: false }, 1e9 + 1e7);
       return control.windowLength / 1408;

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { CubicCongestionControl, type CubicOptions, StaticWindowCongestionControl } from './congestion-control.ts';
+import {
+  BacklogCongestionControl,
+  CubicCongestionControl,
+  type CubicOptions,
+  StaticWindowCongestionControl,
+} from './congestion-control.ts';
 
 const MTU = 1408;
 const MAX_WINDOW = 128 * 1024;
 const MS = 1_000_000;
-const quiet = { consumptionPosition: 0, lastStatusMessagePosition: 0, hasFoundLoss: false };
+const quiet = { consumptionPosition: 0, rebuildPosition: 0, lastStatusMessagePosition: 0, hasFoundLoss: false };
 const loss = { ...quiet, hasFoundLoss: true };
 
 function cubic(options: Partial<CubicOptions> = {}) {
@@ -63,7 +68,7 @@ describe('cubic congestion control', () => {
       control.onTrackRebuild(loss, i);
     }
     expect(control.windowLength).toBe(MTU);
-    const moved = { consumptionPosition: 64, lastStatusMessagePosition: 32, hasFoundLoss: false };
+    const moved = { consumptionPosition: 64, rebuildPosition: 0, lastStatusMessagePosition: 32, hasFoundLoss: false };
     expect(control.onTrackRebuild(moved, 31)).toBe(true);
     expect(control.onTrackRebuild(quiet, 32)).toBe(false);
   });
@@ -77,4 +82,13 @@ describe('cubic congestion control', () => {
     expect(control.shouldMeasureRtt(11 * MS + 1)).toBe(true);
     expect(cubic({ measureRtt: false }).control.shouldMeasureRtt(MS)).toBe(false);
   });
+});
+
+it('a backlog widens the window by what has arrived, so that no more than the window is ever on its way', () => {
+  const control = new BacklogCongestionControl(4096, 20_000);
+  const windows = [0, 1023, 1024, 10_000, 19_000, 500].map((unreadLength) => {
+    control.onTrackRebuild({ ...quiet, consumptionPosition: 2 ** 40, rebuildPosition: 2 ** 40 + unreadLength });
+    return control.windowLength;
+  });
+  expect(windows).toEqual([4096, 4096, 5120, 13_312, 20_000, 4096]);
 });

@@ -7,6 +7,8 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 /** The state of an image after one pass over it, as stream positions. */
 export interface RebuildProgress {
   readonly consumptionPosition: number;
+  /** All before it has arrived. */
+  readonly rebuildPosition: number;
   readonly lastStatusMessagePosition: number;
   readonly hasFoundLoss: boolean;
 }
@@ -65,6 +67,43 @@ export class StaticWindowCongestionControl implements CongestionControl {
 
   onRttMeasurement(): void {
     // The window is constant.
+  }
+}
+
+/** The window moves in steps of this share of itself, as the position of a status message does. */
+const STEPS_PER_WINDOW = 4;
+
+/**
+ * A constant window for data on its way, behind a backlog of data that has arrived and is unread. The socket buffer
+ * needs room only for the first. See ADR 245.
+ */
+export class BacklogCongestionControl implements CongestionControl {
+  readonly name = 'backlog';
+  readonly initialWindowLength: number;
+  readonly maxWindowLength: number;
+  windowLength: number;
+  readonly #stepLength: number;
+
+  constructor(windowLength: number, maxWindowLength: number) {
+    this.initialWindowLength = windowLength;
+    this.maxWindowLength = maxWindowLength;
+    this.windowLength = windowLength;
+    this.#stepLength = Math.ceil(windowLength / STEPS_PER_WINDOW);
+  }
+
+  onTrackRebuild({ consumptionPosition, rebuildPosition }: RebuildProgress): boolean {
+    const unreadLength = Math.min(Math.max(rebuildPosition - consumptionPosition, 0), this.maxWindowLength) | 0;
+    const backlogLength = unreadLength - (unreadLength % this.#stepLength);
+    this.windowLength = Math.min(this.initialWindowLength + backlogLength, this.maxWindowLength);
+    return false;
+  }
+
+  shouldMeasureRtt(): boolean {
+    return false;
+  }
+
+  onRttMeasurement(): void {
+    // The window does not depend on it.
   }
 }
 

@@ -21,7 +21,7 @@ const DEFAULT_DIRECTORY = 'aeron-topics-data';
 export const topicService = defineService({ version: 1, topics: true });
 
 /** With this export, `aeron-cluster` and `cluster-tool verify-backup` take this package as the module of a service. */
-export const createService = topicService.createService;
+export const createService: (typeof topicService)['createService'] = topicService.createService;
 
 /** The connection, and how it ends. */
 export type Connection = Pick<ClientBase<Shape>, 'cluster' | 'close' | typeof Symbol.asyncDispose>;

@@ -16,6 +16,9 @@ const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the previous log has the same port, and is closed in the background. */
 const RETRY_LIMIT_NS = 1_000_000_000;
 
+/** A service reads an entry only when it is committed. The log must flow meanwhile, or each commit could carry only one window. */
+const LOG_BACKLOG = '4m';
+
 /** Must be the same for the whole log, on all members. */
 export interface LogFormat {
   readonly initialTermId: number;
@@ -93,6 +96,7 @@ export function followerChannel(
       uri.put(key, value);
     }
   }
+  uri.put('rcv-backlog', log.get('rcv-backlog', LOG_BACKLOG));
   uri.put('alias', 'log-cm');
   return uri.toString();
 }

@@ -21,8 +21,8 @@ import { type Source, untilAborted } from './reading.ts';
 import { type Duration, hasCode, millisecondsOf } from './topic-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/** A worker asks in advance for the messages that it will handle in about this time. */
-const AHEAD_MS = 20;
+/** A worker asks in advance for the messages that it will handle during its next request, but for no longer than this. */
+const MAX_AHEAD_MS = 20;
 /** A message that no handler has begun is given back after this time, or a quarter of its deadline. */
 const MAX_QUEUED_MS = 1000;
 /** The weight of the last handler in the estimate of their duration. */
@@ -93,6 +93,7 @@ export class Worker {
   readonly #extensions: Extension[] = [];
   readonly #abort = new AbortController();
   #handlerMs = WITHOUT_END;
+  #requestMs = 0;
   #mayHaveWork = true;
   /** The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without room. */
   #owesRequest = false;
@@ -172,7 +173,7 @@ export class Worker {
 
   get #wantedCount(): number {
     const { concurrency } = this.#plan;
-    const aheadCount = Math.floor((concurrency * AHEAD_MS) / this.#handlerMs);
+    const aheadCount = Math.floor((concurrency * Math.min(this.#requestMs, MAX_AHEAD_MS)) / this.#handlerMs);
     const count = concurrency + Math.min(aheadCount, MAX_TAKE_COUNT) - this.#running.size - this.#queued.length;
     return this.#isStopping ? 0 : Math.max(0, Math.min(count, MAX_TAKE_COUNT));
   }
@@ -211,6 +212,7 @@ export class Worker {
       return;
     }
     const { lease, messages, hasMore, lost } = result;
+    this.#requestMs = link.nowMs() - sentMs;
     this.#mayHaveWork ||= hasMore;
     for (const { holding, durationMs, resolve, reject } of extensions) {
       if (lost.includes(holding.taken[0]) || holding.isOverdue) {
