@@ -134,6 +134,7 @@ it('a standby that joins and a restored backup have the messages and the consume
   await trips.publish('after the snapshot');
   const messages = await tool('tail trips --end now --json');
   const [standby, other] = [await freeAddress(), await freeAddress()];
+  await clusterTool(join(root, 'first', 'cluster'), 'add-member', standby, 'standby');
   serve('standby', '--self', standby, '--join', self, '--standby');
   expect(await tool(`tail trips --from start --end 5 --json --standby --peers ${standby}`)).toBe(messages);
 

@@ -13,8 +13,12 @@ interface Scene {
   readonly follower: SimulatedNode;
 }
 
-function play(script: (scene: Scene) => Promise<void>, properties = {}): Promise<unknown> {
-  return simulate({ service, properties }, async (cluster) => {
+function play(
+  script: (scene: Scene) => Promise<void>,
+  properties = {},
+  createService: () => ClusteredService = service,
+): Promise<unknown> {
+  return simulate({ service: createService, properties }, async (cluster) => {
     const client = await cluster.connect();
     const leader = await cluster.awaitLeader();
     await script({ cluster, client, leader, follower: cluster.nodes.find((node) => node !== leader) as SimulatedNode });
@@ -265,86 +269,110 @@ describe('an MTU black hole that only an answer meets', () => {
     }));
 });
 
-describe('during a snapshot', () => {
-  /** Waits for the commit of the snapshot's entry. Before that, the uncommitted entry alone would reveal a stall. */
-  async function beginSnapshot({ cluster, leader }: Scene): Promise<void> {
-    await cluster.advance(2000);
-    cluster.requestSnapshot();
-    await cluster.until(() => leader.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT);
-    const position = leader.counter('COMMIT_POSITION')?.get();
-    await cluster.until(() => leader.counter('COMMIT_POSITION')?.get() !== position);
+describe('while the log waits for the copy of a snapshot', () => {
+  const isInSnapshot = (node: SimulatedNode): boolean =>
+    node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
+  const isNewLeaderInSnapshot = (node: SimulatedNode): boolean =>
+    node.counter('ELECTION_STATE')?.get() === ELECTION_STATES.LEADER_REPLAY && isInSnapshot(node);
+  /** Each service that is making its copy, and what lets it finish. */
+  const copying = new Map<unknown, () => void>();
+  let areCopiesSlow = true;
+
+  function slowCounter(): ClusteredService {
+    const counter = service();
+    counter.onTakeSnapshot = async function* () {
+      if (areCopiesSlow) {
+        await new Promise<void>((resolve) => copying.set(counter, resolve));
+      }
+      yield String(counter.count);
+    };
+    return counter;
   }
 
-  it('a leader whose disk stalls is not ready, and steps down', () =>
-    play(async (scene) => {
+  function finishCopies(nodes: readonly SimulatedNode[]): void {
+    areCopiesSlow = false;
+    for (const node of nodes) {
+      copying.get(node.service)?.();
+    }
+  }
+
+  const areAllCopying = ({ nodes }: SimulatedCluster): boolean => nodes.every((node) => copying.has(node.service));
+
+  function playInSnapshot(script: (scene: Scene) => Promise<void>): Promise<unknown> {
+    areCopiesSlow = true;
+    const begin = async (scene: Scene): Promise<void> => {
+      const { cluster } = scene;
+      await cluster.advance(2000);
+      cluster.requestSnapshot();
+      await cluster.until(() => areAllCopying(cluster));
+      await script(scene);
+      finishCopies(cluster.nodes);
+      await cluster.recover();
+    };
+    return play(begin, {}, slowCounter);
+  }
+
+  /** @returns the new leader. */
+  async function restartInSnapshot(cluster: SimulatedCluster): Promise<SimulatedNode> {
+    for (const node of cluster.nodes) {
+      node.kill();
+      node.start();
+    }
+    await cluster.until(() => cluster.nodes.some((node) => isNewLeaderInSnapshot(node) && copying.has(node.service)));
+    return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
+  }
+
+  it('a leader that alone does not finish is not ready, and steps down', () =>
+    playInSnapshot(async (scene) => {
       const { cluster, leader } = scene;
-      await beginSnapshot(scene);
-      leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      finishCopies(cluster.nodes.filter((node) => node !== leader));
       const answer = answerMs(scene);
       await cluster.until(() => !leader.isReady);
       expect(leader.role).toBe('LEADER');
       expect(await answer).toBeLessThan(13_000);
       expect(hasReported(leader, 'does not finish its snapshot')).toBe(true);
-      await cluster.recover();
+    }));
+
+  it('a leader whose disk stalls is not ready, and steps down', () =>
+    playInSnapshot(async (scene) => {
+      const { cluster, leader } = scene;
+      leader.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      finishCopies(cluster.nodes);
+      const answer = answerMs(scene);
+      await cluster.until(() => !leader.isReady);
+      expect(leader.role).toBe('LEADER');
+      expect(await answer).toBeLessThan(13_000);
+      expect(hasReported(leader, 'its archive does not record the log')).toBe(true);
     }));
 
   it('a leader stays while the others need as long as it does', () =>
-    play(async (scene) => {
-      const { cluster, leader } = scene;
+    playInSnapshot(async ({ cluster, leader }) => {
       const { leadershipTermId } = leader;
-      await beginSnapshot(scene);
-      for (const node of cluster.nodes) {
-        node.disk.slowSyncs(Number.POSITIVE_INFINITY);
-      }
       await cluster.throughout(15_000, () => {
-        expect(leader.counter('CONSENSUS_MODULE_STATE')?.get()).toBe(MODULE_STATES.SNAPSHOT);
+        expect(isInSnapshot(leader)).toBe(true);
         expect(leader).toMatchObject({ role: 'LEADER', leadershipTermId });
       });
-      await cluster.recover();
     }));
-});
 
-describe('during a snapshot that is replayed', () => {
-  const isInSnapshot = (node: SimulatedNode): boolean =>
-    node.counter('CONSENSUS_MODULE_STATE')?.get() === MODULE_STATES.SNAPSHOT;
-  const isNewLeaderInSnapshot = (node: SimulatedNode): boolean =>
-    node.counter('ELECTION_STATE')?.get() === ELECTION_STATES.LEADER_REPLAY && isInSnapshot(node);
-
-  /** @returns the new leader. */
-  async function restartInSnapshot(cluster: SimulatedCluster): Promise<SimulatedNode> {
-    await cluster.advance(2000);
-    cluster.requestSnapshot();
-    await cluster.until(() => cluster.nodes.every(isInSnapshot));
-    for (const node of cluster.nodes) {
-      node.kill();
-      node.start();
-    }
-    await cluster.until(() => cluster.nodes.some(isNewLeaderInSnapshot));
-    return cluster.nodes.find(isNewLeaderInSnapshot) as SimulatedNode;
-  }
-
-  it('a new leader whose disk stalls steps down', () =>
-    play(async ({ cluster }) => {
+  it('a new leader that replays the entry and alone does not finish steps down', () =>
+    playInSnapshot(async ({ cluster }) => {
       const stalled = await restartInSnapshot(cluster);
-      stalled.disk.slowSyncs(Number.POSITIVE_INFINITY);
+      finishCopies(cluster.nodes.filter((node) => node !== stalled));
       await cluster.until(() => cluster.leader !== undefined, 13_000);
       expect(hasReported(stalled, 'does not finish its snapshot')).toBe(true);
       const answered = await count(await cluster.connect());
+      finishCopies([stalled]);
       await cluster.recover();
       expect(stalled.service).toMatchObject({ count: answered });
     }));
 
-  it('a new leader stays while the others need as long as it does', () =>
-    play(async ({ cluster }) => {
+  it('a new leader that replays the entry stays while the others need as long as it does', () =>
+    playInSnapshot(async ({ cluster }) => {
       const leader = await restartInSnapshot(cluster);
-      for (const node of cluster.nodes) {
-        node.disk.slowSyncs(Number.POSITIVE_INFINITY);
-      }
       await cluster.throughout(15_000, () => {
         expect(isNewLeaderInSnapshot(leader)).toBe(true);
         expect(hasReported(leader, 'does not finish its snapshot')).toBe(false);
       });
-      await cluster.recover();
     }));
 });
 

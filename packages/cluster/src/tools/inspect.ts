@@ -34,11 +34,7 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
           break;
         }
         for (const past of await service.apply(entry)) {
-          if (
-            past.logPosition > from &&
-            shownPosition === undefined &&
-            (names.length === 0 || names.includes(past.name))
-          ) {
+          if (past.logPosition > from && shownPosition === undefined && isWanted(past.name, names)) {
             call.print(isJson ? jsonOf(callRecord(past)) : callText(past));
           }
         }
@@ -53,6 +49,11 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
       return SUCCESS;
     });
   });
+}
+
+/** Consumers of topics call all the time, so their calls are shown only by name. */
+function isWanted(name: string, names: readonly string[]): boolean {
+  return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
 }
 
 /** An error of ours says all that the user needs, so it gets no stack. */
