@@ -2,6 +2,9 @@
 /** Our client for the event loop, with the reference's archive. */
 
 import { on, once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { ArchiveClient, type Checkpoint } from '@aeron/archive';
 import { until } from '../../support/until.ts';
 import { ArchiveSetting } from './support/archive-setting.ts';
@@ -59,9 +62,10 @@ describe('an ArchiveClient of an archive of the reference', () => {
     expect(found).toEqual([recordingId]);
 
     let checkpoint: Checkpoint | undefined;
-    const checkpoints = { load: async () => checkpoint, save: async () => undefined };
+    const checkpoints = mkdtempSync(join(tmpdir(), 'consumers-'));
+    using _cleanUp = { [Symbol.dispose]: () => rmSync(checkpoints, { recursive: true }) };
     const consumeUntil = async (last: string): Promise<void> => {
-      const consumer = archive.consume({ name: 'billing', streamId: STREAM_ID, checkpoints });
+      const consumer = archive.consume(recordingId, { name: 'billing', checkpoints, loadCheckpoint: () => checkpoint });
       for await (const message of consumer) {
         ({ checkpoint } = consumer);
         if (message.text() === last) {

@@ -226,7 +226,10 @@ export const CALLS: Readonly<Record<string, Row>> = {
     'ArchiveClient.consume Consumer.[Symbol.asyncIterator]',
     call(
       (scene) => () =>
-        scene.archive.consume({ name: `consumer${scene.newStreamId()}`, streamId: 1, checkpoints: '/checkpoints' }),
+        scene.archive.consume(scene.recordingId, {
+          name: `consumer${scene.newStreamId()}`,
+          checkpoints: '/checkpoints',
+        }),
       RESUMES,
     ),
   ),

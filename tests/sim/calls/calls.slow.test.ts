@@ -144,7 +144,7 @@ describe('a loop over a recording', () => {
   const loopsOf = ({ archive, recordingId }: CallScene): Promise<unknown>[] =>
     [
       () => archive.replay(recordingId, { end: 'never' }),
-      () => archive.consume({ name: 'a', streamId: 1, checkpoints: '/checkpoints' }),
+      () => archive.consume(recordingId, { name: 'a', checkpoints: '/checkpoints' }),
     ].map((call) => use(call).catch((error) => error.code));
 
   it('fails when its archive stays away', async () => {

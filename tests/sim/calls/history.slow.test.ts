@@ -126,9 +126,7 @@ function restarting(history: History, stored: { text?: string | undefined } = {}
   const load = async (): Promise<Checkpoint | undefined> => stored.text && JSON.parse(stored.text);
   return (count) => {
     const texts: string[] = [];
-    const consumer = history
-      .client()
-      .consume({ name: 'a', streamId: STREAM_ID, checkpoints: { load, save: async () => undefined } });
+    const consumer = history.client().consume(0, { name: 'a', checkpoints: '/checkpoints', loadCheckpoint: load });
     const run = async (): Promise<string[]> => {
       for await (const message of consumer) {
         stored.text = JSON.stringify(consumer.checkpoint);
@@ -166,7 +164,7 @@ function persistent({ stage }: History): Take {
 const RUNNING: Record<string, (history: History) => Take> = {
   'ArchiveClient.replay': (history) => taking(history, history.client().replay(0, { end: 'never' })),
   'Consumer.[Symbol.asyncIterator]': (history) =>
-    taking(history, history.client().consume({ name: 'b', streamId: STREAM_ID, checkpoints: '/checkpoints' })),
+    taking(history, history.client().consume(0, { name: 'b', checkpoints: '/checkpoints' })),
   PersistentSubscription: persistent,
 };
 
@@ -206,7 +204,7 @@ describe('a reader of a recording', () => {
     for (const take of readers) {
       await expect(take(1)).rejects.toMatchObject(CHANGED);
     }
-    await expect(readers[0]?.(1)).rejects.toThrow('To go on, let checkpoints.load return undefined');
+    await expect(readers[0]?.(1)).rejects.toThrow('To go on, let loadCheckpoint return undefined');
     stored.text = undefined;
     const all = [...(accident === 'a new archive' ? [] : OLD), ...GROWTHS[growth]];
     expect(await readers[0]?.(all.length)).toEqual(all);
@@ -234,41 +232,43 @@ describe('a reader of a recording', () => {
   it('fails also if it began at `now`, and has not got a message yet', async () => {
     const history = await openHistory();
     history.stage.host.disk.faults.syncMs = 0;
-    const options = { name: 'a', streamId: STREAM_ID, checkpoints: '/checkpoints', from: 'now' } as const;
+    const options = { name: 'a', checkpoints: '/checkpoints', from: 'now' } as const;
     const abort = new AbortController();
     const first = taking(
       history,
-      history.client().consume({ ...options, signal: abort.signal }),
+      history.client().consume(0, { ...options, signal: abort.signal }),
     )(1).catch(() => 'ended');
     await history.stage.advance(300);
     abort.abort();
     expect(await first).toBe('ended');
     await history.accidents['a truncation']();
     await history.record(GROWTHS['is longer']);
-    await expect(taking(history, history.client().consume(options))(1)).rejects.toMatchObject(CHANGED);
+    await expect(taking(history, history.client().consume(0, options))(1)).rejects.toMatchObject(CHANGED);
   });
 
   it('fails when a new archive gives out the id of a finished recording later on', async () => {
     const history = await openHistory();
     const { stage } = history;
-    const options = { name: 'a', streamId: STREAM_ID, checkpoints: '/checkpoints', saveIntervalMs: 10 };
+    const options = { name: 'a', checkpoints: '/checkpoints', saveIntervalMs: 10 };
     stage.host.disk.faults.syncMs = 0;
     await history.stop();
     const abort = new AbortController();
     const first = taking(
       history,
-      history.client().consume({ ...options, signal: abort.signal }),
+      history.client().consume(0, { ...options, signal: abort.signal }),
     )(7).catch(() => 'ended');
     await stage.advance(600);
     abort.abort();
     await first;
     await history.accidents['a new archive']();
-    const second = taking(history, history.client().consume(options))(1).catch((error) => error);
-    await stage.advance(100);
+    await expect(taking(history, history.client().consume(0, options))(1)).rejects.toMatchObject({
+      reason: 'RECORDING_NOT_FOUND',
+    });
     await history.record(['b1']);
+    const second = taking(history, history.client().consume(0, options))(1).catch((error) => error);
     expect(await second).toMatchObject({ ...CHANGED, message: expect.stringContaining('delete /checkpoints/a.json') });
     stage.platform().files.deleteFile('/checkpoints/a.json');
-    expect(await taking(history, history.client().consume(options))(1)).toEqual(['b1']);
+    expect(await taking(history, history.client().consume(0, options))(1)).toEqual(['b1']);
   });
 });
 

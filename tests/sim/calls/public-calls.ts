@@ -10,7 +10,7 @@ const LEFT_OUT = /^(core|codecs|sbe|view|agent)\b|-(low-level|tool|testing|metri
 const WAITS =
   /(?:\)|^(?:readonly )?\w+): (?:Promise<|Async\w+<|MessageIterator;|Polling;|Consumer;|Readable;|Writable;|\w+Stream_2<)/;
 /** The application implements these. */
-const CALLBACKS = ['CheckpointStore', 'ClusteredService', 'Schema', 'WritablePublication'];
+const CALLBACKS = ['ClusteredService', 'Schema', 'WritablePublication'];
 
 /** @returns names such as `Aeron.connect`, `Subscription.[Symbol.asyncIterator]` and `readable`. */
 export function publicCalls(): string[] {

@@ -9,7 +9,7 @@ import { AuthConnectRequestFlyweight } from '@aeron/codecs/archive';
 import { DATA_HEADER_BEGIN_FLAG, Ledger, LIMITS, MAX_CLIENT_INFO_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';
 import { ControlRequest } from '../../../packages/archive/src/server/control/control-request.ts';
-import { DurableWaits } from '../../../packages/archive/src/server/recording/durable-waits.ts';
+import { PositionWaits } from '../../../packages/archive/src/server/recording/position-waits.ts';
 import { AERON_DIRECTORY, ArchiveStage } from '../../../packages/archive/src/testing/archive-stage.ts';
 import { FeedSessions, MAX_HELD_LENGTH } from '../../../packages/client/src/api/feed.ts';
 import { memoryOfResponse } from '../../../packages/client/src/api/waiting-responses.ts';
@@ -199,16 +199,17 @@ describe('an archive', () => {
   });
 
   it('counts the answers to waits that a client does not read', async () => {
-    const ledgers = { DURABLE_WAITS: { increment: () => undefined } };
+    const ledgers = { POSITION_WAITS: { increment: () => undefined } };
     const added: { doWork(nowNs: number): number }[] = [];
     const dependencies = {
       counters: { limits: ledgers },
       catalog: { find: () => ({ stopPosition: -1 }) },
       sessions: { add: (session: (typeof added)[number]) => added.push(session) },
       platform: { clock: { nanoTime: () => 0 }, files: { onSyncEnd: () => () => undefined } },
+      durability: { revisionOf: () => 0 },
       aeron: {},
     };
-    const waits = new DurableWaits(
+    const waits = new PositionWaits(
       dependencies as never,
       { find: () => ({ position: 0 }), durablePosition: () => 0 } as never,
     );
@@ -216,11 +217,11 @@ describe('an archive', () => {
     const sessionOf = (identity: string) => ({
       facts: { image: { identity } },
       isBlocked: true,
-      responses: { ok: () => answerCount++ },
+      responses: { positionReport: () => answerCount++ },
     });
     const sessions = Array.from({ length: 20 }, (_, index) => sessionOf(`client:${index}`));
     const ask = (session: object, recordingId: number) =>
-      waits.add(new ControlRequest(session as never, 1), recordingId, 1);
+      waits.add(new ControlRequest(session as never, 1), recordingId, 1, true);
     const { heap } = await growthOf(() =>
       sessions.forEach((session, recordingId) => {
         for (let i = 0; i < 5000; i++) {
@@ -228,7 +229,7 @@ describe('an archive', () => {
         }
       }),
     );
-    expect([20 * 5000 - answerCount, heap < 8 * MIB]).toEqual([LIMITS.DURABLE_WAITS.all, true]);
+    expect([20 * 5000 - answerCount, heap < 8 * MIB]).toEqual([LIMITS.POSITION_WAITS.all, true]);
     for (const each of added) {
       each.doWork(2e9);
     }

@@ -128,8 +128,8 @@ export const WAYS: Readonly<Record<WayId, Way>> = {
     roundCount: MAX_RECORDED_COUNT,
   },
   consume: {
-    near: rereading((archive, { streamId, round }, { directory, signal }) =>
-      archive.consume({ name: `${streamId}-${round}`, streamId, checkpoints: directory, signal }),
+    near: rereading((archive, { recordingId, round }, { directory, signal }) =>
+      archive.consume(recordingId, { name: `${recordingId}-${round}`, checkpoints: directory, signal }),
     ),
     roundCount: MAX_RECORDED_COUNT,
   },

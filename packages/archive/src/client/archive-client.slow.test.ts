@@ -76,7 +76,7 @@ describe('an ArchiveClient', () => {
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await stage.settle(archive.awaitRecorded(recording.recordingId, await stage.settle(publication.offerAsync('a'))));
     for (let delayMs = 0; delayMs < 16; delayMs++) {
-      const messages = archive.consume({ name: `after-${delayMs}`, streamId: STREAM_ID })[Symbol.asyncIterator]();
+      const messages = archive.consume(recording.recordingId, { name: `after-${delayMs}` })[Symbol.asyncIterator]();
       const first = messages.next().then(({ value }) => value?.text(), String);
       await stage.advance(delayMs);
       const disconnected = once(archive, 'disconnected');

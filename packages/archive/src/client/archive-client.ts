@@ -13,7 +13,7 @@ import type { RecordingFilter } from './control/archive-access.ts';
 import {
   type ArchiveClientConfig,
   type ArchiveClientOptions,
-  resolveArchiveClientOptions,
+  resolveWithOwnAddress,
 } from './control/archive-client-options.ts';
 import { ArchiveLink } from './control/archive-link.ts';
 import { ArchiveOperations, type ArchiveWaitOptions } from './control/archive-operations.ts';
@@ -23,10 +23,8 @@ import type { ArchiveSession } from './control/archive-session.ts';
 import type { DescriptorOf } from './control/listing-requests.ts';
 import type { RecordingDescriptor, RecordingSignalEvent } from './control/recording-descriptor.ts';
 import { requestOf } from './control/request-of.ts';
-import type { ConsumeOptions } from './following/consumed-recording.ts';
-import { Consumer } from './following/consumer.ts';
+import { type ConsumeOptions, Consumer } from './following/consumer.ts';
 import { type RecordingMessagesOptions, recordingMessages } from './following/recording-messages.ts';
-import { awaitDurable } from './recording/await-recorded.ts';
 import { listRecordings } from './recording/list-recordings.ts';
 import { OwnPublications, type PositionWaitOptions } from './recording/own-publications.ts';
 import {
@@ -43,7 +41,6 @@ import { type StartedRecording, startRecording } from './recording/start-recordi
 /** Requests that change nothing, so that they can be made again if the connection is lost meanwhile. */
 const QUERIES: readonly ArchiveRequestName[] = [
   'ArchiveIdRequest',
-  'CutCountRequest',
   'DurablePositionRequest',
   'FindLastMatchingRecordingRequest',
   'ListRecordingRequest',
@@ -61,9 +58,9 @@ const QUERIES: readonly ArchiveRequestName[] = [
 export interface ArchiveClientEvents {
   /** A control session is open, at first and each time after `disconnected`. */
   connected: [session: ArchiveSession];
-  /** The archive or the media driver has gone. The client tries to connect again. */
+  /** The archive or the media driver has gone. The client tries to connect again. Without a listener the error handler is told. */
   disconnected: [];
-  /** An attempt to connect again has failed. The next one follows by itself. */
+  /** An attempt to connect again has failed. The next one follows by itself. Without a listener the error handler is told. */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
   /** The disk of the archive is almost full, has ended a recording, or has space again. */
@@ -84,6 +81,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   readonly #publications = new OwnPublications(this);
   readonly #recorded = new RecordedWaits(this);
   #connectError: Error | undefined;
+  #hasConnected = false;
   #archiveId = -1n;
   #closing: Promise<unknown> | undefined;
   #isClosed = false;
@@ -95,7 +93,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
       onConnected: (session) => this.#onConnected(session),
       onConnectError: (error) => {
         this.#connectError = error;
-        this.emit('connectError', error);
+        // The failure of the first attempt is that of `connect`.
+        if (!this.emit('connectError', error) && this.#hasConnected) {
+          config.errorHandler(error);
+        }
       },
     });
     this.#runner = new SessionRunner(this, config);
@@ -111,7 +112,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     options: ArchiveClientOptions & Pick<ArchiveWaitOptions, 'signal'> = {},
   ): Promise<ArchiveClient> {
     const { signal, ...others } = options;
-    const config = resolveArchiveClientOptions(others);
+    const config = await resolveWithOwnAddress(others, signal);
     const aeron = config.aeron ?? (await Aeron.connect(ownAeronOptions(config, signal)));
     const client = new ArchiveClient(config, aeron);
     try {
@@ -188,7 +189,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Makes the archive record a channel and stream.
    *
-   * @param options `sourceLocation` REMOTE for a publisher that does not use the media driver of the archive.
+   * @param options `sourceLocation` is LOCAL for a publisher that uses the media driver of the archive, and REMOTE for
+   * any other one. By default the publisher is taken to use the media driver of this client.
    * @returns the recording, as soon as there is a publisher. It contains everything that is published after that.
    * @throws AeronError TIMEOUT if nobody publishes in time. Add the publication before, or use
    * `addRecordedPublication`.
@@ -198,16 +200,19 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     streamId: number,
     options: RecordOptions & { readonly sourceLocation?: SourceLocationName } = {},
   ): Promise<StartedRecording> {
-    return startRecording(this, { channel, streamId, sourceLocation: options.sourceLocation ?? 'LOCAL' }, options);
+    return startRecording(this, { channel, streamId, sourceLocation: options.sourceLocation }, options);
   }
 
-  /** Adds a publication that is recorded from its first message on. Closing it ends the recording. */
+  /**
+   * Adds a publication that is recorded from its first message on. Closing it ends the recording.
+   *
+   * @param channel for an archive with another media driver, a UDP channel with an endpoint on the archive's machine.
+   */
   async addRecordedPublication(
     channel: string,
     streamId: number,
     options: ArchiveWaitOptions = {},
   ): Promise<RecordedPublication> {
-    await this.#awaitSession(this.#deadlineNs(options), options.signal); // until then the media driver may be gone, too
     return this.#publications.add(await addRecordedPublication(this, channel, streamId, options));
   }
 
@@ -231,7 +236,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    */
   awaitRecorded(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
     this.#runner.wake();
-    const recorded = this.#link.aeron.waits.turns.pass(this.#recorded.wait(recordingId, position, options));
+    const recorded = this.#link.aeron.waits.turns.pass(this.#recorded.wait('recorded', recordingId, position, options));
     return this.#publications.checked(recordingId, recorded, options);
   }
 
@@ -243,7 +248,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
    * reference's can't.
    */
   awaitDurable(recordingId: number, position: number, options: PositionWaitOptions = {}): Promise<number> {
-    return this.#publications.checkedDurable(recordingId, awaitDurable(this, recordingId, position, options), options);
+    return this.#publications.checked(
+      recordingId,
+      this.#recorded.wait('durable', recordingId, position, options),
+      options,
+    );
   }
 
   /**
@@ -268,13 +277,13 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /**
-   * Everything that is recorded of a stream, over any number of publishers and restarts. The consumer's position is
-   * stored under its name.
+   * The messages of a recording, across its resumptions. The consumer's position is stored under its name, and only one
+   * loop at a time can have that name.
    *
-   *     for await (const message of archive.consume({ name: 'billing', streamId: 1001 })) …
+   *     for await (const message of archive.consume(recordingId, { name: 'billing' })) …
    */
-  consume(options: ConsumeOptions): Consumer {
-    return new Consumer(this, options);
+  consume(recordingId: number, options: ConsumeOptions): Consumer {
+    return new Consumer(this, recordingId, options);
   }
 
   /**
@@ -322,6 +331,11 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   /** @internal */
+  awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession> {
+    return this.#awaitSession(this.#deadlineNs(options), options.signal);
+  }
+
+  /** @internal */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T> {
     return this.#runner.until(probe, limits, timeoutError);
   }
@@ -342,25 +356,37 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   async #awaitEnd({ recordingId, publication, position }: ReturnType<OwnPublications['ends']>[number]): Promise<void> {
-    const { deliveries } = this.#link.aeron;
-    // A recording without a counter in this driver has stopped, so nothing more can be written.
-    const counterId = this.#link.aeron.isClosed
-      ? NULL_COUNTER_ID
-      : RecordingPos.findCounterIdByRecording(this.#link.aeron.countersReader, recordingId, this.#archiveId);
-    await deliveries.awaitOffers(publication);
+    const isRemote = this.session?.sharesDriver === false;
+    await this.#link.aeron.deliveries.awaitOffers(publication);
     const end = Math.max(position, publication.position);
-    const aeron = this.#link.aeron;
+    if (!(await (isRemote ? this.#isConfirmed(recordingId, end) : this.#isCounted(recordingId, end)))) {
+      const text = `the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
+      this.config.errorHandler(new AeronError('NOT_DELIVERED', `${text}. Call awaitRecorded before closing`));
+    }
+  }
+
+  /** Follows the counter of the recording. A recording without a counter has stopped, so nothing more can be written. */
+  async #isCounted(recordingId: number, end: number): Promise<boolean> {
+    const { aeron } = this.#link;
+    const counterId = aeron.isClosed
+      ? NULL_COUNTER_ID
+      : RecordingPos.findCounterIdByRecording(aeron.countersReader, recordingId, this.#archiveId);
     const isWritten = (): boolean =>
+      counterId === NULL_COUNTER_ID ||
       aeron.isClosed ||
       !RecordingPos.isActive(aeron.countersReader, counterId, recordingId) ||
       aeron.countersReader.getCounterValue(counterId) >= end;
-    if (counterId !== NULL_COUNTER_ID) {
-      await deliveries.until(isWritten);
-      if (!isWritten()) {
-        const text = `the archive client closes before the last messages were recorded: recordingId=${recordingId} position=${end}`;
-        this.config.errorHandler(new AeronError('NOT_DELIVERED', `${text}. Call awaitRecorded before closing`));
-      }
-    }
+    await aeron.deliveries.until(isWritten);
+    return isWritten();
+  }
+
+  /** Asks the archive. As with a counter, a recording that has stopped or was deleted leaves nothing to wait for. */
+  #isConfirmed(recordingId: number, end: number): Promise<boolean> {
+    const timeoutMs = this.#link.aeron.deliveries.closeTimeoutNs / NS_PER_MS;
+    return this.#recorded.wait('recorded', recordingId, end, { timeoutMs }).then(
+      () => true,
+      (error) => isAeronError(error, 'ARCHIVE'),
+    );
   }
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
@@ -370,14 +396,24 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   #onConnected(session: ArchiveSession): void {
     this.#connectError = undefined;
+    this.#hasConnected = true;
     this.#archiveId = session.archiveId;
     session.listener = {
       onStorageSpace: (space) => this.emit('storageSpace', space),
       onRecordingSignal: (signal) => this.emit('recordingSignal', signal),
       onError: (error) => this.emit('requestError', error) || this.config.errorHandler(error),
-      onDisconnected: () => this.emit('disconnected'),
+      onDisconnected: () => this.emit('disconnected') || this.#reportDisconnected(),
     };
     this.emit('connected', session);
+  }
+
+  #reportDisconnected(): void {
+    // An Aeron client that has closed has reported that itself.
+    if (!this.aeron.isClosed) {
+      const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
+      const facts = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;
+      this.config.errorHandler(new AeronError('ARCHIVE_DISCONNECTED', `${text}: ${facts}`, { category: 'WARN' }));
+    }
   }
 
   /** @param failure ends the wait as soon as there is one. */

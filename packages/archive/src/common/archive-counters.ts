@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The labels and keys of an archive's counters, and the counters of its file I/O. */
+
 import { ARCHIVE_COUNTERS, type ArchiveCounterName, RECORDING_KEY } from '@aeron/codecs/internal';
-import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
+import {
+  AtomicBuffer,
+  COUNTER_KEY_OFFSET,
+  counterMetadataOffset,
+  MAX_COUNTER_KEY_LENGTH,
+  MAX_COUNTER_LABEL_LENGTH,
+  NULL_COUNTER_ID,
+} from '@aeron/core';
 import { AtomicCounter, type CountersReader } from '@aeron/core/internal';
 
 // Labels and keys of the counters of an archive. Every label ends with the id of the archive, and every key has it,
@@ -66,6 +74,25 @@ export function controlSessionCounter(
   key.putBigInt64(INT64_LENGTH, BigInt(controlSessionId));
   const { typeId, label } = ARCHIVE_COUNTERS.CONTROL_SESSION;
   return { typeId, label: labelOf(`${label}: ${clientInfo}`, archiveId), key: key.bytes };
+}
+
+/** Whether a media driver has the counter of a control session. It then is the driver of that session's archive. */
+export function hasControlSessionCounter(
+  counters: CountersReader,
+  controlSessionId: number,
+  archiveId: bigint,
+): boolean {
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+    const keyOffset = counterMetadataOffset(id) + COUNTER_KEY_OFFSET;
+    if (
+      counters.getCounterTypeId(id) === ARCHIVE_COUNTERS.CONTROL_SESSION.typeId &&
+      counters.metadataBuffer.getBigInt64(keyOffset) === archiveId &&
+      counters.metadataBuffer.getBigInt64(keyOffset + INT64_LENGTH) === BigInt(controlSessionId)
+    ) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /** Shortens the text, but never the id that follows it. */

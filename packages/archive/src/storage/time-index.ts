@@ -22,6 +22,9 @@ const POSITION_OFFSET = 8;
 /** Modification times of files may be a little too early. */
 const FILE_TIME_ERROR_MS = 1000;
 
+/** The entries that one answer to another archive has. They fit a message at the shortest term length. */
+const MAX_READ_LENGTH = 500 * ENTRY_LENGTH;
+
 const entry = AtomicBuffer.allocate(ENTRY_LENGTH);
 
 /** Name of the file. */
@@ -76,7 +79,71 @@ export function positionAtTime(store: SegmentStore, recording: Searched, endPosi
   return Math.min(Math.max(position, recording.startPosition), endPosition);
 }
 
-function positionInIndex({ files, directory }: SegmentStore, { recordingId }: Searched, epochMs: number): number {
+/** The next entries behind a position, as they are in the file. */
+export function readTimes({ files, directory }: SegmentStore, recordingId: number, position: number): Uint8Array {
+  const path = `${directory}/${timeIndexFileName(recordingId)}`;
+  if (files.kind(path) !== 'file') {
+    return new Uint8Array(0);
+  }
+  return withOpenFile(files, path, 'read', (file) => {
+    const bytes = new Uint8Array(MAX_READ_LENGTH);
+    const length = file.read(lastEntry(file, (_, each) => each <= position).end, bytes, 0, bytes.length);
+    return bytes.subarray(0, length - (length % ENTRY_LENGTH));
+  });
+}
+
+/** The position of the last entry up to `endPosition`; 0 if there is none. */
+export function lastTimedPosition(
+  { files, directory }: SegmentStore,
+  recordingId: number,
+  endPosition: number,
+): number {
+  const path = `${directory}/${timeIndexFileName(recordingId)}`;
+  return files.kind(path) === 'file'
+    ? withOpenFile(files, path, 'read', (file) => lastEntry(file, (_, position) => position <= endPosition).position)
+    : 0;
+}
+
+/**
+ * Adds entries of another archive's index. They came over the network, so only those count that lie in order between
+ * the two positions.
+ *
+ * @param position that of the last entry in the file.
+ * @returns the position of the last entry afterwards.
+ */
+export function appendTimes(
+  { files, directory }: SegmentStore,
+  recordingId: number,
+  bytes: Uint8Array,
+  { position, endPosition }: { readonly position: number; readonly endPosition: number },
+): number {
+  const entries = new AtomicBuffer(new Uint8Array(bytes));
+  let writer: TimeIndexWriter | undefined;
+  let last = position;
+  try {
+    for (let offset = 0; offset + ENTRY_LENGTH <= bytes.length; offset += ENTRY_LENGTH) {
+      const [epochMs, next] = [offset, offset + POSITION_OFFSET].map((at) => Number(entries.getBigInt64(at))) as [
+        number,
+        number,
+      ];
+      if (next > last && next <= endPosition && Number.isSafeInteger(epochMs)) {
+        writer ??= new TimeIndexWriter(files, `${directory}/${timeIndexFileName(recordingId)}`, position);
+        writer.note(next, epochMs);
+        last = next;
+      }
+    }
+  } finally {
+    writer?.close();
+  }
+  return last;
+}
+
+/** As `positionAtTime`, from the index alone. @returns 0 if it has no entry before that time. */
+export function positionInIndex(
+  { files, directory }: SegmentStore,
+  { recordingId }: Searched,
+  epochMs: number,
+): number {
   const path = `${directory}/${timeIndexFileName(recordingId)}`;
   // An entry of the same millisecond may cover a message that came after the time in question.
   return files.kind(path) === 'file'

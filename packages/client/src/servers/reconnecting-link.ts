@@ -100,6 +100,12 @@ export abstract class ReconnectingLink<Opened> {
     return step === this.#attempt?.step ? 0 : 1;
   }
 
+  /** Gives up the current attempt. The next call of `connect` begins another one. */
+  protected cancelAttempt(): void {
+    this.#attempt?.close();
+    this.#attempt = undefined;
+  }
+
   /** Gives up the current attempt, and begins no other. */
   protected stopConnecting(): void {
     this.#isStopped = true;

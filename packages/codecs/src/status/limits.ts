@@ -141,9 +141,9 @@ export const LIMITS = {
     all: 32 * 1024 * 1024,
     doc: 'The requests of that peer are assembled one after the other. One that is longer than its term allows ends its image. At the limit for all, the peer that holds most loses the image with its longest buffer.',
   },
-  DURABLE_WAITS: {
+  POSITION_WAITS: {
     owner: 'archive',
-    what: 'waits for durability',
+    what: 'waits for positions',
     each: 10_000,
     all: 30_000,
     doc: 'Further requests are answered at once, and their clients ask again. A wait counts until its client has room for the answer.',

@@ -66,24 +66,43 @@ export const retentionResult = message(
   { doc: 'The part of a recording that is beyond the limits of a RetentionRequest.' },
 );
 
-export const awaitDurableRequest = message(
+export const awaitPositionRequest = message(
   archive,
   1006,
-  'AwaitDurableRequest',
+  'AwaitPositionRequest',
   RECORDING,
-  { position: i64.at(24) },
   {
-    doc: 'As DurablePositionRequest, but answered when the position is durable or beyond the stop, and otherwise within a second.',
+    position: i64.at(24),
+    isDurable: boolean32.at(32).about('Whether the position must be on the disk. It starts a sync.'),
+  },
+  {
+    doc: 'Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails if the recording is truncated meanwhile.',
   },
 );
 
-export const cutCountRequest = message(
+export const positionReport = message(
   archive,
   1007,
-  'CutCountRequest',
+  'PositionReport',
+  SESSION,
+  {
+    position: i64.at(16).about('The recorded or the durable position, as was asked for.'),
+    stopPosition: i64.at(24).about('-1: the recording is active.'),
+    cutCount: i32.at(32).about('How often the recording has lost its end since the archive started.'),
+    sessionId: i32.at(36).about('The publication that was recorded last.'),
+  },
+  { doc: 'The whole answer to an AwaitPositionRequest. All fields are of the same moment.' },
+);
+
+export const readTimesRequest = message(
+  archive,
+  1008,
+  'ReadTimesRequest',
   RECORDING,
-  {},
-  { doc: 'Asks how often a recording has lost its end since the archive started.' },
+  { position: i64.at(24) },
+  {
+    doc: 'Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there is none, then OK.',
+  },
 );
 
 export const protectRecordingsRequest = message(
@@ -162,5 +181,5 @@ export const fileChunk = message(
   'FileChunk',
   SESSION,
   { payload: varBytes },
-  { doc: 'The next bytes of the range that a ReadFileRequest names.' },
+  { doc: 'The next bytes of the range that a ReadFileRequest or a ReadTimesRequest names.' },
 );

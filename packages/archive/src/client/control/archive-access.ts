@@ -27,6 +27,8 @@ export interface ArchiveAccess extends Omit<ArchiveOperations<object>, keyof Eve
   readonly isClosed: boolean;
   /** Defined while it is no use to wait for a connection. */
   readonly failure: Error | undefined;
+  /** Waits for a connection, by default up to the message timeout. */
+  awaitSession(options: ArchiveWaitOptions): Promise<ArchiveSession>;
   recordings(filter?: RecordingFilter): AsyncGenerator<RecordingDescriptor, undefined>;
   /** Resolves with the first result of `probe`, which is called after each poll. */
   until<T>(probe: () => T | undefined, limits: WaitLimits, timeoutError: () => Error): Promise<T>;

@@ -5,7 +5,8 @@ import type { ConnectConfig, ConnectDependencies } from '@aeron/client';
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
-import { type ControlChannels, controlChannels } from './control-channels.ts';
+import { type ControlChannels, controlChannels, unansweredEndpoint } from './control-channels.ts';
+import { findOwnAddress } from './own-address.ts';
 
 /** All options of an archive client. */
 export type ArchiveClientOptions = SettingsOptions<typeof archiveClientSettings> & ConnectDependencies;
@@ -23,4 +24,16 @@ export interface ArchiveClientConfig extends ConnectConfig<ArchiveClientSettings
 export function resolveArchiveClientOptions(options: ArchiveClientOptions): ArchiveClientConfig {
   const config = resolveConnectOptions('archive', archiveClientSettings, options);
   return Object.freeze({ ...config, channels: controlChannels(config.settings) });
+}
+
+/** As `resolveArchiveClientOptions`. It also finds a response channel for an archive on another machine. */
+export async function resolveWithOwnAddress(
+  options: ArchiveClientOptions,
+  signal: AbortSignal | undefined,
+): Promise<ArchiveClientConfig> {
+  const config = resolveConnectOptions('archive', archiveClientSettings, options);
+  const endpoint = unansweredEndpoint(config.settings);
+  const address = endpoint === undefined ? undefined : await findOwnAddress(config.platform, endpoint, signal);
+  const found = address !== undefined && { controlResponseChannel: `aeron:udp?endpoint=${address}:0` };
+  return Object.freeze({ ...config, channels: controlChannels({ ...config.settings, ...found }) });
 }

@@ -36,7 +36,7 @@ export const archiveClientSettings = settingsTable(
       property: 'aeron.archive.control.response.channel',
       doc:
         'Channel on which the archive answers this client. Unset: IPC for an archive that is reached over IPC, and a free port of ' +
-        'localhost for an archive on localhost. For any other archive, set an address at which it can reach this client.',
+        'localhost for an archive on localhost. For any other archive, `ArchiveClient` takes the address of this machine in that network, or its only address. Otherwise set an address at which the archive can reach this client.',
     }),
     controlResponseStreamId: integer({
       property: 'aeron.archive.control.response.stream.id',
@@ -60,7 +60,7 @@ export const archiveClientSettings = settingsTable(
     reconnectTimeoutNs: duration({
       property: 'aeron.archive.client.reconnect.timeout',
       default: '30s',
-      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail.',
+      doc: 'How long loops over messages, and calls without a timeout, wait for an archive or a media driver that has gone. Then they fail. `resumeRecording` waits as long for its recording to stop.',
     }),
     messageTimeoutNs: duration({
       property: 'aeron.archive.message.timeout',

@@ -8,9 +8,12 @@ import type { Aeron, Subscription } from '@aeron/client';
 import {
   ControlResponseCode,
   type ControlResponseFlyweight,
+  type PositionReportFlyweight,
   type StorageSpaceEventFlyweight,
 } from '@aeron/codecs/archive';
+import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
+import { hasControlSessionCounter } from '../../common/archive-counters.ts';
 import {
   ARCHIVE_ERROR_CODES,
   ArchiveError,
@@ -58,6 +61,8 @@ export class ArchiveSession {
   /** Keyed by correlation id. */
   readonly #followers = new Map<number | bigint, RequestFollower>();
   #space: StorageSpace | undefined;
+  #sharesDriver: boolean | undefined;
+  #fragmentCount = 0;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
   /** @param streams to and from the archive. The session closes them. */
@@ -84,6 +89,7 @@ export class ArchiveSession {
       RecordingDamage: (message) => isOwn(message) && this.#onDescriptor(message.correlationId, damageOf(message)),
       FileChunk: (message) =>
         isOwn(message) && this.#onDescriptor(message.correlationId, new Uint8Array(message.payload)),
+      PositionReport: (message) => isOwn(message) && this.#onReport(message),
       StorageSpaceEvent: (message) => isOwn(message) && this.#onStorageSpace(message),
       RecordingSignalEvent: (message) => isOwn(message) && this.#onSignal(signalEventOf(message)),
     });
@@ -102,6 +108,19 @@ export class ArchiveSession {
   /** The archive's last report about its disk; undefined if it has reported no problem. */
   get storageSpace(): StorageSpace | undefined {
     return this.#space;
+  }
+
+  /** @internal Whether the archive is known to use the media driver of this client. */
+  get sharesDriver(): boolean {
+    this.#sharesDriver ??=
+      ChannelUri.parse(this.config.channels.request).isIpc ||
+      hasControlSessionCounter(this.aeron.countersReader, this.controlSessionId, this.archiveId);
+    return this.#sharesDriver;
+  }
+
+  /** @internal It grows with everything that the archive sends, also with its pings. */
+  get fragmentCount(): number {
+    return this.#fragmentCount;
   }
 
   /** Whether any request is pending. */
@@ -171,14 +190,21 @@ export class ArchiveSession {
     if (this.#state !== 'CONNECTED') {
       return 0;
     }
-    const workCount = this.#pending.send() + this.#stream.poll();
+    const sentCount = this.#pending.send();
+    const fragmentCount = this.#stream.poll();
+    this.#fragmentCount += fragmentCount;
     if (!this.#stream.subscription.isConnected) {
-      this.#state = 'DISCONNECTED';
-      this.#pending.failAll((request) => this.#disconnected(request));
-      this.listener.onDisconnected?.();
+      this.markLost();
     }
     this.#pending.expire();
-    return workCount;
+    return sentCount + fragmentCount;
+  }
+
+  /** @internal The archive no longer has this session. */
+  markLost(): void {
+    this.#state = 'DISCONNECTED';
+    this.#pending.failAll((request) => this.#disconnected(request));
+    this.listener.onDisconnected?.();
   }
 
   /** Tells the archive, and closes the two streams. Idempotent. */
@@ -233,6 +259,16 @@ export class ArchiveSession {
     } else {
       const isRecording = code === ControlResponseCode.RECORDING_UNKNOWN;
       request.fail(errorOf(message, isRecording ? 'UNKNOWN_RECORDING' : 'UNKNOWN_SUBSCRIPTION', request.operation));
+    }
+  }
+
+  #onReport(message: PositionReportFlyweight): void {
+    const { controlSessionId, correlationId, ...report } = message.toObject();
+    const request = this.#pending.find(correlationId)?.request;
+    if (request?.name === 'AwaitPositionRequest') {
+      this.#pending.remove(correlationId);
+      request.descriptors.push(report);
+      request.succeed(0n);
     }
   }
 

@@ -25,6 +25,7 @@ export class AsyncConnect {
   readonly #aeron: Aeron;
   readonly #config: ArchiveClientConfig;
   readonly #streams: ControlStreams;
+  readonly #connectResponseTimeoutNs: number;
   #deadlineNs: number;
   /** Each step counts as progress once, however often the archive sends a challenge. */
   readonly #reachedSteps = new Set<ConnectStep>(['ADD_STREAMS']);
@@ -33,7 +34,9 @@ export class AsyncConnect {
   #archiveId: ArchiveRequest | undefined;
   #isDone = false;
 
-  constructor(aeron: Aeron, config: ArchiveClientConfig) {
+  /** @param connectResponseTimeoutNs shortens the wait for the answer to the connect request. */
+  constructor(aeron: Aeron, config: ArchiveClientConfig, connectResponseTimeoutNs = Number.POSITIVE_INFINITY) {
+    this.#connectResponseTimeoutNs = connectResponseTimeoutNs;
     this.#aeron = aeron;
     this.#config = config;
     this.#deadlineNs = config.platform.clock.nanoTime() + config.settings.messageTimeoutNs;
@@ -69,7 +72,7 @@ export class AsyncConnect {
       const nowNs = this.#config.platform.clock.nanoTime();
       if (!this.#reachedSteps.has(this.step)) {
         this.#reachedSteps.add(this.step);
-        this.#deadlineNs = nowNs + this.#config.settings.messageTimeoutNs;
+        this.#deadlineNs = nowNs + this.#stepTimeoutNs;
       }
       if (!this.#isDone && nowNs >= this.#deadlineNs) {
         throw this.#timeoutError();
@@ -87,6 +90,13 @@ export class AsyncConnect {
       this.#session?.close();
       this.#streams.close();
     }
+  }
+
+  get #stepTimeoutNs(): number {
+    const { messageTimeoutNs } = this.#config.settings;
+    return this.step === 'AWAIT_CONNECT_RESPONSE'
+      ? Math.min(messageTimeoutNs, this.#connectResponseTimeoutNs)
+      : messageTimeoutNs;
   }
 
   #work(): void {
@@ -131,7 +141,7 @@ export class AsyncConnect {
     const { settings, channels } = this.#config;
     const { step } = this;
     const facts =
-      `step=${step} messageTimeoutMs=${settings.messageTimeoutNs / NS_PER_MS} ` +
+      `step=${step} messageTimeoutMs=${this.#stepTimeoutNs / NS_PER_MS} ` +
       `controlRequestChannel=${channels.request} controlRequestStreamId=${settings.controlRequestStreamId} ` +
       `controlResponseChannel=${channels.response} controlResponseStreamId=${settings.controlResponseStreamId}`;
     return new AeronError('TIMEOUT', `no connection to the archive: ${CONNECT_STEPS[step]}: ${facts}`);

@@ -51,6 +51,12 @@ export function checkNotControlStream(
   }
 }
 
+/** The endpoint of an archive on another machine, if the settings don't say where that archive can answer. */
+export function unansweredEndpoint(settings: ArchiveClientSettings): string | undefined {
+  const endpoint = ChannelUri.parse(settings.controlRequestChannel).get('endpoint');
+  return settings.controlResponseChannel === undefined && !LOCAL_ENDPOINT.test(endpoint ?? '') ? endpoint : undefined;
+}
+
 function isIpc(channel: string): boolean {
   return ChannelUri.parse(channel).isIpc;
 }

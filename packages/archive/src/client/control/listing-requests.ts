@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that an archive answers with a descriptor per match, or that it refuses while it sends such descriptors. */
 
+import type { PositionReport } from '../../common/position-report.ts';
 import type { RecordingDamage } from '../../common/recording-damage.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import type { RecordingDescriptor, RecordingSubscriptionDescriptor } from './recording-descriptor.ts';
 import type { RetentionResult } from './retention.ts';
 
 interface Descriptors {
+  /** It is no listing: its one report is the whole answer. */
+  AwaitPositionRequest: PositionReport;
   ReadFileRequest: Uint8Array;
+  ReadTimesRequest: Uint8Array;
   ListDamageRequest: RecordingDamage;
   VerifyRecordingRequest: RecordingDamage;
   RetentionRequest: RetentionResult;
@@ -32,6 +36,7 @@ const MOST_DESCRIPTORS: {
   ListDamageRequest: ({ maxCount }) => (maxCount > 0 ? Number.POSITIVE_INFINITY : undefined),
   VerifyRecordingRequest: () => Number.POSITIVE_INFINITY,
   ReadFileRequest: ({ length }) => Math.max(length, 1) + 1, // a chunk has at least one byte
+  ReadTimesRequest: () => Number.POSITIVE_INFINITY,
   UpdateChannelRequest: () => Number.POSITIVE_INFINITY,
 };
 

@@ -2,9 +2,11 @@
 /** The progress of a named consumer, and its storage. */
 import { delay } from '@aeron/client/internal';
 import {
+  AeronError,
   ConfigurationError,
   type FileSync,
   type Files,
+  type OpenFile,
   type Platform,
   replaceFileInBackground,
 } from '@aeron/core/internal';
@@ -12,77 +14,89 @@ import type { Fingerprint } from './fingerprint.ts';
 
 const SYNC_POLL_MS = 1;
 
-/** The consumer's progress in one recording. */
-export interface RecordingProgress {
+/**
+ * The progress of a consumer, as plain data. It identifies its recording by facts that a copy in another archive has too,
+ * so a consumer can go on there.
+ */
+export interface Checkpoint {
+  /** The id in the archive that the consumer has read last. */
   readonly recordingId: number;
+  readonly streamId: number;
+  readonly initialTermId: number;
+  /** The start time of the recording. */
+  readonly startTimestamp: number;
   /** The end position of the last consumed message. */
   readonly position: number;
-  /** Start time of the recording. It shows whether the id still names the same recording. */
-  readonly startTimestamp: number;
-  /** Stop time of the recording, or -1. It shows whether a finished recording was continued. */
-  readonly stopTimestamp: number;
   /** Identifies the messages before `position`. It shows whether the position still has the same history. */
   readonly fingerprint: Fingerprint;
-  /** Whether the recording had stopped, and was consumed to its end. */
-  readonly isFinished: boolean;
 }
 
-/** The progress of a consumer, as plain data. */
-export interface Checkpoint {
-  /** The recordings that it has read recently, oldest first. */
-  readonly recordings: readonly RecordingProgress[];
-  /** All matching recordings with this id or a higher one are new to it. */
-  readonly nextRecordingId: number;
-}
-
-/**
- * Keeps checkpoints by the name of the consumer: in files by default, or wherever the application keeps its results.
- */
-export interface CheckpointStore {
-  /** @returns undefined for a consumer that is new. */
-  load(name: string): Promise<Checkpoint | undefined>;
-  /** Replaces the checkpoint of the consumer. The promise settles when it is stored. */
-  save(name: string, checkpoint: Checkpoint): Promise<void>;
-}
-
-/** Keeps each checkpoint in a file of its own, which is replaced as a whole. */
-export class CheckpointFiles implements CheckpointStore {
+/** The two files of a consumer's name: its checkpoint, which is replaced as a whole, and its lock. */
+export class CheckpointFile {
+  readonly path: string;
+  readonly #name: string;
   readonly #files: Files;
   readonly #directory: string;
   readonly #scheduler: Platform['scheduler'];
-  /** The last saved checkpoint, by name. It keeps an idle consumer from writing. */
-  readonly #saved = new Map<string, string>();
+  /** The last saved checkpoint. It keeps an idle consumer from writing. */
+  #saved: string | undefined;
 
-  constructor({ files, scheduler }: Platform, directory: string) {
+  constructor({ files, scheduler }: Platform, directory: string, name: string) {
     this.#scheduler = scheduler;
     this.#files = files;
+    this.#name = name;
     this.#directory = files.canonical(directory);
+    this.path = `${this.#directory}/${encodeURIComponent(name)}.json`;
   }
 
-  /** @throws ConfigurationError for a file that is not a checkpoint. */
-  async load(name: string): Promise<Checkpoint | undefined> {
-    const path = this.pathOf(name);
-    if (this.#files.kind(path) === 'none') {
+  /**
+   * Locks the name until the returned file is closed, or the process ends. The lock has a file of its own, because the
+   * checkpoint's file is replaced.
+   *
+   * @param warn is told if the file system has no locks.
+   * @throws ConfigurationError if another loop has the name.
+   */
+  lock(warn: (error: Error) => void): OpenFile {
+    this.#files.createDirectories(this.#directory);
+    const file = this.#files.open(this.path.replace(/json$/, 'lock'), 'open-or-create');
+    const result = file.tryLock();
+    const facts = `name=${this.#name} file=${file.path}`;
+    if (result === 'busy') {
+      file.close();
+      const advice =
+        'End that loop, or choose another name. For a standby or for shared work, use a topic of @aeron/topics';
+      throw new ConfigurationError(`another loop consumes under this name: ${facts}. ${advice}`);
+    }
+    if (result === 'unsupported') {
+      const text = `the file system has no locks, so nothing keeps a second loop from using this name: ${facts}`;
+      warn(new AeronError('AERON', text, { category: 'WARN' }));
+    }
+    return file;
+  }
+
+  /** @returns the content, which the caller checks; undefined for a new consumer. */
+  load(): unknown {
+    if (this.#files.kind(this.path) === 'none') {
       return undefined;
     }
-    const checkpoint: unknown = parse(new TextDecoder().decode(this.#files.read(path)));
-    if (!isCheckpoint(checkpoint)) {
-      throw new ConfigurationError(`not a checkpoint of a consumer: file=${path}; delete it to start again`);
+    const text = new TextDecoder().decode(this.#files.read(this.path));
+    try {
+      return JSON.parse(text);
+    } catch {
+      return text;
     }
-    return checkpoint;
   }
 
-  async save(name: string, checkpoint: Checkpoint): Promise<void> {
-    const path = this.pathOf(name);
+  async save(checkpoint: Checkpoint): Promise<void> {
     const text = JSON.stringify(checkpoint);
-    if (text === this.#saved.get(name)) {
+    if (text === this.#saved) {
       return;
     }
     this.#files.createDirectories(this.#directory);
-    for (const sync of replaceFileInBackground(this.#files, path, new TextEncoder().encode(text))) {
+    for (const sync of replaceFileInBackground(this.#files, this.path, new TextEncoder().encode(text))) {
       await this.#completed(sync);
     }
-    this.#saved.set(name, text);
+    this.#saved = text;
   }
 
   async #completed(sync: FileSync): Promise<void> {
@@ -93,34 +107,18 @@ export class CheckpointFiles implements CheckpointStore {
       throw sync.error;
     }
   }
-
-  /** The file of a consumer. */
-  pathOf(name: string): string {
-    return `${this.#directory}/${encodeURIComponent(name)}.json`;
-  }
-}
-
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 export function isCheckpoint(value: unknown): value is Checkpoint {
-  const { recordings, nextRecordingId } = (value ?? {}) as Partial<Checkpoint>;
-  return Number.isSafeInteger(nextRecordingId) && Array.isArray(recordings) && recordings.every(isProgress);
-}
-
-function isProgress(value: Partial<RecordingProgress> | null): boolean {
-  const { recordingId, position, startTimestamp, stopTimestamp, fingerprint } = value ?? {};
+  const { recordingId, streamId, initialTermId, startTimestamp, position, fingerprint } = (value ??
+    {}) as Partial<Checkpoint>;
   const spans: unknown = fingerprint?.spans;
   return (
     Array.isArray(spans) &&
     spans.every((span) => Array.isArray(span) && span.length === 3) &&
-    [recordingId, position, startTimestamp, stopTimestamp, fingerprint?.sessionId, ...spans.flat()].every(
+    [recordingId, streamId, initialTermId, startTimestamp, position, fingerprint?.sessionId, ...spans.flat()].every(
       Number.isSafeInteger,
-    )
+    ) &&
+    Number(position) >= 0
   );
 }

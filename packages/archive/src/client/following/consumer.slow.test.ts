@@ -3,8 +3,8 @@ import { SeededRandom } from '@aeron/core/testing';
 import { ArchiveStage } from '../../testing/archive-stage.ts';
 import { ArchiveClient } from '../archive-client.ts';
 import type { RecordedPublication } from '../recording/recorded-publication.ts';
-import { type Checkpoint, CheckpointFiles, type CheckpointStore } from './checkpoint.ts';
-import type { ConsumeOptions } from './consumed-recording.ts';
+import { type Checkpoint, CheckpointFile } from './checkpoint.ts';
+import type { ConsumeOptions } from './consumer.ts';
 
 const CHANNEL = 'aeron:ipc?term-length=64k';
 const STREAM_ID = 1001;
@@ -28,11 +28,11 @@ describe('a named consumer', () => {
   };
 
   /** Reads so many messages, deals with all of them, and ends. */
-  const consume = async (count: number, options: Partial<ConsumeOptions> = {}): Promise<string[]> => {
+  const consume = async (count: number, options: Partial<ConsumeOptions> = {}, recordingId = 0): Promise<string[]> => {
     const texts: string[] = [];
     const controller = new AbortController();
     const { signal } = controller;
-    const messages = archive.consume({ name: NAME, streamId: STREAM_ID, signal, ...options })[Symbol.asyncIterator]();
+    const messages = archive.consume(recordingId, { name: NAME, signal, ...options })[Symbol.asyncIterator]();
     while (texts.length < count) {
       const { value } = await stage.settle(messages.next());
       texts.push(value?.text() ?? 'end');
@@ -51,7 +51,7 @@ describe('a named consumer', () => {
     await publish(first, 'a', 'b', 'c');
     expect(await consume(2)).toEqual(['a', 'b']);
     first.publication.close();
-    const second = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const second = await stage.settle(archive.resumeRecording(0));
     await publish(second, 'd');
     expect(await consume(2)).toEqual(['c', 'd']);
     second.publication.close();
@@ -66,7 +66,7 @@ describe('a named consumer', () => {
     await open();
     await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
     const failing = (async () => {
-      for await (const message of archive.consume({ name: NAME, streamId: STREAM_ID })) {
+      for await (const message of archive.consume(0, { name: NAME })) {
         if (message.text() === 'b') {
           throw new Error('can not deal with it');
         }
@@ -92,75 +92,80 @@ describe('a named consumer', () => {
     await publish(first, 'a');
     stage.host.setClockBy(-15_000);
     first.publication.close();
-    const second = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    const second = await stage.settle(archive.resumeRecording(0));
     await publish(second, 'b');
     second.publication.close();
     await stage.poll(async () => (await archive.getStopPosition(second.recording.recordingId)) >= 0);
     expect(await consume(2)).toEqual(['a', 'b']);
   });
 
-  it('reports recordings that came and went while it was stopped', async () => {
+  it('refuses a second loop with its name, until the first has ended or its process is killed', async () => {
     await open();
-    const onError = jest.fn();
-    const record = async (text: string): Promise<void> => {
-      const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
-      await publish(recorded, text);
-      recorded.publication.close();
-      await stage.poll(async () => (await archive.getStopPosition(recorded.recording.recordingId)) >= 0);
-    };
-    await record('a');
-    await consume(1, { onError });
-    await record('b');
-    await record('c');
-    await stage.settle(archive.purgeRecording(1));
-    expect(await consume(1, { onError })).toEqual(['c']);
-    expect(onError.mock.calls.join()).toContain('consumer=billing count=1 fromRecordingId=1');
+    await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'a', 'b');
+    const platform = stage.platform();
+    const other = await stage.settle(ArchiveClient.connect({ aeron: stage.connect(), platform }));
+    await stage.settle(other.consume(0, { name: NAME })[Symbol.asyncIterator]().next());
+    const refusal = /another loop consumes under this name: name=billing .* use a topic/;
+    await expect(consume(1)).rejects.toThrow(refusal);
+    await expect(consume(1, { loadCheckpoint: () => undefined })).rejects.toThrow(refusal);
+    expect(await consume(1, { name: 'another' })).toEqual(['a']);
+    platform.crash();
+    expect(await consume(1)).toEqual(['a']);
+    expect(await consume(1)).toEqual(['b']);
   });
 
-  it('reports a recording that lost its oldest segments while it was stopped', async () => {
+  it('refuses its name on another recording, and keeps its place in its own', async () => {
     await open();
-    const onError = jest.fn();
-    await consume(0, { onError });
+    await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)), 'order 1', 'order 2');
+    await publish(await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID + 1)), 'refund 1', 'refund 2');
+    expect(await consume(1)).toEqual(['order 1']);
+    await expect(consume(1, {}, 1)).rejects.toThrow(
+      'belongs to another recording: name=billing recordingId=1 expected=0',
+    );
+    expect(await consume(1)).toEqual(['order 2']);
+  });
+
+  it('ends with advice that works when retention has passed it', async () => {
+    await open();
     const recorded = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
+    await publish(recorded, 'first');
+    await consume(1, { checkpoints: '/consumers' });
     await publish(recorded, ...new Array(40).fill('x'.repeat(7000)));
-    await stage.settle(archive.purgeSegments(0, 256 * 1024));
-    await consume(1, { name: 'new', onError });
-    expect(onError).not.toHaveBeenCalled();
-    await consume(1, { onError });
-    expect(onError.mock.calls.join()).toContain('consumer=billing recordingId=0 startPosition=262144');
+    await stage.settle(archive.applyRetention({ maxAgeMs: 0 }));
+    const message = expect.stringContaining('delete /consumers/billing.json');
+    await expect(consume(1, { checkpoints: '/consumers' })).rejects.toMatchObject({
+      reason: 'INVALID_START_POSITION',
+      message,
+    });
+    stage.platform().files.deleteFile('/consumers/billing.json');
+    expect(await consume(1, { checkpoints: '/consumers' })).toEqual(['x'.repeat(7000)]);
+
+    recorded.publication.close();
+    await stage.poll(async () => (await archive.applyRetention({ maxCount: 0 })).some(({ isDeleted }) => isDeleted));
+    await expect(consume(1, { checkpoints: '/consumers' })).rejects.toMatchObject({
+      reason: 'RECORDING_NOT_FOUND',
+      message,
+    });
   });
 
   it('has a whole checkpoint after a power failure', async () => {
     await open();
-    const checkpoint = { nextRecordingId: 3, recordings: [] };
-    await stage.settle(new CheckpointFiles(stage.platform(), '/consumers').save(NAME, checkpoint));
+    const fingerprint = { sessionId: 0, spans: [] };
+    const checkpoint = { recordingId: 3, streamId: 1, initialTermId: 2, startTimestamp: 1, position: 64, fingerprint };
+    await stage.settle(new CheckpointFile(stage.platform(), '/consumers', NAME).save(checkpoint));
     for (const directory of ['/', '/consumers']) {
       stage.platform().files.syncDirectory(directory);
     }
     stage.losePower('lost');
-    expect(await new CheckpointFiles(stage.platform(), '/consumers').load(NAME)).toEqual(checkpoint);
+    expect(new CheckpointFile(stage.platform(), '/consumers', NAME).load()).toEqual(checkpoint);
   });
 
-  it('says if a recording was deleted before it was consumed', async () => {
+  it('refuses what is not a checkpoint, and a call without a name', async () => {
     await open();
-    const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
-    await publish({ publication, recording }, 'a', 'b');
-    await consume(1);
-    const kept: Checkpoint = {
-      nextRecordingId: 1,
-      recordings: [
-        {
-          recordingId: 7,
-          position: 64,
-          startTimestamp: 1,
-          stopTimestamp: -1,
-          fingerprint: { sessionId: 0, spans: [] },
-          isFinished: false,
-        },
-      ],
-    };
-    const checkpoints: CheckpointStore = { load: async () => kept, save: async () => undefined };
-    await expect(consume(1, { checkpoints })).rejects.toMatchObject({ reason: 'RECORDING_NOT_FOUND' });
+    await expect(consume(1, { loadCheckpoint: () => ({ position: 1 }) as Checkpoint })).rejects.toThrow(
+      'not a checkpoint',
+    );
+    expect(() => archive.consume(0, {} as never)).toThrow('name=undefined');
   });
 
   it.each(SEEDS)('deals with each message once, if its checkpoint is kept with the results: seed %i', async (seed) => {
@@ -168,29 +173,24 @@ describe('a named consumer', () => {
     const random = new SeededRandom(seed);
     const results: string[] = [];
     let checkpoint: Checkpoint | undefined;
-    const checkpoints: CheckpointStore = { load: async () => checkpoint, save: async () => undefined };
     const work = async (signal: AbortSignal): Promise<void> => {
-      const consumer = archive.consume({ name: NAME, streamId: STREAM_ID, checkpoints, signal });
+      const consumer = archive.consume(0, { name: NAME, loadCheckpoint: () => checkpoint, signal });
       for await (const message of consumer) {
         results.push(message.text());
         ({ checkpoint } = consumer);
       }
     };
     const expected: string[] = [];
-    const publishers: (RecordedPublication | undefined)[] = [undefined, undefined];
+    let publisher = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     for (let round = 0; round < 12; round++) {
       const controller = new AbortController();
       const working = work(controller.signal).catch(() => undefined);
-      for (const [index, publisher] of publishers.entries()) {
-        const restarted = publisher ?? (await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID)));
-        const messages = Array.from({ length: random.nextInt(10) }, (_, i) => `${index} ${expected.length + i}`);
-        expected.push(...messages);
-        await publish(restarted, ...messages);
-        const mustEnd = random.chance(0.5);
-        if (mustEnd) {
-          restarted.publication.close();
-        }
-        publishers[index] = mustEnd ? undefined : restarted;
+      const messages = Array.from({ length: random.nextInt(10) }, (_, i) => String(expected.length + i));
+      expected.push(...messages);
+      await publish(publisher, ...messages);
+      if (random.chance(0.5)) {
+        publisher.publication.close();
+        publisher = await stage.settle(archive.resumeRecording(0));
       }
       await stage.advance(random.nextInt(1000));
       controller.abort();
@@ -202,8 +202,6 @@ describe('a named consumer', () => {
     await stage.advance(1000);
     controller.abort();
     await stage.settle(working);
-    const of = (publisher: number, messages: string[]) => messages.filter((text) => text.startsWith(`${publisher} `));
-    expect(of(0, results)).toEqual(of(0, expected));
-    expect(of(1, results)).toEqual(of(1, expected));
+    expect(results).toEqual(expected);
   });
 });

@@ -50,13 +50,25 @@ export function historyChanged(facts: string, advice: string): FollowError {
   return new FollowError('HISTORY_CHANGED', `${problem}: ${facts}. ${causes}. ${advice}`);
 }
 
-/** @returns the final failure that an error means; undefined if another attempt may help. */
-export function finalFailure(error: unknown): FollowError | undefined {
+/** @param advice says how to go on. */
+export function recordingNotFound(recordingId: number, advice?: string): FollowError {
+  const more =
+    advice === undefined ? '' : `. Retention or a purge may have deleted it, also with unread messages. ${advice}`;
+  return new FollowError('RECORDING_NOT_FOUND', `no such recording: recordingId=${recordingId}${more}`);
+}
+
+/**
+ * @param advice says how to go on if data is missing.
+ * @returns the final failure that an error means; undefined if another attempt may help.
+ */
+export function finalFailure(error: unknown, advice?: string): FollowError | undefined {
   if (error instanceof FollowError) {
     return error;
   }
   if (!(error instanceof ArchiveError) || TEMPORARY.includes(error.errorCode)) {
     return undefined;
   }
-  return new FollowError(REASONS[error.errorCode] ?? 'GENERIC', error.message, { cause: error });
+  const reason = REASONS[error.errorCode];
+  const text = reason === undefined || advice === undefined ? error.message : `${error.message} ${advice}`;
+  return new FollowError(reason ?? 'GENERIC', text, { cause: error });
 }

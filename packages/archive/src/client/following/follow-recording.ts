@@ -21,7 +21,7 @@ import { FROM_START } from '../control/replay-params.ts';
 import { openReplay, settled } from '../replay/open-replay.ts';
 import type { Replay } from '../replay/replay.ts';
 import { compareSpans, isWithinFrame, type MessageSpan } from './fingerprint.ts';
-import { FollowError, finalFailure, historyChanged } from './follow-error.ts';
+import { FollowError, finalFailure, historyChanged, recordingNotFound } from './follow-error.ts';
 import type { SplicedStream } from './spliced-stream.ts';
 
 /** Start position: the next message that is published. */
@@ -33,6 +33,8 @@ const RETRY_DELAY_MS = 100;
 const STOPPED_INTERVAL_MS = 1000;
 /** Failed replays from the same position after which the recording counts as damaged. */
 const MAX_FUTILE_REPLAYS = 3;
+/** A refusal can repeat ten times a second. The error handler gets one of them in this time. */
+const REPORT_INTERVAL_NS = 10_000_000_000;
 /** Stop position of an active recording. */
 const ACTIVE = -1;
 const READ_AGAIN = 'To go on, read the recording from its start, or from a time before that happened.';
@@ -57,7 +59,7 @@ export interface FollowOptions {
   readonly end?: number | 'stopped' | undefined;
   /** The start time that the recording must have. By default it is the one that it has at first. */
   readonly startTimestamp?: number | undefined;
-  /** Says how to go on after the history has changed. */
+  /** Says how to go on if the recording does not have what is to be read next. */
   readonly advice?: string | undefined;
 }
 
@@ -71,7 +73,7 @@ export interface FollowListener {
   onLiveJoined?(joinDifference: number): void;
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
-  /** A step has failed, and is retried. */
+  /** A step has failed, and is retried. Without this listener the client's error handler is told, at most once in 10 s. */
   onError?(error: Error): void;
 }
 
@@ -90,6 +92,7 @@ export class RecordingFollower {
   readonly #listener: FollowListener;
   #joinDifference = 0;
   #futileReplayCount = 0;
+  #nextReportNs = Number.NEGATIVE_INFINITY;
   /** The position of the last replay. An incomplete message may lie between `#stream.position` and this. */
   #replayedPosition = FROM_LIVE;
   #startTimestamp: number | undefined;
@@ -120,11 +123,11 @@ export class RecordingFollower {
         }
         yield* this.#continueReading(session, descriptor);
       } catch (error) {
-        const failure = finalFailure(error);
+        const failure = finalFailure(error, this.#options.advice);
         if (failure !== undefined) {
           throw failure;
         }
-        this.#listener.onError?.(toError(error));
+        this.#reportRetry(toError(error));
         yield* this.#pause('AWAIT_ARCHIVE_CONNECTION', RETRY_DELAY_MS);
       }
     }
@@ -132,6 +135,17 @@ export class RecordingFollower {
 
   get #nowNs(): number {
     return this.#client.config.platform.clock.nanoTime();
+  }
+
+  #reportRetry(error: Error): void {
+    if (this.#listener.onError !== undefined) {
+      this.#listener.onError(error);
+    } else if (this.#nowNs >= this.#nextReportNs) {
+      this.#nextReportNs = this.#nowNs + REPORT_INTERVAL_NS;
+      const text = `a reader is held up, and tries again: recordingId=${this.#options.recordingId}: ${error.message}`;
+      const code = error instanceof AeronError ? error.code : 'AERON';
+      this.#client.config.errorHandler(new AeronError(code, text, { cause: error, category: 'WARN' }));
+    }
   }
 
   #hasEnded({ stopPosition }: RecordingDescriptor): boolean {
@@ -158,11 +172,11 @@ export class RecordingFollower {
 
   /** @throws FollowError if the recording does not have what is to be read next. */
   *#describeRecording(session: ArchiveSession): Task<RecordingDescriptor, FollowState> {
-    const { recordingId, live } = this.#options;
+    const { recordingId, live, advice } = this.#options;
     const request = session.request('ListRecordingRequest', { recordingId });
     const [descriptor] = (yield* settled('AWAIT_LIST_RECORDING_RESPONSE', request)).descriptors;
     if (descriptor === undefined) {
-      throw new FollowError('RECORDING_NOT_FOUND', `no such recording: recordingId=${recordingId}`);
+      throw recordingNotFound(recordingId, advice);
     }
     const { streamId, startPosition, stopPosition } = descriptor;
     if (live !== undefined && streamId !== live.streamId) {
@@ -176,9 +190,11 @@ export class RecordingFollower {
     const { position } = this.#stream;
     if (position !== FROM_LIVE && (position < startPosition || (stopPosition !== ACTIVE && position > stopPosition))) {
       const facts = `recordingId=${recordingId} position=${position} startPosition=${startPosition} stopPosition=${stopPosition}`;
-      const advice =
-        'Retention, a purge or a truncation may have deleted it. Choose another position, or delete the checkpoint of a named consumer.';
-      throw new FollowError('INVALID_START_POSITION', `the recording does not have this position: ${facts}. ${advice}`);
+      const cause = 'Retention, a purge or a truncation may have deleted it';
+      throw new FollowError(
+        'INVALID_START_POSITION',
+        `the recording does not have this position: ${facts}. ${cause}. ${advice ?? 'Choose another position.'}`,
+      );
     }
     return descriptor;
   }
@@ -280,7 +296,7 @@ export class RecordingFollower {
     this.#stream.replay = replay.image;
     let live: LiveStream | undefined;
     try {
-      while (!this.#stream.hasReachedLive && !replay.image.isClosed && !replay.image.isEndOfStream) {
+      while (!this.#stream.hasReachedLive && !this.#isOver(replay, session)) {
         this.#meetLive(live?.findImage(descriptor));
         if (this.#options.live !== undefined && live === undefined && this.#isNearEnd(recorded, descriptor)) {
           live = this.#addLiveStream(this.#options.live);
@@ -288,6 +304,14 @@ export class RecordingFollower {
         yield this.#stream.live === undefined ? 'REPLAY' : 'ATTEMPT_SWITCH';
       }
       this.#replayedPosition = replay.image.position;
+      if (
+        failure === undefined &&
+        session.state === 'CONNECTED' &&
+        replay.image.isClosed &&
+        !replay.image.isEndOfStream
+      ) {
+        this.#reportRetry(new AeronError('AERON', `the replay was lost: position=${this.#replayedPosition}`));
+      }
       this.#stream.replay = undefined;
       replay.close();
       this.#checkProgress(position, failure);
@@ -302,6 +326,11 @@ export class RecordingFollower {
     }
   }
 
+  /** The image of an archive that has restarted stays open until it times out, so a new session ends the replay too. */
+  #isOver({ image }: Replay, session: ArchiveSession): boolean {
+    return image.isClosed || image.isEndOfStream || (this.#client.session ?? session) !== session;
+  }
+
   /**
    * A replay may fail because the application was slow.
    *
@@ -314,7 +343,7 @@ export class RecordingFollower {
       throw failure;
     }
     if (failure !== undefined) {
-      this.#listener.onError?.(failure);
+      this.#reportRetry(failure);
     }
   }
 

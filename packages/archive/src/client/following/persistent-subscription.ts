@@ -62,7 +62,11 @@ export class PersistentSubscription {
     this.#aeron = aeron;
     this.#config = config;
     // The live subscription belongs to this Aeron client, so the link must not replace it.
-    this.#link = new ArchiveLink(aeron, { ...config, aeron }, { onConnectError: (error) => listener.onError?.(error) });
+    this.#link = new ArchiveLink(
+      aeron,
+      { ...config, aeron },
+      { onConnectError: (error) => (listener.onError ?? config.errorHandler)(error) },
+    );
     this.#stream = new PolledStream(startPosition);
     this.#events = findEvents(archiveEvents, config.platform);
     const { recordingId, replayChannel, replayStreamId } = recording;
@@ -243,7 +247,7 @@ export class PersistentSubscription {
         }
         listener.onLiveLeft?.();
       },
-      onError: (error) => listener.onError?.(error),
+      ...(listener.onError && { onError: (error: Error) => listener.onError?.(error) }),
     };
   }
 }

@@ -1,147 +1,224 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Waits until an archive has written a stream up to a position, or until that would survive a power failure. */
+/**
+ * Asks an archive whether positions are recorded, or would survive a power failure. All waits for one recording share
+ * their requests. See ADR 241.
+ */
 import { NULL_VALUE } from '@aeron/client';
-import { delay } from '@aeron/client/internal';
-import { AeronError, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
+import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
 
-/** An archive answers `AwaitDurableRequest` within about a second, whatever has happened. */
+/** An archive answers `AwaitPositionRequest` within about a second, whatever has happened. */
 const LONGEST_HOLD_MS = 1200;
+/** The pauses after answers that are not the wanted one double from the first length to the last. */
+const FIRST_PAUSE_MS = 1;
+const MAX_PAUSE_MS = 50;
 
-/**
- * @param session in which the wait began.
- * @returns the recorded position, at least `position`.
- */
-export async function queryRecorded(
-  client: ArchiveAccess,
-  recordingId: number,
-  position: number,
-  options: ArchiveWaitOptions,
-  session: ArchiveSession | undefined,
-): Promise<number> {
-  const facts = `recordingId=${recordingId} position=${position}`;
-  const query = async (): Promise<number | undefined> => {
-    const stopPosition = await client.getStopPosition(recordingId, options);
-    const recorded =
-      stopPosition === NULL_VALUE ? await client.getRecordingPosition(recordingId, options) : stopPosition;
-    checkNotStoppedBefore(position, stopPosition, facts);
-    return recorded >= position ? recorded : undefined;
-  };
-  return await queryUntil(client, withinOneSession(client, facts, query, session), options, () =>
-    notRecordedInTime(recordingId, position, options),
-  );
-}
+/** An archive of the reference tells only the two positions. */
+export type Confirmation = Pick<PositionReport, 'position' | 'stopPosition'> & Partial<PositionReport>;
 
-export function notRecordedInTime(
-  recordingId: number,
-  position: number,
-  { timeoutMs }: ArchiveWaitOptions,
-): AeronError {
-  return new AeronError(
-    'TIMEOUT',
-    `not recorded in time: recordingId=${recordingId} position=${position} timeoutMs=${timeoutMs}`,
-  );
-}
+export type Stage = 'recorded' | 'durable';
 
-/** What the archive has confirmed. */
-export interface DurableAnswer {
-  /** At least the wanted position. */
+interface Waiter extends PendingCall {
   readonly position: number;
-  /** Whether the recording was truncated before the wait, and since the archive started. */
-  readonly wasCut: boolean;
+  readonly options: ArchiveWaitOptions;
+  /** The count in the first answer that this wait has got. */
+  cutCount: number | undefined;
+  resolve(confirmation: Confirmation): void;
 }
 
-/** @throws AeronError ARCHIVE if the recording is truncated during the wait. */
-export async function awaitDurable(
-  client: ArchiveAccess,
+/** Whether the archive of a session knows `AwaitPositionRequest`. */
+const support = new WeakMap<ArchiveSession, boolean>();
+
+export function notInTime(
+  stage: Stage,
   recordingId: number,
   position: number,
   options: ArchiveWaitOptions,
-): Promise<DurableAnswer> {
-  const facts = `recordingId=${recordingId} position=${position}`;
-  const timeoutError = () => new AeronError('TIMEOUT', `not durable in time: ${facts} timeoutMs=${options.timeoutMs}`);
-  const answerLimitMs = LONGEST_HOLD_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
-  const fields = {
-    recordingId,
-    position: position < Number.MAX_SAFE_INTEGER ? Math.ceil(position) : Number.MAX_SAFE_INTEGER,
-  };
-  const awaitAnswer = async (leftMs: number): Promise<number> => {
-    try {
-      const limits = { ...options, timeoutMs: Math.min(leftMs, answerLimitMs) };
-      return (await client.request('AwaitDurableRequest', fields, limits)).relevantId;
-    } catch (error) {
-      throw isAeronError(error, 'TIMEOUT') && leftMs < answerLimitMs ? timeoutError() : error;
-    }
-  };
-  const countCuts = async (): Promise<number> =>
-    (await client.request('CutCountRequest', { recordingId }, options)).relevantId;
-  let firstCutCount: number | undefined;
-  const query = async (leftMs: number): Promise<DurableAnswer | undefined> => {
-    // The second call fails on an archive of the reference, which would never answer the other requests.
-    const [cutCount, known] = await Promise.all([
-      firstCutCount ?? countCuts(),
-      client.getDurablePosition(recordingId, options),
-    ]);
-    firstCutCount = cutCount;
-    const durablePosition = known >= position ? known : await awaitAnswer(leftMs);
-    if (durablePosition >= position) {
-      if ((await countCuts()) !== cutCount) {
-        throw new AeronError('ARCHIVE', `the recording was truncated, so the position may hold other data: ${facts}`);
-      }
-      return { position: durablePosition, wasCut: cutCount > 0 };
-    }
-    checkNotStoppedBefore(position, await client.getStopPosition(recordingId, options), facts);
-    return undefined;
-  };
-  return await queryUntil(client, withinOneSession(client, facts, query), options, timeoutError);
+): AeronError {
+  const facts = `recordingId=${recordingId} position=${position} timeoutMs=${options.timeoutMs}`;
+  return new AeronError('TIMEOUT', `not ${stage} in time: ${facts}`);
 }
 
-/**
- * An archive that has restarted may have lost the message, and recorded another one at the same position. So its answer
- * proves nothing.
- */
-function withinOneSession<T>(
-  client: ArchiveAccess,
-  facts: string,
-  query: (leftMs: number) => Promise<T>,
-  first = client.session,
-): (leftMs: number) => Promise<T> {
-  let session = first;
-  const check = (): void => {
-    session ??= client.session;
-    if (session !== client.session && !client.isClosed) {
+/** The waits for one stage of one recording, within one control session. */
+export class AskedRecording {
+  readonly #client: ArchiveAccess;
+  readonly #recordingId: number;
+  readonly #stage: Stage;
+  readonly #onIdle: () => void;
+  readonly #waiters: PendingCalls<Waiter>;
+  /** The positions of the requests that are under way. Each is lower than those before it. */
+  readonly #asked: number[] = [];
+  /** Ends the requests when nobody waits any more, so that they don't keep the process alive. */
+  readonly #idle = new AbortController();
+  #session: ArchiveSession | undefined;
+  #pauseMs = FIRST_PAUSE_MS;
+
+  /**
+   * @param session in which the waits begin. Without one, they belong to the next.
+   * @param onIdle called when the last wait has ended. The object takes no wait after that.
+   */
+  constructor(
+    client: ArchiveAccess,
+    session: ArchiveSession | undefined,
+    recordingId: number,
+    stage: Stage,
+    onIdle: () => void,
+  ) {
+    this.#client = client;
+    this.#session = session;
+    this.#recordingId = recordingId;
+    this.#stage = stage;
+    this.#onIdle = onIdle;
+    const { clock, scheduler } = client.config.platform;
+    const timeoutError = ({ position, options }: Waiter) => notInTime(stage, recordingId, position, options);
+    this.#waiters = new PendingCalls({ clock, scheduler, timeoutError, onRemoved: () => this.#endIfIdle() });
+  }
+
+  /** @param options their signal must not have fired. */
+  wait(position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
+    return new Promise((resolve, reject) => {
+      const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
+      const deadlineNs = this.#client.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      this.#waiters.add({ key: resolve, position, options, deadlineNs, signal, cutCount: undefined, resolve, reject });
+      this.#askFor(requestable(position));
+    });
+  }
+
+  #endIfIdle(): void {
+    if (this.#waiters.size === 0) {
+      this.#onIdle();
+      if (this.#asked.length > 0) {
+        this.#idle.abort();
+      }
+    }
+  }
+
+  /** A request for a lower position is answered first anyway, and the next request follows it. */
+  #askFor(position: number): void {
+    if (position < (this.#asked.at(-1) ?? Number.POSITIVE_INFINITY)) {
+      void this.#ask(position);
+    }
+  }
+
+  /** An answer counts only for the waits that began before its request, because it may be older than the others. */
+  async #ask(position: number): Promise<void> {
+    const waiters = this.#waiters.all();
+    const outcome = await this.#whileAsked(position, this.#query(position));
+    const count = this.#waiters.size;
+    for (const waiter of waiters) {
+      this.#settle(waiter, outcome);
+    }
+    if (count > 0 && this.#waiters.size === count) {
+      await this.#whileAsked(position, delay(this.#client.config.platform.scheduler, this.#pauseMs, this.#idle.signal));
+      this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
+    } else {
+      this.#pauseMs = FIRST_PAUSE_MS;
+    }
+    this.#askFor(this.#waiters.all().reduce((lowest, each) => Math.min(lowest, requestable(each.position)), Infinity));
+  }
+
+  async #whileAsked<T>(position: number, step: Promise<T>): Promise<PromiseSettledResult<T>> {
+    this.#asked.push(position);
+    const [outcome] = await Promise.allSettled([step]);
+    this.#asked.splice(this.#asked.indexOf(position), 1);
+    return outcome;
+  }
+
+  #settle(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): void {
+    const problem = this.#problemOf(waiter, outcome);
+    if (problem !== undefined) {
+      this.#waiters.fail(waiter, problem);
+    } else if (outcome.status === 'fulfilled' && outcome.value.position >= waiter.position) {
+      this.#waiters.take(waiter.key)?.resolve(outcome.value);
+    }
+  }
+
+  #problemOf(waiter: Waiter, outcome: PromiseSettledResult<Confirmation>): unknown {
+    const facts = (): string => `recordingId=${this.#recordingId} position=${waiter.position}`;
+    // An archive that has restarted may have lost the message, and recorded another one at the same position.
+    if (this.#isSessionLost) {
       const advice =
         'call resumeRecording, then offer again each message with a higher position than the new publication';
-      throw new AeronError(
-        'ARCHIVE_DISCONNECTED',
-        `lost the connection to the archive, so the message may be lost: ${facts}; ${advice}`,
-      );
+      const text = `lost the connection to the archive, so the message may be lost: ${facts()}; ${advice}`;
+      return new AeronError('ARCHIVE_DISCONNECTED', text);
     }
-  };
-  return (leftMs) => {
-    check();
-    return query(leftMs).finally(check);
-  };
-}
+    if (outcome.status === 'rejected') {
+      return outcome.reason;
+    }
+    const { stopPosition, cutCount } = outcome.value;
+    waiter.cutCount ??= cutCount;
+    if (waiter.cutCount !== cutCount) {
+      return new AeronError('ARCHIVE', `${TRUNCATED}: ${facts()}`);
+    }
+    if (stopPosition !== NULL_VALUE && stopPosition < waiter.position) {
+      const problem = `the recording has stopped before this position: stopPosition=${stopPosition} ${facts()}`;
+      return new AeronError('ARCHIVE', `${problem}; call resumeRecording to continue the recording`);
+    }
+    return undefined;
+  }
 
-function checkNotStoppedBefore(position: number, stopPosition: number, facts: string): void {
-  if (stopPosition !== NULL_VALUE && stopPosition < position) {
-    const problem = 'the recording has stopped before this position';
-    throw new AeronError(
-      'ARCHIVE',
-      `${problem}: stopPosition=${stopPosition} ${facts}; call resumeRecording to continue the recording`,
-    );
+  get #isSessionLost(): boolean {
+    this.#session ??= this.#client.session;
+    return this.#session !== this.#client.session && !this.#client.isClosed;
+  }
+
+  async #query(position: number): Promise<Confirmation> {
+    const client = this.#client;
+    const recordingId = this.#recordingId;
+    const { signal } = this.#idle;
+    if (this.#isSessionLost) {
+      throw new AeronError('ARCHIVE_DISCONNECTED', 'lost the connection to the archive');
+    }
+    if ((this.#session && support.get(this.#session)) ?? (await this.#probe())) {
+      const timeoutMs = LONGEST_HOLD_MS + client.config.settings.messageTimeoutNs / NS_PER_MS;
+      const fields = { recordingId, position, isDurable: this.#stage === 'durable' };
+      return (await client.request('AwaitPositionRequest', fields, { signal, timeoutMs }))
+        .descriptors[0] as PositionReport;
+    }
+    if (this.#stage === 'durable') {
+      throw new AeronError('ARCHIVE', 'this request needs an archive of @aeron/archive: awaitDurable');
+    }
+    const stopPosition = await client.getStopPosition(recordingId, { signal });
+    const isActive = stopPosition === NULL_VALUE;
+    return {
+      position: isActive ? await client.getRecordingPosition(recordingId, { signal }) : stopPosition,
+      stopPosition,
+    };
+  }
+
+  /** Our archive reports position 0 at once. One that does not know the request ignores it, and answers the next one. */
+  async #probe(): Promise<boolean> {
+    const client = this.#client;
+    const answered = new AbortController();
+    const signal = AbortSignal.any([answered.signal, this.#idle.signal]);
+    const fields = { recordingId: this.#recordingId, position: 0, isDurable: false };
+    try {
+      const isKnown = await Promise.race([
+        client.request('AwaitPositionRequest', fields, { signal }).then(() => true),
+        client.request('ArchiveIdRequest', {}, { signal }).then(() => false),
+      ]);
+      if (!this.#isSessionLost && this.#session !== undefined) {
+        support.set(this.#session, isKnown);
+      }
+      return isKnown;
+    } finally {
+      answered.abort();
+    }
   }
 }
 
-// Repeats a query with growing pauses, until the archive gives the wanted answer.
-
-const FIRST_INTERVAL_MS = 1;
-const MAX_INTERVAL_MS = 50;
+/** A whole number that a request can carry. No recording reaches the one for NaN. */
+function requestable(position: number): number {
+  return position < Number.MAX_SAFE_INTEGER ? Math.max(Math.ceil(position), 0) : Number.MAX_SAFE_INTEGER;
+}
 
 /**
+ * Repeats a query with growing pauses, until the archive gives the wanted answer.
+ *
  * @param query gets the time that is left. It returns undefined if the answer is not the wanted one yet.
  * @param timeoutError made when `timeoutMs` is over. Without `timeoutMs` it never is.
  */
@@ -153,7 +230,7 @@ export async function queryUntil<T>(
 ): Promise<T> {
   const { clock, scheduler } = config.platform;
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
-  for (let intervalMs = FIRST_INTERVAL_MS; ; intervalMs = Math.min(2 * intervalMs, MAX_INTERVAL_MS)) {
+  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
     signal?.throwIfAborted();
     const answer = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);
     if (answer !== undefined) {
@@ -162,6 +239,6 @@ export async function queryUntil<T>(
     if (clock.nanoTime() >= deadlineNs) {
       throw timeoutError();
     }
-    await delay(scheduler, intervalMs, signal);
+    await delay(scheduler, pauseMs, signal);
   }
 }

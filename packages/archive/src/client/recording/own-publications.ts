@@ -9,7 +9,7 @@ import { AeronError } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import type { DurableAnswer } from './await-recorded.ts';
+import type { Confirmation } from './await-recorded.ts';
 import type { RecordedPublication } from './recorded-publication.ts';
 
 /** The number of recordings whose publications are remembered. */
@@ -57,36 +57,24 @@ export class OwnPublications {
       }));
   }
 
-  /** @returns the answer. @throws AeronError ARCHIVE if another publication has continued the recording. */
-  async checked(recordingId: number, answer: Promise<number>, options: PositionWaitOptions): Promise<number> {
-    const { publication = this.#last.get(recordingId)?.publication } = options;
-    const position = await answer;
-    if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
-      await this.#checkIsLast(recordingId, publication, options);
-    }
-    return position;
-  }
-
-  /** As `checked`. It also notices that another client has truncated the recording, and continued it. */
-  async checkedDurable(
+  /** @returns the confirmed position. @throws AeronError ARCHIVE if another publication has continued the recording. */
+  async checked(
     recordingId: number,
-    answer: Promise<DurableAnswer>,
+    answer: Promise<number | Confirmation>,
     options: PositionWaitOptions,
   ): Promise<number> {
     const { publication = this.#last.get(recordingId)?.publication } = options;
-    const { position, wasCut } = await answer;
-    if (publication !== undefined && (wasCut || !this.#isUninterrupted(recordingId, publication))) {
-      await this.#checkIsLast(recordingId, publication, options);
+    const confirmed = await answer;
+    const reported = typeof confirmed === 'number' ? undefined : confirmed.sessionId;
+    if (publication !== undefined && reported !== undefined) {
+      this.#checkIsLast(recordingId, publication, reported);
+    } else if (publication !== undefined && !this.#isUninterrupted(recordingId, publication)) {
+      this.#checkIsLast(recordingId, publication, (await this.#client.listRecording(recordingId, options))?.sessionId);
     }
-    return position;
+    return typeof confirmed === 'number' ? confirmed : confirmed.position;
   }
 
-  async #checkIsLast(
-    recordingId: number,
-    publication: Pick<Publication, 'sessionId'>,
-    options: ArchiveWaitOptions,
-  ): Promise<void> {
-    const sessionId = (await this.#client.listRecording(recordingId, options))?.sessionId;
+  #checkIsLast(recordingId: number, publication: Pick<Publication, 'sessionId'>, sessionId: number | undefined): void {
     if (sessionId !== publication.sessionId) {
       const facts = `recordingId=${recordingId} sessionId=${sessionId} expected=${publication.sessionId}`;
       throw new AeronError(

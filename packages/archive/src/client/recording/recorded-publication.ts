@@ -2,11 +2,12 @@
 /** Publications that are recorded from their first message on. */
 
 import { type ExclusivePublication, NULL_VALUE } from '@aeron/client';
-import { ChannelUri } from '@aeron/codecs/internal';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
+import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { queryUntil } from './await-recorded.ts';
@@ -34,18 +35,29 @@ export async function addRecordedPublication(
   options: ArchiveWaitOptions & { readonly recordingId?: number },
 ): Promise<RecordedPublication> {
   checkNotControlStream(client.config, channel, streamId);
+  // Until there is a session, the media driver may be gone, too.
+  checkReachable(await client.awaitSession(options), channel);
   const publication = await client.aeron.addExclusivePublication(withArchiveAsSubscriber(channel), streamId);
   try {
     const target = {
       channel: ChannelUri.addSessionId(publication.channel, publication.sessionId),
       streamId,
-      sourceLocation: 'LOCAL' as const,
       recordingId: options.recordingId,
     };
     return { publication, recording: await startRecording(client, target, { ...options, autoStop: true }) };
   } catch (error) {
     publication.close();
     throw error;
+  }
+}
+
+/** An archive before protocol 1.12 does not show which media driver it uses. */
+function checkReachable({ sharesDriver, archiveVersion }: ArchiveSession, channel: string): void {
+  if (!sharesDriver && archiveVersion >= composeVersion(1, 12, 0) && ChannelUri.parse(channel).isIpc) {
+    const problem = `the archive uses another media driver, so it can't receive over IPC: channel=${channel}`;
+    const advice =
+      "Name a free port of the archive's machine, as in aeron:udp?endpoint=archive-host:9000. resumeRecording takes it as the option channel";
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. ${advice}`);
   }
 }
 
@@ -74,20 +86,25 @@ export async function resumeRecording(
   return await addRecordedPublication(client, uri.toString(), descriptor.streamId, { ...options, recordingId });
 }
 
-/** After a crash of the last publisher it takes a while until the archive notices. */
+/**
+ * An archive notices the crash of a publisher on another machine only after the image liveness timeout. That is as long
+ * as the message timeout by default, so this waits longer.
+ */
 async function awaitStopped(
   client: ArchiveAccess,
   recordingId: number,
   options: ArchiveWaitOptions,
 ): Promise<RecordingDescriptor> {
-  const query = async (): Promise<RecordingDescriptor | undefined> => {
+  const query = async (leftMs: number): Promise<RecordingDescriptor | undefined> => {
+    await client.awaitSession({ ...options, timeoutMs: leftMs });
     const descriptor = await client.listRecording(recordingId, options);
     if (descriptor === undefined) {
       throw new ArchiveError('UNKNOWN_RECORDING', `no such recording: recordingId=${recordingId}`);
     }
     return descriptor.stopPosition === NULL_VALUE ? undefined : descriptor;
   };
-  const timeoutMs = options.timeoutMs ?? client.config.settings.messageTimeoutNs / NS_PER_MS;
+  const { messageTimeoutNs, reconnectTimeoutNs } = client.config.settings;
+  const timeoutMs = options.timeoutMs ?? Math.max(messageTimeoutNs, reconnectTimeoutNs) / NS_PER_MS;
   return await queryUntil(client, query, { ...options, timeoutMs }, () => {
     const advice = 'close the publication that it records, or stop the recording';
     return new ArchiveError('ACTIVE_RECORDING', `the recording is active: ${advice}: recordingId=${recordingId}`);

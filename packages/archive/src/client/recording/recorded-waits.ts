@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The pending calls of `awaitRecorded`. They follow the counter of their recording if there is one, and ask otherwise.
+ * The pending calls of `awaitRecorded` and `awaitDurable`. The former follow the counter of their recording if there is
+ * one. All others ask the archive.
  */
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
@@ -9,7 +10,7 @@ import { counterWaitQueue, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
-import { notRecordedInTime, queryRecorded } from './await-recorded.ts';
+import { AskedRecording, type Confirmation, notInTime, type Stage } from './await-recorded.ts';
 import { RecordingPos } from './recording-pos.ts';
 
 export class RecordedWaits {
@@ -18,21 +19,30 @@ export class RecordedWaits {
   readonly #client: ArchiveAccess;
   /** Keyed by recording id. All belong to `#session`. */
   readonly #recordings = new Map<number, CountedRecording>();
+  /** Keyed by stage and recording id. All belong to `#session`. */
+  #asked = new Map<string, AskedRecording>();
   #session: ArchiveSession | undefined;
 
   constructor(client: ArchiveAccess) {
     this.#client = client;
   }
 
-  wait(recordingId: number, position: number, options: ArchiveWaitOptions): Promise<number> {
+  /** @returns the position of the counter, or what the archive has answered. */
+  wait(
+    stage: Stage,
+    recordingId: number,
+    position: number,
+    options: ArchiveWaitOptions,
+  ): Promise<number | Confirmation> {
     if (this.#session !== this.#client.session) {
       this.close();
+      this.#asked = new Map();
       this.#session = this.#client.session;
     }
-    const recording = this.#recordings.get(recordingId) ?? this.#find(recordingId);
+    const recording = stage === 'recorded' ? (this.#recordings.get(recordingId) ?? this.#find(recordingId)) : undefined;
     // NaN has no place in the order of the waiters.
     if (recording === undefined || !(position >= 0)) {
-      return queryRecorded(this.#client, recordingId, position, options, this.#session);
+      return this.#ask(stage, recordingId, position, options);
     }
     this.isAwaited = true;
     return recording.wait(position, options);
@@ -61,9 +71,21 @@ export class RecordedWaits {
     this.#recordings.clear();
   }
 
+  #ask(stage: Stage, recordingId: number, position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
+    if (options.signal?.aborted) {
+      return Promise.reject(options.signal.reason);
+    }
+    const asked = this.#asked;
+    const key = `${stage} ${recordingId}`;
+    const recording =
+      asked.get(key) ?? new AskedRecording(this.#client, this.#session, recordingId, stage, () => asked.delete(key));
+    asked.set(key, recording);
+    return recording.wait(position, options);
+  }
+
   #find(recordingId: number): CountedRecording | undefined {
     const session = this.#session;
-    if (session === undefined || session.aeron.isClosed || this.#client.isClosed) {
+    if (session === undefined || session.aeron.isClosed || this.#client.isClosed || !session.sharesDriver) {
       return undefined;
     }
     const counterId = RecordingPos.findCounterIdByRecording(
@@ -72,7 +94,8 @@ export class RecordedWaits {
       session.archiveId,
     );
     if (counterId !== NULL_COUNTER_ID) {
-      this.#recordings.set(recordingId, new CountedRecording(this.#client, session, recordingId, counterId));
+      const ask: Ask = (position, options) => this.#ask('recorded', recordingId, position, options);
+      this.#recordings.set(recordingId, new CountedRecording(this.#client, session, { recordingId, counterId }, ask));
     }
     return this.#recordings.get(recordingId);
   }
@@ -86,20 +109,29 @@ interface Waiter extends PendingCall {
   readonly options: ArchiveWaitOptions;
   /** Whether it is still in the sorted list. */
   isListed: boolean;
-  resolve(position: number | Promise<number>): void;
+  resolve(position: number | Promise<Confirmation>): void;
 }
+
+type Ask = (position: number, options: ArchiveWaitOptions) => Promise<Confirmation>;
 
 class CountedRecording {
   readonly #client: ArchiveAccess;
   readonly #session: ArchiveSession;
   readonly #recordingId: number;
   readonly #counterId: number;
+  readonly #ask: Ask;
   readonly #watch: Watch;
   readonly #pending: PendingCalls<Waiter>;
   /** Sorted by position. */
   readonly #waiters: Waiter[] = [];
 
-  constructor(client: ArchiveAccess, session: ArchiveSession, recordingId: number, counterId: number) {
+  constructor(
+    client: ArchiveAccess,
+    session: ArchiveSession,
+    { recordingId, counterId }: { recordingId: number; counterId: number },
+    ask: Ask,
+  ) {
+    this.#ask = ask;
     const { waits, countersReader } = session.aeron;
     this.#client = client;
     this.#session = session;
@@ -107,7 +139,7 @@ class CountedRecording {
     this.#counterId = counterId;
     this.#watch = waits.anything.watch(counterWaitQueue(waits.file, countersReader, counterId), 'on-demand');
     const { clock, scheduler } = client.config.platform;
-    const timeoutError = ({ position, options }: Waiter) => notRecordedInTime(recordingId, position, options);
+    const timeoutError = ({ position, options }: Waiter) => notInTime('recorded', recordingId, position, options);
     const onRemoved = (waiter: Waiter): void => {
       const index = waiter.isListed ? this.#waiters.indexOf(waiter) : -1;
       if (index >= 0) {
@@ -122,7 +154,7 @@ class CountedRecording {
   }
 
   /** @returns the recorded position, at least `position`. */
-  wait(position: number, options: ArchiveWaitOptions): Promise<number> {
+  wait(position: number, options: ArchiveWaitOptions): Promise<number | Confirmation> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs } = options;
       signal?.throwIfAborted();
@@ -170,7 +202,7 @@ class CountedRecording {
       const timeoutMs = Math.max(Math.ceil((deadlineNs - nowNs) / NS_PER_MS), 0);
       const rest = Number.isFinite(timeoutMs) ? { ...options, timeoutMs } : options;
       this.#pending.take(key);
-      resolve(queryRecorded(this.#client, this.#recordingId, position, rest, this.#session));
+      resolve(this.#ask(position, rest));
     }
   }
 }

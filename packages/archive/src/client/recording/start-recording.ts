@@ -2,10 +2,12 @@
 /** Starts recordings and waits until they have begun, so that nothing that is published afterwards is missing. */
 
 import { SourceLocation } from '@aeron/codecs/archive';
+import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
+import type { ArchiveSession } from '../control/archive-session.ts';
 import { checkNotControlStream } from '../control/control-channels.ts';
 import type { RecordingSignalEvent } from '../control/recording-descriptor.ts';
 
@@ -13,7 +15,8 @@ import type { RecordingSignalEvent } from '../control/recording-descriptor.ts';
 export interface RecordTarget {
   readonly channel: string;
   readonly streamId: number;
-  readonly sourceLocation: SourceLocationName;
+  /** By default the publisher is taken to use the media driver of this client. */
+  readonly sourceLocation?: SourceLocationName | undefined;
   /** The recording to extend. By default a new one is created. */
   readonly recordingId?: number | undefined;
 }
@@ -40,29 +43,36 @@ export async function startRecording(
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   let start: RecordingSignalEvent | undefined;
   let failure: Error | undefined;
-  const request = await requestRecording(client, target, {
-    ...options,
-    onSignal: (signal) => {
-      start ??= signal;
+  const session = await client.awaitSession(options);
+  const { sourceLocation = ownLocation(session, target.channel) } = target;
+  const request = await requestRecording(
+    client,
+    { ...target, sourceLocation },
+    {
+      ...options,
+      onSignal: (signal) => {
+        start ??= signal;
+      },
+      onLaterError: (error) => {
+        failure = error;
+      },
     },
-    onLaterError: (error) => {
-      failure = error;
-    },
-  });
+  );
   const subscriptionId = request.relevantId;
+  const asked = client.session ?? session;
   try {
     const { recordingId, position } = await client.until(
       () => {
         if (failure !== undefined) {
           throw failure;
         }
-        if (!client.isConnected) {
-          throw notStarted(client, target, timeoutMs);
+        if (client.session !== asked) {
+          throw notStarted(client, false, target, timeoutMs);
         }
         return start;
       },
       { signal: options.signal, timeoutMs: (deadlineNs - clock.nanoTime()) / NS_PER_MS },
-      () => notStarted(client, target, timeoutMs),
+      () => notStarted(client, client.isConnected, target, timeoutMs),
     );
     return { recordingId, subscriptionId, position };
   } catch (error) {
@@ -75,7 +85,7 @@ export async function startRecording(
 
 function requestRecording(
   client: ArchiveAccess,
-  { recordingId, channel, streamId, sourceLocation }: RecordTarget,
+  { recordingId, channel, streamId, sourceLocation }: RecordTarget & { readonly sourceLocation: SourceLocationName },
   options: Parameters<ArchiveAccess['request']>[2] & RecordOptions,
 ): Promise<ArchiveRequest> {
   const fields = recordFields(channel, streamId, sourceLocation, options);
@@ -84,13 +94,24 @@ function requestRecording(
     : client.request('ExtendRecordingRequest2', { recordingId, ...fields }, options);
 }
 
-function notStarted(client: ArchiveAccess, { channel, streamId }: RecordTarget, timeoutMs: number): Error {
+/** The archive spies on a publication of its own media driver, and receives any other one at the channel's endpoint. */
+function ownLocation(session: ArchiveSession, channel: string): SourceLocationName {
+  return session.sharesDriver || !ChannelUri.parse(channel).isUdp ? 'LOCAL' : 'REMOTE';
+}
+
+function notStarted(
+  client: ArchiveAccess,
+  isConnected: boolean,
+  { channel, streamId }: RecordTarget,
+  timeoutMs: number,
+): Error {
+  const advice =
+    client.session?.sharesDriver === false
+      ? 'add the publication first. The archive uses another media driver, so the channel must be UDP with an endpoint on its machine, and no firewall may block that port'
+      : 'add the publication first, or use addRecordedPublication';
   const facts = `channel=${channel} streamId=${streamId} timeoutMs=${timeoutMs}`;
-  return client.isConnected
-    ? new AeronError(
-        'TIMEOUT',
-        `the stream to record has no publisher: add the publication first, or use addRecordedPublication: ${facts}`,
-      )
+  return isConnected
+    ? new AeronError('TIMEOUT', `the stream to record has no publisher: ${advice}: ${facts}`)
     : (client.failure ??
         new AeronError(
           'ARCHIVE_DISCONNECTED',

@@ -126,6 +126,13 @@ class ReplayOpening {
       if (this.#laterError !== undefined) {
         throw this.#laterError;
       }
+      if (this.#session.state !== 'CONNECTED') {
+        const facts = `recordingId=${this.#target.recordingId}`;
+        throw new AeronError(
+          'ARCHIVE_DISCONNECTED',
+          `lost the connection to the archive before the replay arrived: ${facts}`,
+        );
+      }
       if (clock.nanoTime() >= deadlineNs) {
         throw this.#replayTimeoutError(subscription);
       }

@@ -73,8 +73,8 @@ export const NEEDS = {
   RecordingPositionRequest: 'read',
   MaxRecordedPositionRequest: 'read',
   DurablePositionRequest: 'read',
-  AwaitDurableRequest: 'read',
-  CutCountRequest: 'read',
+  AwaitPositionRequest: 'read',
+  ReadTimesRequest: 'read',
   VerifyRecordingRequest: 'read',
   PositionAtTimeRequest: 'read',
 

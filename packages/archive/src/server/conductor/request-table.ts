@@ -21,7 +21,7 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { NULL_POSITION } from '../../storage/recording-descriptor.ts';
-import { positionAtTime } from '../../storage/time-index.ts';
+import { positionAtTime, readTimes } from '../../storage/time-index.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { RequestedRecording } from '../recording/recordings.ts';
 import { tokenOf } from '../replay/replay-tokens.ts';
@@ -159,11 +159,13 @@ export const REQUESTS = {
     return recordings.find(possibleId(recordingId))?.position ?? stopPosition;
   },
   DurablePositionRequest: ({ recordingId }, { recordings }) => recordings.durablePosition(recordingId),
-  AwaitDurableRequest: answeredLater(({ recordingId, position }, { durableWaits }, request) =>
-    durableWaits.add(request, recordingId, position),
+  AwaitPositionRequest: answeredLater(({ recordingId, position, isDurable }, { positionWaits }, request) =>
+    positionWaits.add(request, recordingId, position, isDurable),
   ),
-  CutCountRequest: ({ recordingId }, { dependencies }) =>
-    dependencies.durability.revisionOf(knownRecording(dependencies.catalog, recordingId).recordingId),
+  ReadTimesRequest: ({ recordingId, position }, { dependencies }, { session, correlationId }) => {
+    knownRecording(dependencies.catalog, recordingId);
+    session.responses.fileChunk(correlationId, readTimes(dependencies.store, recordingId, position));
+  },
   ProtectRecordingsRequest: (_message, { dependencies }, { session }) => {
     session.protectsRecordings = true;
     dependencies.nameWeakSettings();

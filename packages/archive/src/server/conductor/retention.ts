@@ -17,6 +17,8 @@ import {
   type RetentionLimits,
   retainedRecording,
 } from '../../storage/retention-plan.ts';
+import { segmentBasePosition } from '../../storage/segment-files.ts';
+import { positionInIndex } from '../../storage/time-index.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 import type { PurgeClient } from '../recording/deletions.ts';
@@ -144,6 +146,7 @@ export class Retention implements Session {
       if (done !== true) {
         return 1;
       }
+      this.#nameSlowStreams();
     } catch (error) {
       this.#archive.dependencies.onError(toError(error)); // it ends the pass, not the retention
     }
@@ -154,6 +157,28 @@ export class Retention implements Session {
 
   close(): void {
     this.#pass = undefined;
+  }
+
+  /** The last segment of an active recording can't be deleted, so its data can outlive the age limit. See ADR 243. */
+  #nameSlowStreams(): void {
+    const { config, catalog, store, platform } = this.#archive.dependencies;
+    const { maxAgeMs, streamIds } = rulesOf(config);
+    if (maxAgeMs === undefined) {
+      return;
+    }
+    const actives = this.#archive.recordings.subscriptions.flatMap(({ recordings }) => [...recordings]);
+    for (const { recordingId, position } of actives) {
+      const recording = catalog.find(recordingId);
+      if (recording === undefined || streamIds?.includes(recording.streamId) === false) {
+        continue;
+      }
+      const overduePosition = positionInIndex(store, recording, platform.clock.epochMs() - maxAgeMs);
+      if (overduePosition > Math.max(segmentBasePosition(recording, position), recording.startPosition)) {
+        const problem = `retention keeps data beyond its age limit, because it is in the last segment of an active recording: recordingId=${recordingId}`;
+        const advice = 'Let the publisher begin a new recording regularly, or use a topic of @aeron/topics';
+        this.#notify(recordingId, `${problem}. ${advice}`);
+      }
+    }
   }
 
   #notify(recordingId: number, text: string): void {

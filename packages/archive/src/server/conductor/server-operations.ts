@@ -3,9 +3,9 @@
 import { Ledger } from '@aeron/codecs/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import { Deletions } from '../recording/deletions.ts';
-import { DurableWaits } from '../recording/durable-waits.ts';
 import { Integrity } from '../recording/integrity.ts';
 import { Listings } from '../recording/listings.ts';
+import { PositionWaits } from '../recording/position-waits.ts';
 import { Recordings } from '../recording/recordings.ts';
 import { ReplayTokens } from '../replay/replay-tokens.ts';
 import { Replays } from '../replay/replays.ts';
@@ -16,7 +16,7 @@ import { SharedFiles } from './shared-files.ts';
 export interface ServerOperations {
   readonly dependencies: ConductorDependencies;
   readonly recordings: Recordings;
-  readonly durableWaits: DurableWaits;
+  readonly positionWaits: PositionWaits;
   readonly integrity: Integrity;
   readonly replays: Replays;
   readonly replayTokens: ReplayTokens;
@@ -36,7 +36,7 @@ export function createOperations(dependencies: ConductorDependencies): ServerOpe
   return Object.freeze({
     dependencies,
     recordings,
-    durableWaits: new DurableWaits(dependencies, recordings),
+    positionWaits: new PositionWaits(dependencies, recordings),
     integrity,
     replays,
     replayTokens: new ReplayTokens(

@@ -3,8 +3,8 @@
  * Lets other members and backups read the files of a cluster's services. The member beside this archive names their
  * directory. The reader verifies the bytes against its snapshot. See ADR 238.
  */
-import { FileChunkFlyweight, type ReadFileRequestFields } from '@aeron/codecs/archive';
-import { AtomicBuffer, NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
+import type { ReadFileRequestFields } from '@aeron/codecs/archive';
+import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
@@ -40,12 +40,8 @@ export class SharedFiles {
   /** Sends the whole range. The session serves no further request until the client has taken it. @throws ArchiveError. */
   read({ session, correlationId }: ControlRequest, fields: ReadFileRequestFields): void {
     const bytes = this.#bytesOf(fields);
-    const message = new FileChunkFlyweight();
-    const buffer = AtomicBuffer.allocate(FileChunkFlyweight.computeLength(CHUNK_LENGTH));
     for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {
-      const payload = bytes.subarray(start, start + CHUNK_LENGTH);
-      message.wrapAndApplyHeader(buffer, 0).set({ controlSessionId: session.sessionId, correlationId, payload });
-      session.responses.send(buffer, message.encodedLength);
+      session.responses.fileChunk(correlationId, bytes.subarray(start, start + CHUNK_LENGTH));
     }
   }
 

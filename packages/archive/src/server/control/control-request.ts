@@ -3,6 +3,7 @@
 
 import type { Image } from '@aeron/client';
 import type { Identity } from '@aeron/codecs/internal';
+import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { Rights } from '../rules/rights.ts';
 import type { RecordingSignalFacts } from './control-responses.ts';
 import type { Completion, ControlSession } from './control-session.ts';
@@ -12,6 +13,8 @@ export class ControlRequest {
   readonly correlationId: number | bigint;
   /** The image on which the request arrived. */
   readonly image: Image;
+  /** Set while a replication gives the recording of this request the times of its source. */
+  timeSource: Pick<RecordingDescriptor, 'stopPosition' | 'stopTimestamp'> | undefined;
   #isAnswered = false;
 
   constructor(session: ControlSession, correlationId: number | bigint, image: Image = session.facts.image) {

@@ -5,7 +5,9 @@ import {
   ChallengeFlyweight,
   ControlResponseCode,
   ControlResponseFlyweight,
+  FileChunkFlyweight,
   PingFlyweight,
+  PositionReportFlyweight,
   RecordingSignal,
   RecordingSignalEventFlyweight,
   StorageSpaceEventFlyweight,
@@ -15,6 +17,7 @@ import { AtomicBuffer } from '@aeron/core';
 import { toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ArchiveEvents } from '../../common/archive-events.ts';
+import type { PositionReport } from '../../common/position-report.ts';
 import { PROTOCOL_VERSION } from '../../common/protocol-version.ts';
 import type { StorageSpace } from '../../common/storage-space.ts';
 
@@ -128,6 +131,8 @@ const response = new ControlResponseFlyweight();
 const signalEvent = new RecordingSignalEventFlyweight();
 const challengeMessage = new ChallengeFlyweight();
 const spaceEvent = new StorageSpaceEventFlyweight();
+const reportMessage = new PositionReportFlyweight();
+const chunkMessage = new FileChunkFlyweight();
 const pingMessage = new PingFlyweight();
 
 export class ControlResponses extends ResponseChannel {
@@ -183,6 +188,21 @@ export class ControlResponses extends ResponseChannel {
       this.#events.logMessage('RECORDING_SIGNAL', buffer, 0, length);
     }
     this.send(buffer, length);
+  }
+
+  positionReport(correlationId: number | bigint, report: PositionReport): void {
+    reportMessage
+      .wrapAndApplyHeader(buffer, 0)
+      .set({ controlSessionId: this.#controlSessionId, correlationId, ...report });
+    this.send(buffer, reportMessage.encodedLength);
+  }
+
+  /** @param payload at most 8,000 bytes, which fit a message at the shortest term length. */
+  fileChunk(correlationId: number | bigint, payload: Uint8Array): void {
+    chunkMessage
+      .wrapAndApplyHeader(buffer, 0)
+      .set({ controlSessionId: this.#controlSessionId, correlationId, payload });
+    this.send(buffer, chunkMessage.encodedLength);
   }
 
   /** Asks the client for more credentials. @returns whether that was sent. */

@@ -80,6 +80,11 @@ export class ActiveRecording implements Session {
     return this.#stopPosition ?? this.#counter?.get() ?? this.#facts.image.joinPosition;
   }
 
+  /** Whether a replication writes the time index. */
+  get hasCopiedTimes(): boolean {
+    return this.#request.timeSource !== undefined;
+  }
+
   /** Whether `position` survives a power failure. */
   get isPositionDurable(): boolean {
     return this.#counter !== undefined && Boolean(this.#policy?.syncLevel);
@@ -147,8 +152,11 @@ export class ActiveRecording implements Session {
   close(): void {
     const { catalog, platform } = this.#dependencies;
     const stopPosition = this.position;
+    const { timeSource } = this.#request;
     try {
-      catalog.stop(this.recordingId, stopPosition, platform.clock.epochMs());
+      const stopTimestamp =
+        timeSource?.stopPosition === stopPosition ? timeSource.stopTimestamp : platform.clock.epochMs();
+      catalog.stop(this.recordingId, stopPosition, stopTimestamp);
       catalog.pollDurable(this.recordingId); // nobody waits for it: recovery would find the same end
     } finally {
       this.#announceStop(stopPosition);
@@ -262,6 +270,7 @@ export class ActiveRecording implements Session {
 interface IndexedRecording {
   readonly recordingId: number;
   readonly position: number;
+  readonly hasCopiedTimes: boolean;
   readonly isDone: boolean;
 }
 
@@ -271,7 +280,9 @@ class TimeIndexSession implements Session {
   readonly isDormant = true;
   readonly #dependencies: ConductorDependencies;
   readonly #recording: IndexedRecording;
-  readonly #joinPosition: number;
+  /** The entries up to here stay. */
+  #joinPosition: number;
+  #hadCopiedTimes: boolean;
   #index: TimeIndexWriter | undefined;
   #nextNs = 0;
 
@@ -279,6 +290,7 @@ class TimeIndexSession implements Session {
     this.#dependencies = dependencies;
     this.#recording = recording;
     this.#joinPosition = recording.position;
+    this.#hadCopiedTimes = recording.hasCopiedTimes;
   }
 
   get isDone(): boolean {
@@ -305,6 +317,10 @@ class TimeIndexSession implements Session {
   #note(): number {
     const { platform, config } = this.#dependencies;
     const { position, recordingId } = this.#recording; // before the time is read
+    if (this.#hadCopiedTimes) {
+      this.#joinPosition = position;
+      this.#hadCopiedTimes = this.#recording.hasCopiedTimes;
+    }
     if (position === this.#joinPosition) {
       return 0;
     }

@@ -261,15 +261,17 @@ describe('awaitDurable of a recording without protection', () => {
     const refilled = new Promise<void>((resolve) => {
       resume = resolve;
     });
+    let askedCount = 0;
     jest.spyOn(stranger, 'request').mockImplementation(async (name, ...rest) => {
-      await (name === 'AwaitDurableRequest' && refilled);
+      await ('isDurable' in rest[0] && rest[0].isDurable && ++askedCount === 2 && refilled);
       return request(name, ...rest);
     });
-    stage.host.disk.faults.syncMs = 20;
+    stage.host.disk.faults.syncMs = 1500; // longer than the archive holds an answer
     const outcome = stranger.awaitDurable(0, END).catch((error) => error.message);
-    await stage.advance(5);
+    await stage.until(() => askedCount === 2);
+    stage.host.disk.faults.syncMs = 0;
     await stage.settle(member.client.tryStopRecordingByIdentity(0));
-    await stage.advance(100);
+    await stage.advance(1000);
     await truncate(FRAME_LENGTH);
     await record(['other', 'data'], 0);
     resume();

@@ -27,6 +27,7 @@ import { ControlRequest } from '../control/control-request.ts';
 import type { RecordingSubscription } from '../recording/recording-subscription.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { compareEnd } from './compare-end.ts';
+import { CopiedTimes } from './copied-times.ts';
 import { prepareDestination } from './destination-recording.ts';
 import {
   type ReplicationPlan,
@@ -57,6 +58,7 @@ export class ReplicationSession implements Session {
   #recording: RecordingSubscription | undefined;
   #replay: ArchiveRequest | undefined;
   #merge: ReplayMerge | undefined;
+  #times: CopiedTimes | undefined;
   #replayError: AeronError | undefined;
 
   constructor(
@@ -89,6 +91,8 @@ export class ReplicationSession implements Session {
     this.#enter('DONE', reason);
     if (this.#merge?.isMerged !== true) {
       this.#recording?.stop(reason);
+    } else {
+      this.#request.timeSource = undefined; // live data arrives when it is new, so the own clock is right for it
     }
   }
 
@@ -162,7 +166,18 @@ export class ReplicationSession implements Session {
     if (plan.liveDestination !== '' && recording.stopPosition !== NULL_POSITION) {
       throw new ArchiveError('GENERIC', 'cannot live merge without active source recording');
     }
+    // The members of a cluster find their entries by terms, and not by times.
+    if (!this.#request.session.protectsRecordings) {
+      const copy = {
+        srcRecordingId: recording.recordingId,
+        dstRecordingId: recordingId,
+        position: () => this.#position,
+      };
+      this.#times = yield* CopiedTimes.open(this.#dependencies, source, copy, 'REPLICATE_DESCRIPTOR');
+      this.#request.timeSource = this.#times && recording;
+    }
     if (stopPosition === recording.stopPosition) {
+      yield* this.#times?.finish('REPLICATE_DESCRIPTOR') ?? [];
       this.#signal('SYNC', stopPosition);
       return 'in sync';
     }
@@ -221,15 +236,18 @@ export class ReplicationSession implements Session {
     const { stopPosition: wantedPosition } = this.#plan;
     const isAt = (position: number): boolean => position !== NULL_VALUE && this.#position >= position;
     yield* until('REPLICATE', () => {
+      this.#times?.poll();
       const isOver = isAt(stopPosition) || isAt(wantedPosition) || this.#recording?.isDone === true;
       return isOver || undefined;
     });
+    const [image] = subscription.images;
+    yield* this.#times?.finish('REPLICATE') ?? [];
     const isSynced = isAt(stopPosition);
     if (isSynced) {
       this.#replay = undefined; // it ends by itself
       this.#signal('SYNC', this.#position);
     }
-    this.#logDone(subscription.images[0], { srcStopPosition: stopPosition, replayPosition, isSynced });
+    this.#logDone(image, { srcStopPosition: stopPosition, replayPosition, isSynced });
     return isSynced ? 'sync' : 'done';
   }
 
@@ -253,8 +271,10 @@ export class ReplicationSession implements Session {
     this.#merge = merge;
     while (!merge.isMerged) {
       merge.doWork();
+      this.#times?.poll();
       yield merge.state === 'CATCHUP' || merge.state === 'ATTEMPT_LIVE_JOIN' ? merge.state : 'REPLAY';
     }
+    yield* this.#times?.finish('ATTEMPT_LIVE_JOIN') ?? [];
     this.#request.signal('MERGE', this.#dstRecordingId, { position: this.#position });
     return 'merge';
   }

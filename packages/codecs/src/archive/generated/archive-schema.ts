@@ -5,7 +5,7 @@ import type { SbeSchema } from '../../sbe/router.ts';
 import { ArchiveIdRequestFlyweight } from './archive-id-request.ts';
 import { AttachSegmentsRequestFlyweight } from './attach-segments-request.ts';
 import { AuthConnectRequestFlyweight } from './auth-connect-request.ts';
-import { AwaitDurableRequestFlyweight } from './await-durable-request.ts';
+import { AwaitPositionRequestFlyweight } from './await-position-request.ts';
 import { BoundedReplayRequestFlyweight } from './bounded-replay-request.ts';
 import { CatalogHeaderFlyweight } from './catalog-header.ts';
 import { ChallengeResponseFlyweight } from './challenge-response.ts';
@@ -13,7 +13,6 @@ import { ChallengeFlyweight } from './challenge.ts';
 import { CloseSessionRequestFlyweight } from './close-session-request.ts';
 import { ConnectRequestFlyweight } from './connect-request.ts';
 import { ControlResponseFlyweight } from './control-response.ts';
-import { CutCountRequestFlyweight } from './cut-count-request.ts';
 import { DeleteDetachedSegmentsRequestFlyweight } from './delete-detached-segments-request.ts';
 import { DetachSegmentsRequestFlyweight } from './detach-segments-request.ts';
 import { DurablePositionRequestFlyweight } from './durable-position-request.ts';
@@ -31,10 +30,12 @@ import { MaxRecordedPositionRequestFlyweight } from './max-recorded-position-req
 import { MigrateSegmentsRequestFlyweight } from './migrate-segments-request.ts';
 import { PingFlyweight } from './ping.ts';
 import { PositionAtTimeRequestFlyweight } from './position-at-time-request.ts';
+import { PositionReportFlyweight } from './position-report.ts';
 import { ProtectRecordingsRequestFlyweight } from './protect-recordings-request.ts';
 import { PurgeRecordingRequestFlyweight } from './purge-recording-request.ts';
 import { PurgeSegmentsRequestFlyweight } from './purge-segments-request.ts';
 import { ReadFileRequestFlyweight } from './read-file-request.ts';
+import { ReadTimesRequestFlyweight } from './read-times-request.ts';
 import { RecordingDamageFlyweight } from './recording-damage.ts';
 import { RecordingDescriptorHeaderFlyweight } from './recording-descriptor-header.ts';
 import { RecordingDescriptorFlyweight } from './recording-descriptor.ts';
@@ -156,8 +157,9 @@ export const ARCHIVE_SCHEMA = {
     StorageSpaceEvent: { templateId: 1003, sinceVersion: 0, Flyweight: StorageSpaceEventFlyweight },
     RetentionRequest: { templateId: 1004, sinceVersion: 0, Flyweight: RetentionRequestFlyweight },
     RetentionResult: { templateId: 1005, sinceVersion: 0, Flyweight: RetentionResultFlyweight },
-    AwaitDurableRequest: { templateId: 1006, sinceVersion: 0, Flyweight: AwaitDurableRequestFlyweight },
-    CutCountRequest: { templateId: 1007, sinceVersion: 0, Flyweight: CutCountRequestFlyweight },
+    AwaitPositionRequest: { templateId: 1006, sinceVersion: 0, Flyweight: AwaitPositionRequestFlyweight },
+    PositionReport: { templateId: 1007, sinceVersion: 0, Flyweight: PositionReportFlyweight },
+    ReadTimesRequest: { templateId: 1008, sinceVersion: 0, Flyweight: ReadTimesRequestFlyweight },
     ProtectRecordingsRequest: { templateId: 1110, sinceVersion: 0, Flyweight: ProtectRecordingsRequestFlyweight },
     VerifyRecordingRequest: { templateId: 1111, sinceVersion: 0, Flyweight: VerifyRecordingRequestFlyweight },
     ListDamageRequest: { templateId: 1112, sinceVersion: 0, Flyweight: ListDamageRequestFlyweight },

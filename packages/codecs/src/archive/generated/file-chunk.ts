@@ -29,7 +29,7 @@ export interface FileChunkFields {
 }
 
 /**
- * The next bytes of the range that a ReadFileRequest names.
+ * The next bytes of the range that a ReadFileRequest or a ReadTimesRequest names.
  *
  * @source aeron-archive-codecs.xml template 1172
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** CutCountRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/** PositionReport, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
@@ -11,23 +11,26 @@ import {
 } from '../../sbe/flyweight.ts';
 
 const TEMPLATE_ID = 1007;
-const BLOCK_LENGTH = 24;
+const BLOCK_LENGTH = 40;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** The fields of CutCountRequest as a plain object. */
-export interface CutCountRequestFields {
+/** The fields of PositionReport as a plain object. */
+export interface PositionReportFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
-  readonly recordingId: number;
+  readonly position: number;
+  readonly stopPosition: number;
+  readonly cutCount: number;
+  readonly sessionId: number;
 }
 
 /**
- * Asks how often a recording has lost its end since the archive started.
+ * The whole answer to an AwaitPositionRequest. All fields are of the same moment.
  *
  * @source aeron-archive-codecs.xml template 1007
  */
-export class CutCountRequestFlyweight implements SbeFlyweight {
+export class PositionReportFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -71,7 +74,7 @@ export class CutCountRequestFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Chosen by the client. The response carries it. */
+  /** Chosen by the client for a request. Everything that answers the request carries it. */
   get correlationId(): number | bigint {
     return getExactInt64(this.buffer, this.offset + 8);
   }
@@ -80,17 +83,45 @@ export class CutCountRequestFlyweight implements SbeFlyweight {
     putInt64Data(this.buffer, this.offset + 8, value);
   }
 
-  get recordingId(): number {
+  /** The recorded or the durable position, as was asked for. */
+  get position(): number {
     return this.buffer.getInt64Unaligned(this.offset + 16);
   }
 
-  set recordingId(value: number) {
+  set position(value: number) {
     this.buffer.putInt64Unaligned(this.offset + 16, value);
+  }
+
+  /** -1: the recording is active. */
+  get stopPosition(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 24);
+  }
+
+  set stopPosition(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 24, value);
+  }
+
+  /** How often the recording has lost its end since the archive started. */
+  get cutCount(): number {
+    return this.buffer.getInt32(this.offset + 32);
+  }
+
+  set cutCount(value: number) {
+    this.buffer.putInt32(this.offset + 32, value);
+  }
+
+  /** The publication that was recorded last. */
+  get sessionId(): number {
+    return this.buffer.getInt32(this.offset + 36);
+  }
+
+  set sessionId(value: number) {
+    this.buffer.putInt32(this.offset + 36, value);
   }
 
   /** Bytes of a message with its header. */
   static computeLength(): number {
-    return 32;
+    return 48;
   }
 
   get encodedLength(): number {
@@ -99,7 +130,7 @@ export class CutCountRequestFlyweight implements SbeFlyweight {
 
   validate(length: number): string | undefined {
     const limit = this.messageStart + length;
-    const required = 24;
+    const required = 40;
     const end = this.offset + this.actingBlockLength;
     if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
       return tooShort(length);
@@ -108,23 +139,29 @@ export class CutCountRequestFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): CutCountRequestFields {
+  toObject(): PositionReportFields {
     return {
       controlSessionId: this.controlSessionId,
       correlationId: this.correlationId,
-      recordingId: this.recordingId,
+      position: this.position,
+      stopPosition: this.stopPosition,
+      cutCount: this.cutCount,
+      sessionId: this.sessionId,
     };
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: CutCountRequestFields): this {
+  set(values: PositionReportFields): this {
     this.controlSessionId = values.controlSessionId;
     this.correlationId = values.correlationId;
-    this.recordingId = values.recordingId;
+    this.position = values.position;
+    this.stopPosition = values.stopPosition;
+    this.cutCount = values.cutCount;
+    this.sessionId = values.sessionId;
     return this;
   }
 
   toString(): string {
-    return describeMessage('CutCountRequest', this);
+    return describeMessage('PositionReport', this);
   }
 }

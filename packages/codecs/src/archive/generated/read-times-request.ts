@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AwaitDurableRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/** ReadTimesRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
@@ -10,13 +10,13 @@ import {
   tooShort,
 } from '../../sbe/flyweight.ts';
 
-const TEMPLATE_ID = 1006;
+const TEMPLATE_ID = 1008;
 const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** The fields of AwaitDurableRequest as a plain object. */
-export interface AwaitDurableRequestFields {
+/** The fields of ReadTimesRequest as a plain object. */
+export interface ReadTimesRequestFields {
   readonly controlSessionId: number;
   readonly correlationId: number | bigint;
   readonly recordingId: number;
@@ -24,11 +24,11 @@ export interface AwaitDurableRequestFields {
 }
 
 /**
- * As DurablePositionRequest, but answered when the position is durable or beyond the stop, and otherwise within a second.
+ * Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there is none, then OK.
  *
- * @source aeron-archive-codecs.xml template 1006
+ * @source aeron-archive-codecs.xml template 1008
  */
-export class AwaitDurableRequestFlyweight implements SbeFlyweight {
+export class ReadTimesRequestFlyweight implements SbeFlyweight {
   buffer: AtomicBuffer = NO_BUFFER;
   messageStart = 0;
   offset = 0;
@@ -117,7 +117,7 @@ export class AwaitDurableRequestFlyweight implements SbeFlyweight {
   }
 
   /** A copy, which stays valid when the buffer is used again. */
-  toObject(): AwaitDurableRequestFields {
+  toObject(): ReadTimesRequestFields {
     return {
       controlSessionId: this.controlSessionId,
       correlationId: this.correlationId,
@@ -127,7 +127,7 @@ export class AwaitDurableRequestFlyweight implements SbeFlyweight {
   }
 
   /** Sets all fields in the order of the schema. */
-  set(values: AwaitDurableRequestFields): this {
+  set(values: ReadTimesRequestFields): this {
     this.controlSessionId = values.controlSessionId;
     this.correlationId = values.correlationId;
     this.recordingId = values.recordingId;
@@ -136,6 +136,6 @@ export class AwaitDurableRequestFlyweight implements SbeFlyweight {
   }
 
   toString(): string {
-    return describeMessage('AwaitDurableRequest', this);
+    return describeMessage('ReadTimesRequest', this);
   }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Holds the answers to `AwaitDurableRequest`, so that clients need not poll. */
+/** Holds the answers to `AwaitPositionRequest`, so that clients need not poll. See ADR 241. */
 import { CounterWatch } from '@aeron/client/internal';
 import { Ledger } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 import type { ControlRequest } from '../control/control-request.ts';
@@ -15,42 +16,75 @@ import type { Recordings } from './recordings.ts';
  * again.
  */
 const HOLD_NS = 1_000_000_000;
-/** The limit for one recording, which also holds for members and local clients. Further requests are answered at once. */
+/** The limit for one recording and kind of position, which also holds for members and local clients. Further requests are answered at once. */
 const MAX_WAIT_COUNT = 10_000;
 
 interface Wait {
   readonly request: ControlRequest;
   readonly position: number;
+  /** The count when the request arrived. */
+  readonly cutCount: number;
 }
 
-export class DurableWaits {
+/** The recording that is waited for, and the kind of position. */
+interface Awaited {
+  readonly recordingId: number;
+  readonly isDurable: boolean;
+}
+
+export class PositionWaits {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
-  readonly #byRecordingId = new Map<number, RecordingWaits>();
+  readonly #byAwaited = new Map<string, RecordingWaits>();
   readonly #places: Places;
 
   constructor(dependencies: ConductorDependencies, recordings: Recordings) {
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#places = new Places(new Ledger('DURABLE_WAITS', dependencies.counters.limits.DURABLE_WAITS));
+    this.#places = new Places(new Ledger('POSITION_WAITS', dependencies.counters.limits.POSITION_WAITS));
   }
 
-  /** Answers with the durable position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
-  add(request: ControlRequest, recordingId: number, position: number): void {
-    knownRecording(this.#dependencies.catalog, recordingId);
-    let waits = this.#byRecordingId.get(recordingId);
+  /** Reports the position, now or later. @throws ArchiveError UNKNOWN_RECORDING. */
+  add(request: ControlRequest, recordingId: number, position: number, isDurable: boolean): void {
+    const awaited = { recordingId, isDurable };
+    const report = reportOf(this.#dependencies, this.#recordings, awaited);
+    if (report.position < position) {
+      const waits = this.#waitsFor(awaited);
+      if (!waits.isFull && this.#places.tryTake(request)) {
+        waits.add({ request, position, cutCount: report.cutCount });
+        return;
+      }
+    }
+    const needsSync = isDurable && report.position < position;
+    const answer = needsSync ? reportOf(this.#dependencies, this.#recordings, awaited, true) : report;
+    request.session.responses.positionReport(request.correlationId, answer);
+  }
+
+  #waitsFor(awaited: Awaited): RecordingWaits {
+    const key = `${awaited.recordingId} ${awaited.isDurable}`;
+    let waits = this.#byAwaited.get(key);
     if (waits === undefined) {
-      const onClosed = (): void => void this.#byRecordingId.delete(recordingId);
-      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#places, recordingId, onClosed);
-      this.#byRecordingId.set(recordingId, waits);
+      const onClosed = (): void => void this.#byAwaited.delete(key);
+      waits = new RecordingWaits(this.#dependencies, this.#recordings, this.#places, awaited, onClosed);
+      this.#byAwaited.set(key, waits);
       this.#dependencies.sessions.add(waits);
     }
-    if (!waits.isFull && this.#places.tryTake(request)) {
-      waits.add({ request, position });
-    } else {
-      request.ok(this.#recordings.durablePosition(recordingId));
-    }
+    return waits;
   }
+}
+
+/** @throws ArchiveError UNKNOWN_RECORDING, or GENERIC if a durable position is asked for after a sync has failed. */
+function reportOf(
+  { catalog, durability }: ConductorDependencies,
+  recordings: Recordings,
+  { recordingId, isDurable }: Awaited,
+  startsSync = false,
+): PositionReport {
+  const { stopPosition, sessionId } = knownRecording(catalog, recordingId);
+  const position = isDurable
+    ? recordings.durablePosition(recordingId, startsSync)
+    : (recordings.find(recordingId)?.position ?? stopPosition);
+  return { position, stopPosition, cutCount: durability.revisionOf(recordingId), sessionId };
 }
 
 /** An answer that waits for a client takes as much memory as its wait did, so it keeps the place of that wait. */
@@ -89,7 +123,7 @@ class RecordingWaits implements Session {
   readonly #dependencies: ConductorDependencies;
   readonly #recordings: Recordings;
   readonly #places: Places;
-  readonly #recordingId: number;
+  readonly #awaited: Awaited;
   readonly #onClosed: () => void;
   readonly #deadlineNs: number;
   readonly #stopListening: () => void;
@@ -103,13 +137,13 @@ class RecordingWaits implements Session {
     dependencies: ConductorDependencies,
     recordings: Recordings,
     places: Places,
-    recordingId: number,
+    awaited: Awaited,
     onClosed: () => void,
   ) {
     this.#places = places;
     this.#dependencies = dependencies;
     this.#recordings = recordings;
-    this.#recordingId = recordingId;
+    this.#awaited = awaited;
     this.#onClosed = onClosed;
     this.#deadlineNs = dependencies.platform.clock.nanoTime() + HOLD_NS;
     this.#counterWatch = new CounterWatch(dependencies.aeron, dependencies.sessions.job);
@@ -142,20 +176,21 @@ class RecordingWaits implements Session {
   }
 
   #poll(nowNs: number): number {
-    const active = this.#recordings.find(this.#recordingId);
+    const { recordingId, isDurable } = this.#awaited;
+    const active = this.#recordings.find(recordingId);
     this.#counterWatch.follow(active?.positionCounter?.id);
-    const recorded = active?.position ?? knownRecording(this.#dependencies.catalog, this.#recordingId).stopPosition;
-    const needsSync = recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
+    const recorded = active?.position ?? knownRecording(this.#dependencies.catalog, recordingId).stopPosition;
+    const needsSync = isDurable && recorded >= this.#lowestPosition && this.#requestedPosition < this.#lowestPosition;
     if (needsSync) {
       this.#requestedPosition = recorded;
     }
-    const durablePosition = this.#recordings.durablePosition(this.#recordingId, needsSync);
+    const report = reportOf(this.#dependencies, this.#recordings, this.#awaited, needsSync);
     const isOver = nowNs >= this.#deadlineNs;
-    if (!isOver && active !== undefined && durablePosition < this.#lowestPosition) {
+    if (!isOver && active !== undefined && report.position < this.#lowestPosition) {
       return needsSync ? 1 : 0;
     }
     const endPosition = active === undefined ? recorded : Number.POSITIVE_INFINITY;
-    return this.#answer(durablePosition, isOver ? durablePosition : endPosition) + (needsSync ? 1 : 0);
+    return this.#answer(report, isOver ? report.position : endPosition) + (needsSync ? 1 : 0);
   }
 
   fail(error: Error): void {
@@ -173,21 +208,30 @@ class RecordingWaits implements Session {
     this.#onClosed();
   }
 
-  /** Keeps the waits after `durablePosition`, up to `endPosition`. @returns the number of waits that were answered. */
-  #answer(durablePosition: number, endPosition: number): number {
+  /** Keeps the waits after the reported position, up to `endPosition`. @returns the number of waits that were answered. */
+  #answer(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];
     this.#lowestPosition = Number.POSITIVE_INFINITY;
     for (const wait of waits) {
-      if (wait.position > durablePosition && wait.position <= endPosition) {
+      if (wait.position > report.position && wait.position <= endPosition) {
         this.add(wait);
       } else {
-        if (!wait.request.session.isDone) {
-          wait.request.ok(durablePosition);
-        }
+        this.#send(wait, report);
         this.#places.release(wait.request);
       }
     }
     return waits.length - this.#waits.length;
+  }
+
+  #send({ request, cutCount }: Wait, report: PositionReport): void {
+    if (request.session.isDone) {
+      return;
+    }
+    if (cutCount === report.cutCount) {
+      request.session.responses.positionReport(request.correlationId, report);
+    } else {
+      request.fail(new ArchiveError('GENERIC', `${TRUNCATED}: recordingId=${this.#awaited.recordingId}`));
+    }
   }
 }

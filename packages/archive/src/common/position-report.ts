@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What an archive says about a recording to a client that waits for a position. All fields are of the same moment. */
+export interface PositionReport {
+  /** The recorded or the durable position, as was asked for. */
+  readonly position: number;
+  /** -1 while the recording is active. */
+  readonly stopPosition: number;
+  /** How often the recording has lost its end since the archive started. */
+  readonly cutCount: number;
+  /** The session id of the publication that was recorded last. */
+  readonly sessionId: number;
+}
+
+/** The text of the error for a wait during which the recording was truncated. */
+export const TRUNCATED = 'the recording was truncated, so the position may hold other data';

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Gives a copy the time index of its source, so that a point in time means the same messages in both. An archive of the
+ * reference has no index, and a copy of its recording gets the times at which the data arrived. See ADR 242.
+ */
+import { type Task, toError, until } from '@aeron/core/internal';
+import type { ArchiveRequest } from '../../client/control/archive-request.ts';
+import type { ArchiveSession } from '../../client/control/archive-session.ts';
+import { ArchiveError } from '../../common/archive-error.ts';
+import { appendTimes, lastTimedPosition } from '../../storage/time-index.ts';
+import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
+
+/** The source adds an entry once a second. */
+const INTERVAL_NS = 1e9;
+
+interface Copy {
+  readonly srcRecordingId: number;
+  readonly dstRecordingId: number;
+  /** The position up to which the copy is written. */
+  readonly position: () => number;
+}
+
+export class CopiedTimes {
+  readonly #dependencies: ConductorDependencies;
+  readonly #source: ArchiveSession;
+  readonly #copy: Copy;
+  /** The position of the last entry that the copy has. */
+  #timedPosition: number;
+  #request: ArchiveRequest<Uint8Array> | undefined;
+  #nextNs = 0;
+  #hasFailed = false;
+
+  private constructor(dependencies: ConductorDependencies, source: ArchiveSession, copy: Copy) {
+    this.#dependencies = dependencies;
+    this.#source = source;
+    this.#copy = copy;
+    this.#timedPosition = lastTimedPosition(dependencies.store, copy.dstRecordingId, copy.position());
+  }
+
+  /**
+   * An archive that does not know a request ignores it, and answers the next one.
+   *
+   * @returns undefined if the source has no times.
+   */
+  static *open<State extends string>(
+    dependencies: ConductorDependencies,
+    source: ArchiveSession,
+    copy: Copy,
+    state: State,
+  ): Task<CopiedTimes | undefined, State> {
+    const request = source.request('ReadTimesRequest', {
+      recordingId: copy.srcRecordingId,
+      position: Number.MAX_SAFE_INTEGER,
+    });
+    const next = source.request('ArchiveIdRequest', {});
+    yield* until(state, () => next.isDone || undefined);
+    source.abandon(request);
+    return request.isDone && request.error === undefined ? new CopiedTimes(dependencies, source, copy) : undefined;
+  }
+
+  /**
+   * Takes a step. The data matters more than its times, so a failure only ends the copying of times.
+   *
+   * @returns whether the copy has all entries that the source had for it at the last request.
+   */
+  poll(): boolean {
+    const nowNs = this.#dependencies.platform.clock.nanoTime();
+    if (this.#hasFailed || nowNs < this.#nextNs) {
+      return true;
+    }
+    this.#request ??= this.#source.request('ReadTimesRequest', {
+      recordingId: this.#copy.srcRecordingId,
+      position: this.#timedPosition,
+    });
+    const request = this.#request;
+    if (request.isDone) {
+      this.#request = undefined;
+      this.#nextNs = this.#append(request) ? 0 : nowNs + INTERVAL_NS;
+    }
+    return false;
+  }
+
+  /** Copies the entries for all that the copy has now. */
+  *finish<State extends string>(state: State): Task<void, State> {
+    yield* until(state, () => this.poll() || undefined);
+    this.#nextNs = 0;
+    yield* until(state, () => this.poll() || undefined);
+  }
+
+  /** @returns whether the answer had a new entry. */
+  #append({ error, descriptors: [bytes = new Uint8Array(0)] }: ArchiveRequest<Uint8Array>): boolean {
+    const { store, onError } = this.#dependencies;
+    const { dstRecordingId, position: copiedPosition } = this.#copy;
+    const position = this.#timedPosition;
+    try {
+      if (error !== undefined) {
+        throw error;
+      }
+      this.#timedPosition = appendTimes(store, dstRecordingId, bytes, { position, endPosition: copiedPosition() });
+    } catch (thrown) {
+      this.#hasFailed = true;
+      const facts = `recordingId=${dstRecordingId} position=${position}: ${toError(thrown).message}`;
+      const text = `a copy lacks its times from this position on, until it is replicated again: ${facts}`;
+      onError(new ArchiveError('GENERIC', text, { category: 'WARN' }));
+    }
+    return this.#timedPosition > position;
+  }
+}

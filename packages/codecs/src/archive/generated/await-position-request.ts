@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+/** AwaitPositionRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+import type { AtomicBuffer } from '@aeron/core/internal';
+import {
+  describeMessage,
+  getExactInt64,
+  NO_BUFFER,
+  putInt64Data,
+  type SbeFlyweight,
+  tooShort,
+} from '../../sbe/flyweight.ts';
+
+const TEMPLATE_ID = 1006;
+const BLOCK_LENGTH = 36;
+const SCHEMA_ID = 101;
+const SCHEMA_VERSION = 14;
+
+/** The fields of AwaitPositionRequest as a plain object. */
+export interface AwaitPositionRequestFields {
+  readonly controlSessionId: number;
+  readonly correlationId: number | bigint;
+  readonly recordingId: number;
+  readonly position: number;
+  readonly isDurable: boolean;
+}
+
+/**
+ * Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails if the recording is truncated meanwhile.
+ *
+ * @source aeron-archive-codecs.xml template 1006
+ */
+export class AwaitPositionRequestFlyweight implements SbeFlyweight {
+  buffer: AtomicBuffer = NO_BUFFER;
+  messageStart = 0;
+  offset = 0;
+  actingBlockLength = BLOCK_LENGTH;
+  actingVersion = SCHEMA_VERSION;
+
+  wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this {
+    buffer.putUint16(offset, BLOCK_LENGTH);
+    buffer.putUint16(offset + 2, TEMPLATE_ID);
+    buffer.putUint16(offset + 4, SCHEMA_ID);
+    buffer.putUint16(offset + 6, SCHEMA_VERSION);
+    return this.wrap(buffer, offset);
+  }
+
+  wrap(buffer: AtomicBuffer, offset: number): this {
+    this.wrapWithoutHeader(
+      buffer,
+      offset + 8,
+      buffer.view.getUint16(offset, true),
+      buffer.view.getUint16(offset + 6, true),
+    );
+    this.messageStart = offset;
+    return this;
+  }
+
+  wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength = BLOCK_LENGTH, version = SCHEMA_VERSION): this {
+    this.buffer = buffer;
+    this.messageStart = offset;
+    this.offset = offset;
+    this.actingBlockLength = blockLength;
+    this.actingVersion = version;
+    return this;
+  }
+
+  /** Session that the archive gave to the client when it connected. */
+  get controlSessionId(): number {
+    return this.buffer.getInt64Unaligned(this.offset);
+  }
+
+  set controlSessionId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset, value);
+  }
+
+  /** Chosen by the client. The response carries it. */
+  get correlationId(): number | bigint {
+    return getExactInt64(this.buffer, this.offset + 8);
+  }
+
+  set correlationId(value: number | bigint) {
+    putInt64Data(this.buffer, this.offset + 8, value);
+  }
+
+  get recordingId(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 16);
+  }
+
+  set recordingId(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 16, value);
+  }
+
+  get position(): number {
+    return this.buffer.getInt64Unaligned(this.offset + 24);
+  }
+
+  set position(value: number) {
+    this.buffer.putInt64Unaligned(this.offset + 24, value);
+  }
+
+  /** Whether the position must be on the disk. It starts a sync. */
+  get isDurable(): boolean {
+    return this.buffer.getInt32(this.offset + 32) === 1;
+  }
+
+  set isDurable(value: boolean) {
+    this.buffer.putInt32(this.offset + 32, value ? 1 : 0);
+  }
+
+  /** Bytes of a message with its header. */
+  static computeLength(): number {
+    return 44;
+  }
+
+  get encodedLength(): number {
+    return this.offset + this.actingBlockLength - this.messageStart;
+  }
+
+  validate(length: number): string | undefined {
+    const limit = this.messageStart + length;
+    const required = 36;
+    const end = this.offset + this.actingBlockLength;
+    if (this.actingBlockLength < required || end > limit || limit > this.buffer.capacity) {
+      return tooShort(length);
+    }
+    return undefined;
+  }
+
+  /** A copy, which stays valid when the buffer is used again. */
+  toObject(): AwaitPositionRequestFields {
+    return {
+      controlSessionId: this.controlSessionId,
+      correlationId: this.correlationId,
+      recordingId: this.recordingId,
+      position: this.position,
+      isDurable: this.isDurable,
+    };
+  }
+
+  /** Sets all fields in the order of the schema. */
+  set(values: AwaitPositionRequestFields): this {
+    this.controlSessionId = values.controlSessionId;
+    this.correlationId = values.correlationId;
+    this.recordingId = values.recordingId;
+    this.position = values.position;
+    this.isDurable = values.isDurable;
+    return this;
+  }
+
+  toString(): string {
+    return describeMessage('AwaitPositionRequest', this);
+  }
+}

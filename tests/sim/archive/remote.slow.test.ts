@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The calls of the archive guide, with default options, from machines that have media drivers of their own. See ADR 241 and 242. */
+import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
+import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
+import { delay } from '@aeron/client/internal';
+import { type SimulatedPlatform, SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+import { KEY_OPTIONS, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
+
+const ROLES = { vault: 'member', mirror: 'member', shop: 'client' } as const;
+const ORDERS = 'aeron:udp?endpoint=vault:9000|term-length=64k';
+const SERVED_WITHIN_NS = 3e9;
+const controlOf = (host: string): string => `aeron:udp?endpoint=${host}:8010`;
+const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
+
+jest.setTimeout(120_000);
+
+async function open({ hasKeys = false, ...archiveOptions }: ArchiveOptions & { hasKeys?: boolean } = {}) {
+  const world = new SimulatedWorld(Number(process.env['SEED'] ?? 1));
+  const stage = new ArchiveStage(world);
+  const keys = Object.entries(ROLES).map(([name, role]) => testKey(world.platform(name).cryptography, name, role));
+  for (const key of keys) {
+    writeKeys(world, key.name, key, keys);
+  }
+  /** What the clients have passed to their error handlers, and the notices of the archives. */
+  const reports: string[] = [];
+  const notices: string[] = [];
+  const common = {
+    aeronDirectoryName: AERON_DIRECTORY,
+    threadingMode: 'INVOKER',
+    environment: {},
+    errorHandler: () => undefined,
+  } as const;
+
+  /** A process with a media driver, and perhaps an archive. */
+  const start = async (host: string, hasArchive: boolean) => {
+    const platforms: SimulatedPlatform[] = [];
+    const newPlatform = (): SimulatedPlatform =>
+      platforms[platforms.push(world.platform(host)) - 1] as SimulatedPlatform;
+    const state = { isRunning: true };
+    const driver = await stage.settle(
+      MediaDriver.launch({
+        ...common,
+        ...(hasKeys && KEY_OPTIONS),
+        publicationTermBufferLength: '64k',
+        ipcTermBufferLength: '64k',
+        notice: () => undefined,
+        platform: wokenPlatform(newPlatform(), world.seed),
+      }),
+    );
+    stage.invoke({ invoke: () => (state.isRunning ? driver.invoker.invoke() : 0) });
+    const launchArchive = () =>
+      Archive.launch({
+        ...common,
+        archiveDirectoryName: '/data/archive',
+        segmentFileLength: '256k',
+        controlChannel: `${controlOf(host)}${hasKeys ? '|security=clients' : ''}`,
+        notice: (text) => void notices.push(text),
+        platform: wokenPlatform(newPlatform(), world.seed),
+        ...archiveOptions,
+      });
+    const archive = hasArchive ? await stage.settle(launchArchive()) : undefined;
+    const archiveState = { isRunning: true };
+    stage.invoke({ invoke: () => (state.isRunning && archiveState.isRunning ? (archive?.invoker.invoke() ?? 0) : 0) });
+    return {
+      state,
+      connect: (archiveHost = 'vault', options = {}) =>
+        stage.settle(
+          ArchiveClient.connect({
+            aeronDirectoryName: AERON_DIRECTORY,
+            platform: newPlatform(),
+            errorHandler: ({ message }) => void reports.push(message),
+            ...(archiveHost !== host && { controlRequestChannel: controlOf(archiveHost) }),
+            ...options,
+          }),
+        ),
+      kill: async (): Promise<void> => {
+        state.isRunning = false;
+        platforms.forEach((platform) => void platform.crash());
+      },
+      stop: async (): Promise<void> => {
+        archiveState.isRunning = false;
+        await stage.settle(archive?.close() ?? Promise.resolve());
+        state.isRunning = false;
+        await stage.settle(driver.close());
+      },
+    };
+  };
+  const vault = await start('vault', true);
+  const shop = await start('shop', false);
+  const read = async (messages: AsyncIterable<{ text(): string }>, count = Number.POSITIVE_INFINITY) => {
+    const texts: string[] = [];
+    for await (const message of messages) {
+      if (texts.push(message.text()) === count) {
+        break;
+      }
+    }
+    return texts;
+  };
+  const publish = async (client: ArchiveClient, { publication, recording }: RecordedPublication, text: string) =>
+    stage.settle(client.awaitDurable(recording.recordingId, await stage.settle(publication.offerAsync(text))));
+  return { world, stage, start, vault, shop, client: await shop.connect(), read, publish, reports, notices };
+}
+
+describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
+  it('a publisher records, resumes, and resumes again after it was killed', async () => {
+    const { stage, start, shop, client, read, publish } = await open({ hasKeys });
+    const first = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+    await publish(client, first, 'a');
+    first.publication.close();
+    await publish(client, await stage.settle(client.resumeRecording(0)), 'b');
+    await shop.kill();
+    const next = await (await start('shop', false)).connect();
+    await publish(next, await stage.settle(next.resumeRecording(0)), 'c');
+    expect(await stage.settle(read(next.consume(0, { name: 'db' }), 3))).toEqual(['a', 'b', 'c']);
+    await expect(stage.settle(next.addRecordedPublication('aeron:ipc', 1001))).rejects.toThrow(
+      "can't receive over IPC",
+    );
+  });
+
+  it.each(['stop', 'kill'] as const)(
+    'after a %s and a start, calls and loops go on within 3 s, and the crash recipe loses nothing',
+    async (end) => {
+      const { world, stage, start, vault, client, read } = await open({ hasKeys });
+      let recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+      client.on('disconnected', () => recorded.publication.close());
+      const send = async (text: string): Promise<void> => {
+        for (let position = Number.POSITIVE_INFINITY; ; ) {
+          try {
+            if (position > recorded.publication.position) {
+              position = Number.POSITIVE_INFINITY;
+              position = await recorded.publication.offerAsync(text);
+            }
+            return void (await client.awaitDurable(0, position));
+          } catch {
+            recorded.publication.close();
+            recorded = await client.resumeRecording(0);
+          }
+        }
+      };
+      let sentCount = 0;
+      const sending = async (): Promise<void> => {
+        for (; sentCount < 60; sentCount++) {
+          await send(String(sentCount));
+          await delay(client.config.platform.scheduler, sentCount % 3);
+        }
+      };
+      const ended = Promise.all([read(client.consume(0, { name: 'db' }), 60), sending()]);
+      let server = vault;
+      let readyNs = 0;
+      for (const count of [20, 40]) {
+        await stage.until(() => sentCount >= count);
+        await server[end]();
+        server = await start('vault', true);
+        readyNs = world.nowNs;
+        await stage.settle(client.listRecording(0));
+        expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS);
+      }
+      expect((await stage.settle(ended))[0]).toEqual(range(60).map(String));
+      expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS + 2e9); // the loop looks at a stopped recording once a second
+    },
+  );
+});
+
+it('an archive that stalls or pings rarely keeps its session, and a lost one is reported', async () => {
+  const { stage, vault, client, reports } = await open({ sessionLivenessCheckIntervalNs: '4s' });
+  const { session } = client;
+  await stage.advance(4000, 5);
+  vault.state.isRunning = false;
+  await stage.advance(3500, 5);
+  vault.state.isRunning = true;
+  await stage.throughout(2000, () => expect(client.session).toBe(session), 5);
+  expect(reports).toEqual([]);
+  await vault.kill();
+  await stage.until(() => reports.length >= 2, 30_000, 20);
+  expect(reports.join()).toMatch(/lost the connection to the archive. The client connects again/);
+  expect(reports.join()).toMatch(/no archive accepts requests/);
+});
+
+it('one request confirms all waiting positions, and a far position holds up no other', async () => {
+  const { stage, client } = await open();
+  const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  await stage.settle(client.awaitRecorded(0, 0));
+  const request = jest.spyOn(client, 'request');
+  for (const wait of ['awaitRecorded', 'awaitDurable'] as const) {
+    const handle = async (count: number): Promise<void> => {
+      for (const _ of range(count)) {
+        await client[wait](0, await publication.offerAsync('order'));
+      }
+    };
+    request.mockClear();
+    await stage.settle(handle(20));
+    expect(request).toHaveBeenCalledTimes(20);
+    request.mockClear();
+    await stage.settle(Promise.all(range(500).map(() => handle(4))));
+    expect(request.mock.calls.length).toBeLessThan(100);
+
+    const far = client[wait](0, 2 ** 30, { timeoutMs: 500 }).catch((error) => error.code);
+    await stage.settle(handle(3), 200);
+    expect(await stage.settle(far)).toBe('TIMEOUT');
+  }
+});
+
+it('a client that closes says if the archive has not confirmed its last messages', async () => {
+  const { stage, vault, client, reports } = await open();
+  const { publication } = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  await stage.settle(publication.offerAsync('last'));
+  vault.state.isRunning = false;
+  await stage.settle(client.close());
+  expect(reports.join()).toContain('closes before the last messages were recorded: recordingId=0');
+});
+
+it('a reader that gets no replay says so, and goes on when there is one', async () => {
+  const { stage, client, read, publish, reports } = await open({ maxConcurrentReplays: 1 });
+  await publish(client, await stage.settle(client.addRecordedPublication(ORDERS, 1001)), 'a');
+  const first = client.consume(0, { name: 'first' })[Symbol.asyncIterator]();
+  await stage.settle(first.next());
+  const second = read(client.consume(0, { name: 'second' }), 1);
+  await stage.advance(1000);
+  expect(reports).toEqual([
+    expect.stringMatching(/a reader is held up, and tries again: recordingId=0: .*max concurrent replays/),
+  ]);
+  await stage.settle(first.return(undefined));
+  expect(await stage.settle(second)).toEqual(['a']);
+});
+
+it('a copy keeps its times, also when it is continued, and a consumer goes on in it', async () => {
+  const { stage, start, client, read, publish } = await open();
+  const copy = await (await start('mirror', true)).connect('mirror');
+  await stage.settle(copy.addRecordedPublication('aeron:ipc', 1000)); // so that the copy gets another id
+  const now = (): Date => new Date(client.config.platform.clock.epochMs());
+  const times: Date[] = [];
+  let recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  for (const texts of [
+    ['a', 'b'],
+    ['c', 'd'],
+  ]) {
+    for (const text of texts) {
+      times.push(now());
+      await publish(client, recorded, text);
+      await stage.advance(2500, 10);
+    }
+    recorded.publication.close();
+    await stage.poll(async () => (await client.getStopPosition(0)) >= 0);
+    await stage.advance(2000, 10);
+    let hasEnded = false;
+    copy.on('recordingSignal', ({ signal }) => (hasEnded ||= signal === 'REPLICATE_END'));
+    await stage.settle(copy.replicate(0, 10, controlOf('vault'), { dstRecordingId: texts[0] === 'a' ? undefined : 1 }));
+    await stage.until(() => hasEnded);
+    const { startTimestamp, stopTimestamp } = (await stage.settle(client.listRecording(0))) ?? {};
+    expect(await stage.settle(copy.listRecording(1))).toMatchObject({ startTimestamp, stopTimestamp });
+    recorded = await stage.settle(client.resumeRecording(0));
+  }
+  for (const [index, from] of times.entries()) {
+    expect(await stage.settle(read(copy.replay(1, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
+  }
+  const atSource = client.consume(0, { name: 'db' });
+  expect(await stage.settle(read(atSource, 2))).toEqual(['a', 'b']);
+  const atCopy = copy.consume(1, { name: 'db', loadCheckpoint: () => atSource.checkpoint });
+  expect(await stage.settle(read(atCopy, 2))).toEqual(['c', 'd']);
+});
+
+it('a copy that follows an active recording gets the times of what is old, and of what is new', async () => {
+  const { stage, start, client, read, publish } = await open();
+  const copy = await (await start('mirror', true)).connect('mirror');
+  const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  const times: Date[] = [];
+  for (const text of ['a', 'b', 'c', 'd']) {
+    if (text === 'c') {
+      await stage.settle(copy.replicate(0, 10, controlOf('vault')));
+    }
+    times.push(new Date(client.config.platform.clock.epochMs()));
+    await publish(client, recorded, text);
+    await stage.advance(3500, 10);
+  }
+  for (const [index, from] of times.entries()) {
+    expect(await stage.settle(read(copy.replay(0, { from })))).toEqual(['a', 'b', 'c', 'd'].slice(index));
+  }
+});
+
+it('an archive says once that its age limit does not reach the last segment of a slow stream', async () => {
+  const { stage, client, publish, notices } = await open({ retentionMaxAgeNs: '3s', retentionIntervalNs: '1s' });
+  const recorded = await stage.settle(client.addRecordedPublication(ORDERS, 1001));
+  await publish(client, recorded, 'personal data');
+  await stage.advance(8000, 20);
+  expect(notices.filter((text) => text.includes('retention'))).toEqual([
+    expect.stringContaining('keeps data beyond its age limit'),
+  ]);
+  recorded.publication.close();
+  await stage.poll(async () => (await client.listRecording(0)) === undefined);
+});
