@@ -114,6 +114,10 @@ function fieldsFor(recordingId: number, more: object = {}): object {
     srcResponseChannel: '',
     replicationSessionId: -1,
     encodedCredentials: new Uint8Array(0),
+    clusterId: 0,
+    serviceId: 0,
+    fileName: 'a.dat',
+    directory: new Uint8Array(0),
     ...more,
   };
 }
@@ -131,7 +135,7 @@ it('no request of another key reads, changes, finds or stops a recording, also a
 
   const names = Object.keys(ARCHIVE_SCHEMA.messages).filter((name) => name in NEEDS);
   const outcomes: Record<string, string> = {};
-  const refused = namesWith('read', 'change', 'readsAll', 'unlimited');
+  const refused = namesWith('read', 'change', 'readsAll', 'readsFiles', 'unlimited', 'local');
   expect(names.length - refused.length).toBe(16); // those that follow, and those that name nothing
   for (const name of refused) {
     outcomes[name] = await ask(guest, name, fieldsFor(recordingId));

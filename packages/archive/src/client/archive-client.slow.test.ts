@@ -16,7 +16,8 @@ describe('an ArchiveClient', () => {
     stage = await ArchiveStage.open();
   });
 
-  const connect = (): Promise<ArchiveClient> => stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+  const connect = (): Promise<ArchiveClient> =>
+    stage.settle(ArchiveClient.connect({ aeron: stage.connect(), errorHandler: () => undefined }));
 
   /** Sessions that the archive has open. */
   const sessionCount = ({ aeron }: ArchiveClient): number => {

@@ -129,8 +129,13 @@ export class ArchiveLink extends ReconnectingLink<ArchiveSession> {
     } else if (nowNs >= this.#askedNs + ANSWER_NS) {
       return this.connect();
     } else if (this.#askedNs === Number.POSITIVE_INFINITY && nowNs >= this.#heardNs + SILENCE_NS) {
-      // An archive may ping less often. Any answer shows that it still has the session, so nobody waits for this one.
-      session.request(session.archiveId === -1n ? 'StopPositionRequest' : 'ArchiveIdRequest', { recordingId: 0 });
+      // An archive may ping less often, and any answer shows that it still has the session. The oldest archives know no
+      // request for their id.
+      if (session.archiveId === -1n) {
+        session.request('StopPositionRequest', { recordingId: 0 });
+      } else {
+        session.abandon(session.request('ArchiveIdRequest', {})); // a pending request would keep the process alive
+      }
       this.#askedNs = nowNs;
     }
     return 0;

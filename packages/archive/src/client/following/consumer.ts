@@ -7,14 +7,9 @@ import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint } from './checkpoint.ts';
 import { type Fingerprint, hashOfMessage, RunningFingerprint } from './fingerprint.ts';
 import { historyChanged, recordingNotFound } from './follow-error.ts';
-import { RecordingFollower } from './follow-recording.ts';
+import { type FollowListener, type LiveChannel, RecordingFollower } from './follow-recording.ts';
 import { MessageStream, pullMessages } from './pull-messages.ts';
-import {
-  FRAGMENT_LIMIT,
-  type RecordingMessagesOptions,
-  recordingMessages,
-  replayAddress,
-} from './recording-messages.ts';
+import { FRAGMENT_LIMIT, type ReplayAddress, recordingMessages, replayAddress } from './recording-messages.ts';
 
 const DEFAULT_DIRECTORY = 'aeron-consumers';
 const DEFAULT_SAVE_INTERVAL_MS = 1000;
@@ -22,7 +17,7 @@ const DEFAULT_SAVE_INTERVAL_MS = 1000;
 const IDENTITY = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
-export interface ConsumeOptions extends Omit<RecordingMessagesOptions, 'from' | 'end'> {
+export interface ConsumeOptions extends FollowListener, ReplayAddress {
   /** Identifies the consumer. It resumes where the last consumer with this name stopped. A name belongs to one recording. */
   readonly name: string;
   /**
@@ -42,6 +37,12 @@ export interface ConsumeOptions extends Omit<RecordingMessagesOptions, 'from' | 
    * 1000.
    */
   readonly saveIntervalMs?: number | undefined;
+  /** The live stream. The consumer switches to it once it has read all older data. By default everything comes from the archive. */
+  readonly live?: LiveChannel | undefined;
+  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
+  readonly copy?: boolean | undefined;
+  /** Ends the iteration, which then rejects with the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
