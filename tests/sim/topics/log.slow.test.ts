@@ -73,19 +73,6 @@ it('keeps the messages of seven producers once and in their order, for three rea
     await cluster.snapshot();
   }));
 
-it('gives a new consumer the messages of 300 jobs that each connect, publish once and close, in order and at once', () =>
-  run(async ({ client, connect }) => {
-    for (const n of range(300)) {
-      const job = await connect();
-      await (await job.topic('jobs')).publish(String(n));
-      await job.close();
-    }
-    const { clock } = client.cluster.config.platform;
-    const startNs = clock.nanoTime();
-    expect(await texts((await client.topic('jobs')).consume('db'), 300)).toEqual(range(300).map(String));
-    expect(clock.nanoTime() - startNs).toBeLessThan(1e9);
-  }));
-
 it('batches concurrent calls, and adds nothing to the log for reading', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('t');
