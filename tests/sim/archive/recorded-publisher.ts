@@ -13,7 +13,7 @@ const CONFIRMATION_TIMEOUT_MS = 3000;
 /** How long the archive may take no messages before the publisher gives up. */
 const BLOCKED_MAX_MS = 3000;
 
-export const RECORDED_STREAM_ID = 1001;
+const RECORDED_STREAM_ID = 1001;
 
 export class RecordedPublisher extends ArchiveApplication {
   /** The one that it publishes to, or will continue. A successor may take it over. */

@@ -131,7 +131,8 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
               position = Number.POSITIVE_INFINITY;
               position = await recorded.publication.offerAsync(text);
             }
-            return void (await client.awaitDurable(0, position));
+            await client.awaitDurable(0, position);
+            return;
           } catch {
             recorded.publication.close();
             recorded = await client.resumeRecording(0);
