@@ -16,7 +16,8 @@ describe('an ArchiveClient', () => {
     stage = await ArchiveStage.open();
   });
 
-  const connect = (): Promise<ArchiveClient> => stage.settle(ArchiveClient.connect({ aeron: stage.connect() }));
+  const connect = (): Promise<ArchiveClient> =>
+    stage.settle(ArchiveClient.connect({ aeron: stage.connect(), errorHandler: () => undefined }));
 
   /** Sessions that the archive has open. */
   const sessionCount = ({ aeron }: ArchiveClient): number => {
@@ -76,7 +77,7 @@ describe('an ArchiveClient', () => {
     const { publication, recording } = await stage.settle(archive.addRecordedPublication(CHANNEL, STREAM_ID));
     await stage.settle(archive.awaitRecorded(recording.recordingId, await stage.settle(publication.offerAsync('a'))));
     for (let delayMs = 0; delayMs < 16; delayMs++) {
-      const messages = archive.consume({ name: `after-${delayMs}`, streamId: STREAM_ID })[Symbol.asyncIterator]();
+      const messages = archive.consume(recording.recordingId, { name: `after-${delayMs}` })[Symbol.asyncIterator]();
       const first = messages.next().then(({ value }) => value?.text(), String);
       await stage.advance(delayMs);
       const disconnected = once(archive, 'disconnected');
