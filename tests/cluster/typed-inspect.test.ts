@@ -180,13 +180,14 @@ it('compare names the first difference in a backup, and tries new migrations', a
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
     255,
     expect.stringMatching(
-      /^no difference: calls=\d+ .*\nthe migration works: version=2 .*\nthe migration fails.*version=3/,
+      /^no difference: calls=7 .*\nthe migration works: version=2 .*\nthe migration fails.*version=3/,
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.
-  const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = shop.allow('consumers', () => false)`);
+  const whole = `shop.allow('consumers', () => false).allow('admin', () => false)`;
+  const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = ${whole}`);
   expect(await tool(backup, 'compare', closed, deployed)).toEqual([255, expect.stringContaining('in a permission')]);
-  expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=\d+ /)]);
+  expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=7 /)]);
 
   expect(await tool(root, 'compare', deployed)).toEqual([255, expect.stringContaining('expected the directory')]);
 
