@@ -82,6 +82,25 @@ interface Extension {
   readonly reject: (error: unknown) => void;
 }
 
+/** A class, because an object literal with a getter costs more than all the rest of a delivery. */
+class Delivery implements Delivered {
+  readonly deliveryCount: number;
+  readonly extend: Delivered['extend'];
+  readonly #holding: Holding;
+
+  constructor(holding: Holding, extend: Delivered['extend']) {
+    this.deliveryCount = holding.taken[1];
+    this.extend = extend;
+    this.#holding = holding;
+  }
+
+  /** It is made on demand, because few handlers ask for it. */
+  get signal(): AbortSignal {
+    this.#holding.abort ??= new AbortController();
+    return this.#holding.abort.signal;
+  }
+}
+
 export class Worker {
   readonly #source: Source;
   readonly #plan: WorkPlan;
@@ -317,17 +336,7 @@ export class Worker {
         this.#extensions.push({ holding, durationMs, resolve, reject });
         this.#wake?.();
       });
-    const { checkpoint: _none, ...fields } = facts as MessageFacts & { checkpoint: undefined };
-    return {
-      ...fields,
-      deliveryCount: holding.taken[1],
-      extend,
-      // Few handlers ask for it, and it costs more than the rest of a message.
-      get signal() {
-        holding.abort ??= new AbortController();
-        return holding.abort.signal;
-      },
-    };
+    return Object.assign(new Delivery(holding, extend), facts);
   }
 
   #report(error: unknown, facts: Omit<FailedDelivery, 'isLast'>): void {
