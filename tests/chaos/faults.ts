@@ -158,7 +158,9 @@ async function damage({ victim, random }: Scene, change: (path: string, offset: 
   const paths = readdirSync(victim.dataDirectory, { recursive: true, encoding: 'utf8' })
     .map((name) => join(victim.dataDirectory, name))
     .filter((each) => statSync(each).isFile());
-  const path = random.pick(paths.sort());
+  // The few files of a service would seldom be hit among all the others.
+  const ofService = paths.filter((each) => each.includes('/service-files/'));
+  const path = random.pick((ofService.length > 0 && random.chance(0.6) ? ofService : paths).sort());
   const bytes = Buffer.alloc(Math.min(statSync(path).size, DAMAGE_RANGE_LENGTH));
   const descriptor = openSync(path, 'r');
   readSync(descriptor, bytes);

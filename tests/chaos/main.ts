@@ -16,6 +16,7 @@ import { MACHINE_FAULTS, NETWORK_FAULTS, type Scene } from './faults.ts';
 import { LedgerWorkload } from './ledger-workload.ts';
 import { ListsWorkload } from './lists-workload.ts';
 import { createNetwork, Machine, timed } from './machine.ts';
+import { TopicsWorkload } from './topics-workload.ts';
 import type { Workload } from './workload.ts';
 
 const RECOVERY_LIMIT_MS = 90_000;
@@ -24,6 +25,7 @@ const WORKLOADS: Readonly<Record<string, new (machines: readonly Machine[], dire
   lists: ListsWorkload,
   ledger: LedgerWorkload,
   exchange: ExchangeWorkload,
+  topics: TopicsWorkload,
 };
 
 const { values } = parseArgs({
@@ -95,10 +97,17 @@ async function run(directory: string): Promise<void> {
   const endMs = performance.now() + options.minutes * 60_000;
   let roundCount = 0;
   const outdated = workload.upgradedProgram === undefined ? [] : [...machines];
-  for (; performance.now() < endMs || outdated.length > 0; roundCount++) {
+  let isRestoreDue = workload.restore !== undefined;
+  for (; performance.now() < endMs || outdated.length > 0 || isRestoreDue; roundCount++) {
     await delay(random.nextBetween(500, 3000));
     if (performance.now() > endMs - options.minutes * 30_000) {
       await upgrade(outdated.shift(), workload);
+      if (isRestoreDue) {
+        isRestoreDue = false;
+        console.log(timed('backup and restore'));
+        await workload.restore?.();
+        leader = await recover(machines, () => true);
+      }
     }
     if (random.chance(0.5)) {
       await strike(NETWORK_FAULTS, Object.keys(NETWORK_FAULTS), sceneOf(machines, leader, random));

@@ -7,6 +7,8 @@ export interface Workload {
   program(machine: Machine): readonly string[];
   /** The arguments for the next version. In the second half of the run, one member gets them in each round. */
   upgradedProgram?(machine: Machine): readonly string[];
+  /** Backs the healthy cluster up, stops it, and restores all machines. It is called once, in the middle of the run. */
+  restore?(): Promise<void>;
   /** Starts the clients. */
   start(): Promise<void>;
   /** The number of answered calls so far. */

@@ -5,6 +5,7 @@ import { ChangesSimulation } from './archive/changes-simulation.ts';
 import { StorageSimulation } from './archive/storage-simulation.ts';
 import { OperatorRun } from './cluster-nodes/operator/operator-run.ts';
 import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
+import { TopicsRun } from './cluster-nodes/topics/topics-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
@@ -23,6 +24,7 @@ export interface SimulatedRun {
 export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>> = {
   'cluster-nodes': (seed) => new SwarmRun(seed),
   'cluster-operator': (seed) => new OperatorRun(seed),
+  topics: (seed) => new TopicsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),
   'udp-secure': (seed) => new UdpSimulation(seed, true),

@@ -32,10 +32,11 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,udp-secure --seeds 10 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,topics,udp-secure --seeds 10 --workers 2',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
+  background('simulated-topics', 'npm run sim -- --built --scenario topics --seeds 1'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
@@ -66,7 +67,11 @@ const NIGHTLY_STEPS = [
   ['sweep', 'npm run bench -- --sweep'],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
-  ['simulation', 'npm run sim -- --except cluster-nodes,cluster-operator --first random --minutes 6 --workers 2'],
+  ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
+  [
+    'simulation',
+    'npm run sim -- --except cluster-nodes,cluster-operator,topics --first random --minutes 6 --workers 2',
+  ],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
   ['search', 'npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 pairs,4,2 all,2,2 delays,2,0'],
@@ -81,6 +86,7 @@ const NIGHTLY_STEPS = [
   ['chaos', 'npm run chaos -- --minutes 25'],
   ['chaos-ledger', 'npm run chaos -- --workload ledger --minutes 5'],
   ['chaos-exchange', 'npm run chaos -- --workload exchange --minutes 5'],
+  ['chaos-topics', 'npm run chaos -- --workload topics --minutes 10'],
   ['chaos-five', 'npm run chaos -- --minutes 5 --members 5'],
   ['soak', 'npm run soak -- --minutes 10'],
 ].map(([name, command]) => step(name, command, NIGHTLY_STEP_MINUTES));

@@ -8,9 +8,12 @@ const BLOCK_LENGTHS = [512, 512, 4096];
 export class Vandal {
   readonly #random: SeededRandom;
   readonly #copies = new Map<SimulatedNode, FileCopy[]>();
+  readonly #endings: readonly string[];
 
-  constructor(random: SeededRandom) {
+  /** @param endings one of them is drawn for each damage, and limits the choice of the file. */
+  constructor(random: SeededRandom, endings: readonly string[] = ['', '', '.rec']) {
     this.#random = random;
+    this.#endings = endings;
   }
 
   /** Keeps copies for `restore`. */
@@ -118,7 +121,7 @@ export class Vandal {
   }
 
   #pickFile({ disk }: SimulatedNode): FileCopy | undefined {
-    const ending = this.#random.pick(['', '', '.rec']);
+    const ending = this.#random.pick(this.#endings);
     const paths = disk.files().filter((path) => path.endsWith(ending));
     return paths.length === 0 ? undefined : disk.copy(this.#random.pick(paths));
   }

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+/** `aeron-topics serve` with the programs and the checker of the simulation, and with one restore. See ADR 244. */
+import { execFile } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { SeededRandom } from '@aeron/core/testing';
+import { MediaDriver } from '@aeron/driver';
+import { connect } from '@aeron/topics';
+import { requireCorrect } from '../support/topics/checker.ts';
+import { TopicWorkload, type WorkloadPlan } from '../support/topics/workload.ts';
+import { CLUSTER_PROGRAMS } from './faults.ts';
+import { CLIENT_ADDRESS, HEALTH_PORT, type Machine, timed } from './machine.ts';
+import type { Workload } from './workload.ts';
+
+const PROGRAM = join(import.meta.dirname, '..', '..', 'packages', 'topics', 'dist', 'bin', 'aeron-topics.js');
+const FINAL_TIMEOUT_MS = 120_000;
+/** The restore loses the messages of this time. */
+const BACKUP_AGE_MS = 2000;
+/** The answers of the old members have arrived by then. */
+const RESTORE_PAUSE_MS = 2000;
+const PLAN: WorkloadPlan = {
+  topics: [
+    { name: 'endless' },
+    { name: 'aged', maxAge: 10_000 },
+    { name: 'small', maxBytes: 1024 ** 2 },
+    { name: 'patient', maxAge: 5000, keepUnread: true },
+  ],
+  programCount: 3,
+  maxLifeMs: 30_000,
+  maxPauseMs: 300,
+  deadlineMs: 4000,
+};
+
+export class TopicsWorkload implements Workload {
+  readonly #machines: readonly Machine[];
+  readonly #directory: string;
+  readonly #peers: readonly string[];
+  #workload: TopicWorkload | undefined;
+
+  constructor(machines: readonly Machine[], directory: string) {
+    this.#machines = machines;
+    this.#directory = directory;
+    this.#peers = machines.map(({ address }) => `${address}:9000`);
+  }
+
+  get answerCount(): number {
+    return this.#workload?.confirmedCount ?? 0;
+  }
+
+  /** A start depends on the files of the topics only after a snapshot, so those are frequent. */
+  program({ id, dataDirectory }: Machine): string[] {
+    return [
+      PROGRAM,
+      'serve',
+      `--self=${this.#peers[id]}`,
+      `--peers=${this.#peers.join()}`,
+      `--directory=${dataDirectory}`,
+      `--health=0.0.0.0:${HEALTH_PORT}`,
+      '-Daeron.cluster.snapshot.log.length=2m',
+    ];
+  }
+
+  async start(): Promise<void> {
+    const { aeronDirectoryName } = await MediaDriver.launchEmbedded();
+    const note = (text: string): void =>
+      writeFileSync(join(this.#directory, 'programs.log'), timed(`${text}\n`), { flag: 'a' });
+    const errorHandler = ({ message }: Error): void => note(message);
+    this.#workload = new TopicWorkload(
+      {
+        random: new SeededRandom(1),
+        nowMs: Date.now,
+        sleep: (durationMs) => delay(durationMs),
+        note,
+        connect: () => connect({ peers: this.#peers, aeronDirectoryName, errorHandler }),
+        // The connection ends under the loops, which can report nothing any more.
+        crash: (client) => void client.cluster.close(),
+      },
+      PLAN,
+    );
+    await this.#workload.start();
+  }
+
+  async restore(): Promise<void> {
+    const workload = this.#workload as TopicWorkload;
+    const backup = join(this.#directory, 'backup');
+    const tool = (...args: string[]) =>
+      promisify(execFile)(process.execPath, [join(CLUSTER_PROGRAMS, 'cluster-tool.js'), backup, ...args]);
+    const backupBegan = workload.now();
+    await tool(
+      'backup',
+      this.#machines.map(({ address }) => `${address}:9003`).join(),
+      `--endpoint=${CLIENT_ADDRESS}:0`,
+    );
+    await delay(BACKUP_AGE_MS);
+    await Promise.all(this.#machines.map((machine) => machine.stop()));
+    await delay(RESTORE_PAUSE_MS);
+    workload.history.restores.push({ backupBegan, at: workload.now() });
+    for (const { dataDirectory } of this.#machines) {
+      rmSync(dataDirectory, { recursive: true });
+      await tool('restore', `${dataDirectory}/cluster`, `${dataDirectory}/archive`);
+    }
+  }
+
+  async verify(): Promise<void> {
+    const workload = this.#workload as TopicWorkload;
+    const { history } = workload;
+    await workload.finish(FINAL_TIMEOUT_MS);
+    writeFileSync(join(this.#directory, 'history.json'), JSON.stringify(history));
+    requireCorrect(history);
+    const readCount = history.loops.reduce((sum, { messages }) => sum + messages.length, 0);
+    const handledCount = history.consumers.reduce((sum, { handlings }) => sum + handlings.length, 0);
+    const counts = `publishes=${history.publishes.length} read=${readCount} handled=${handledCount}`;
+    console.log(`topics: ${counts} announcedGaps=${history.errors.length} restores=${history.restores.length}`);
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds. */
+import { Producer } from '@aeron/cluster/typed/client/producer';
+import { TopicLink } from '@aeron/cluster/typed/client/topic-link';
+import { Deliveries } from '@aeron/cluster/typed/state/deliveries';
+import { TopicLog } from '@aeron/cluster/typed/state/topic-log';
+import { Topics } from '@aeron/cluster/typed/state/topics';
+import { NO_KEY } from '@aeron/cluster/typed/wire/records';
+import type { ReadResult } from '@aeron/cluster/typed/wire/topic-calls';
+import { SHORT_PLAN } from './short-plan.ts';
+import { TopicsRun } from './topics-run.ts';
+import type { TopicsPlan } from './topics-script.ts';
+
+const MAX_SEED = 5;
+
+afterEach(() => jest.restoreAllMocks());
+
+/** Puts a function in place of a method. It gets the original method, bound to the object. */
+function replace<Target extends object>(
+  prototype: Target,
+  name: keyof Target & string,
+  // biome-ignore lint/suspicious/noExplicitAny: each method has other parameters
+  sabotage: (this: Target, original: (...args: any[]) => any, ...args: any[]) => unknown,
+): void {
+  const original = prototype[name] as (...args: unknown[]) => unknown;
+  jest.spyOn(prototype as Record<string, typeof original>, name).mockImplementation(function (this: Target, ...args) {
+    return sabotage.call(this, original.bind(this), ...args);
+  });
+}
+
+async function expectFinding(finding: RegExp, choices: Partial<TopicsPlan> = {}): Promise<void> {
+  let failures = '';
+  for (let seed = 1; seed <= MAX_SEED && !finding.test(failures); seed++) {
+    await new TopicsRun(seed, { ...SHORT_PLAN, ...choices }).run().catch((error) => {
+      failures += `${error.message}\n`;
+    });
+  }
+  expect(failures).toMatch(finding);
+}
+
+it('notices a service that confirms a batch and does not store it', () => {
+  replace(Topics.prototype, 'append', (append, topic, records, count, moment) => {
+    return count === 3 || append(topic, records, count, moment);
+  });
+  return expectFinding(/^lost: /m);
+});
+
+it('notices a producer that sends a batch twice', () => {
+  replace(TopicLink.prototype, 'command', (command, name, ...args) => {
+    const result = command(name, ...args);
+    void (name === 'aeron.publish' && command(name, ...args).catch(() => undefined));
+    return result;
+  });
+  return expectFinding(/^doubled: one message has two places/m);
+});
+
+it('notices a producer that lets a message pass another one', () => {
+  let count = 0;
+  replace(Producer.prototype, 'publish', (publish, ...args) =>
+    ++count % 10 === 0 ? Promise.resolve().then(() => publish(...args)) : publish(...args),
+  );
+  return expectFinding(/^reordered: .* of its producer/m);
+});
+
+it('notices a stored message whose call is reported as not applied', () => {
+  replace(TopicLink.prototype, 'command', async (command, name, input, ...args) => {
+    const result = await command(name, input, ...args);
+    const isHit = name === 'aeron.publish' && result[0] % 7 === 0;
+    return isHit ? Promise.reject(Object.assign(new Error('refused'), { outcome: 'not-applied' })) : result;
+  });
+  return expectFinding(/^not-applied: /m);
+});
+
+it('notices a read that leaves a batch out', () => {
+  replace(TopicLink.prototype, 'query', async (query, name, input, ...args) => {
+    const result: ReadResult = await query(name, input, ...args);
+    return name === 'aeron.read' && result.runs.length > 2 ? { ...result, runs: result.runs.toSpliced(1, 1) } : result;
+  });
+  return expectFinding(/^gap: a reader/m);
+});
+
+it('notices retention that is not asked for', () => {
+  replace(Topics.prototype, 'trim', (_, { log }) => log.nextOffset > 100 && log.deleteBefore(50));
+  return expectFinding(/^lost: the topic lacks/m);
+});
+
+it('notices checkpoints that fit another history', () => {
+  replace(TopicLog.prototype, 'placeAt', (placeAt, offset) => ({ ...placeAt(offset), fingerprint: 0 }));
+  replace(TopicLink.prototype, 'query', (query, name, input, ...args) => {
+    const from = input.from?.fingerprint === undefined ? input.from : { ...input.from, fingerprint: 0 };
+    return query(name, from === undefined ? input : { ...input, from }, ...args);
+  });
+  return expectFinding(/^gap: .* another history/m, {
+    hasRestore: true,
+    faults: ['transfer-leadership'],
+    maxLifeMs: 600_000,
+  });
+});
+
+it('notices shared work that gives one key to two workers', () => {
+  replace(Deliveries.prototype, 'add', (add, item) => add(item, NO_KEY));
+  return expectFinding(/^two holders: /m);
+});
+
+it('notices a failed message that is dropped', () => {
+  replace(Deliveries.prototype, 'settle', (settle, report, rules) =>
+    settle({ ...report, done: [...report.done, ...report.failed], failed: [] }, rules),
+  );
+  return expectFinding(/^gap: .*consumer=shared/m);
+});
+
+it('notices the name of a consumer that is not freed after a crash', () => {
+  replace(Topics.prototype, 'onSessionClose', () => undefined);
+  return expectFinding(/^stalled: /m);
+});

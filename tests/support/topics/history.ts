@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the programs of a random run have done and seen with topics. It is plain data. See ADR 244. */
+
+/** A moment of the run. `step` orders moments that have the same time. */
+export interface Moment {
+  readonly step: number;
+  /** Since 1970, as the times of messages are. */
+  readonly timeMs: number;
+}
+
+export interface TopicPlan {
+  readonly name: string;
+  readonly maxAge?: number;
+  readonly maxBytes?: number;
+  readonly keepUnread?: boolean;
+}
+
+/** A message as a loop or a worker has got it. */
+export interface Seen {
+  /** The index of the call in `publishes`, which is the start of the value. */
+  readonly call: number;
+  readonly offset: number;
+  readonly timeMs: number;
+  /** Of key, id, headers and value. */
+  readonly checksum: number;
+}
+
+export interface Publish {
+  readonly topic: string;
+  readonly program: number;
+  readonly key: string | undefined;
+  readonly id: string | undefined;
+  readonly length: number;
+  readonly checksum: number;
+  /** A call whose program has crashed stays `unknown`. */
+  outcome: 'unknown' | 'not-applied' | 'stored' | 'duplicate';
+  offset?: number;
+  ended?: Moment;
+}
+
+/** One loop of `read`. */
+export interface Loop {
+  readonly topic: string;
+  readonly isAtStandby: boolean;
+  readonly began: Moment;
+  readonly from: 'start' | 'now' | { readonly offset: number } | { readonly timeMs: number } | { readonly after: Seen };
+  readonly messages: Seen[];
+  /** Whether it should still run at the end. */
+  isOpen: boolean;
+}
+
+/** The body of a `consume` loop, or the function of a worker, for one message. */
+export interface Handling {
+  readonly message: Seen;
+  readonly program: number;
+  /** Only for a consumer with a checkpoint. */
+  readonly epoch?: number;
+  readonly began: Moment;
+  /** When the function ended, its signal fired, or its program crashed, whichever was first. */
+  released?: Moment;
+  /** When the function succeeded. For a consumer with a checkpoint, that is its transaction. */
+  done?: Moment;
+}
+
+export interface Reset {
+  readonly began: Moment;
+  ended?: Moment;
+  offset?: number;
+}
+
+export interface Consumer {
+  readonly topic: string;
+  readonly name: 'journal' | 'plain' | 'shared';
+  readonly handlings: Handling[];
+  /** The calls of its function `checkpoint`. */
+  readonly grants: { readonly epoch: number; readonly at: Moment }[];
+  /** Each follows an error that has told of a gap. The stored checkpoint is deleted at its beginning. */
+  readonly resets: Reset[];
+}
+
+/** An error that has ended a loop or a worker. */
+export interface LoopError {
+  readonly topic: string;
+  readonly consumer: string | undefined;
+  readonly code: string;
+  readonly text: string;
+  readonly at: Moment;
+}
+
+export interface Restore {
+  readonly backupBegan: Moment;
+  /** A moment at which no member ran, well after the last answer of the old ones. */
+  readonly at: Moment;
+}
+
+/** A topic at the end of the run. */
+export interface Remains {
+  readonly firstOffset: number;
+  readonly nextOffset: number;
+  readonly messages: Seen[];
+  /** With the offsets and times that they had in the topic. */
+  readonly deadLetters: Seen[];
+  readonly at: Moment;
+}
+
+export interface History {
+  readonly topics: readonly TopicPlan[];
+  /** The deadline of all workers. */
+  readonly deadlineMs: number;
+  readonly publishes: Publish[];
+  readonly loops: Loop[];
+  readonly consumers: Consumer[];
+  readonly errors: LoopError[];
+  readonly restores: Restore[];
+  readonly remains: Record<string, Remains>;
+}

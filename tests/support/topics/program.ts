@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One program of a random run: a client that publishes, reads, consumes and works, and writes down all that it sees. */
+import { crc32 } from 'node:zlib';
+import type { SeededRandom } from '@aeron/core/testing';
+import type { CallError, Message, Position, Topic, TopicClient } from '@aeron/topics';
+import type { Consumer, Handling, History, Loop, Moment, Publish, Reset, Seen, TopicPlan } from './history.ts';
+
+const KEY_COUNT = 12;
+/** One call of this many is a message at which each worker fails. */
+const POISON_PERIOD = 97;
+const MAX_PENDING_COUNT = 150;
+/** A producer that starts again can't know whether its last messages have arrived. */
+const RESENT_COUNT = 5;
+export const LONG_VALUE_LENGTH = 3000;
+export const WORK_OPTIONS = { maxDeliveries: 3, backoff: 50, concurrency: 8 };
+
+/** The database of the consumer `journal`, which outlives programs. */
+export interface Store {
+  epoch: number;
+  checkpoint: string | undefined;
+}
+
+/** What the programs of a run share. */
+export interface Scene {
+  readonly history: History;
+  readonly random: SeededRandom;
+  readonly stores: ReadonlyMap<Consumer, Store>;
+  /** By topic: the ids that ended programs have left to send again. */
+  readonly unsent: Map<string, Publish[]>;
+  /** While it is false, producers rest, and no function is slow. */
+  readonly isLoaded: boolean;
+  readonly maxPauseMs: number;
+  now(): Moment;
+  sleep(durationMs: number): Promise<void>;
+  /** Goes on at the oldest message, as the error of a gap advises. */
+  reset(consumer: Consumer, reset: Reset): Promise<void>;
+}
+
+type Contents = Pick<Message, 'key' | 'id' | 'value'> & { readonly headers?: Message['headers'] };
+
+function checksumOf({ key, id, headers, value }: Contents): number {
+  return crc32(value, crc32(`${key} ${id} ${headers?.['call']}`));
+}
+
+export function seenOf(message: Contents & Pick<Message, 'offset' | 'timeMs'>): Seen {
+  const { offset, timeMs, value } = message;
+  return { call: Number.parseInt(value.toString('latin1', 0, 12), 10), offset, timeMs, checksum: checksumOf(message) };
+}
+
+/** Publishes one message, and notes its outcome. */
+export async function publish(
+  scene: Pick<Scene, 'history' | 'now'>,
+  topic: Topic,
+  { program, key, id, length }: Pick<Publish, 'program' | 'key' | 'id' | 'length'>,
+  isAlive = (): boolean => true,
+): Promise<void> {
+  const { publishes } = scene.history;
+  const value = Buffer.alloc(length, `${publishes.length} `);
+  const options = { key, id, headers: { call: String(publishes.length) } };
+  const checksum = checksumOf({ ...options, value });
+  const call: Publish = { topic: topic.name, program, key, id, length, checksum, outcome: 'unknown' };
+  publishes.push(call);
+  const result = await topic.publish(value, options).then(
+    ({ offset, isDuplicate }) => ({ outcome: isDuplicate ? 'duplicate' : 'stored', offset }),
+    (error: CallError) => (error.outcome === undefined ? Promise.reject(error) : { outcome: error.outcome }),
+  );
+  if (isAlive()) {
+    Object.assign(call, result, { ended: scene.now() });
+  }
+}
+
+export class Program {
+  readonly id: number;
+  readonly client: TopicClient;
+  readonly #scene: Scene;
+  readonly #random: SeededRandom;
+  readonly #abort = new AbortController();
+  readonly #holdings = new Set<Handling>();
+  readonly #loops = new Set<Loop>();
+  #hasCrashed = false;
+
+  constructor(scene: Scene, id: number, client: TopicClient) {
+    this.#scene = scene;
+    this.#random = scene.random.fork();
+    this.id = id;
+    this.client = client;
+  }
+
+  get #isRunning(): boolean {
+    return !this.#abort.signal.aborted;
+  }
+
+  /** Call it when the client ends. After a crash, nothing that the program does has an effect. */
+  end(isCrash: boolean): void {
+    const { history, unsent, now } = this.#scene;
+    this.#hasCrashed = isCrash;
+    for (const holding of isCrash ? this.#holdings : []) {
+      holding.released ??= now();
+    }
+    for (const loop of this.#loops) {
+      loop.isOpen = false;
+    }
+    for (const [name, calls] of unsent) {
+      const own = history.publishes.filter(({ program, topic, id }) => program === this.id && topic === name && id);
+      calls.push(...own.filter(({ outcome }, at) => outcome === 'unknown' || at >= own.length - RESENT_COUNT));
+    }
+    this.#abort.abort();
+  }
+
+  async produce(topic: Topic, { maxBytes }: TopicPlan): Promise<void> {
+    const scene = this.#scene;
+    const random = this.#random;
+    let pendingCount = 0;
+    let failure: unknown;
+    const send = (fields: Pick<Publish, 'key' | 'id' | 'length'>): void => {
+      pendingCount++;
+      publish(scene, topic, { ...fields, program: this.id }, () => !this.#hasCrashed).then(
+        () => pendingCount--,
+        (error) => (failure = error),
+      );
+    };
+    for (; this.#isRunning && scene.isLoaded; await scene.sleep(random.nextInt(scene.maxPauseMs))) {
+      if (failure !== undefined) {
+        throw failure;
+      }
+      scene.unsent.get(topic.name)?.splice(0).forEach(send);
+      for (let count = random.pick([1, 1, 3, 20]); count > 0 && pendingCount < MAX_PENDING_COUNT; count--) {
+        send({
+          key: random.chance(0.8) ? `k${random.nextInt(KEY_COUNT)}` : undefined,
+          id: random.chance(0.5) ? `id${scene.history.publishes.length}` : undefined,
+          length: maxBytes === undefined ? random.pick([16, 16, 100, 1500]) : LONG_VALUE_LENGTH,
+        });
+      }
+    }
+  }
+
+  /** Runs loops from all kinds of place, one after the other. Once the load has ended, a loop stays. */
+  async read(topic: Pick<Topic, 'name' | 'read'>, isAtStandby: boolean): Promise<void> {
+    const scene = this.#scene;
+    const random = this.#random;
+    const { signal } = this.#abort;
+    let last: Message | undefined;
+    while (this.#isRunning) {
+      const [from, position] = this.#chooseStart(last);
+      const loop: Loop = { topic: topic.name, isAtStandby, began: scene.now(), from, messages: [], isOpen: true };
+      const count = random.pick([3, 50, 1000]);
+      scene.history.loops.push(loop);
+      this.#loops.add(loop);
+      try {
+        for await (const message of topic.read({ from: position, signal })) {
+          last = message;
+          if (loop.messages.push(seenOf(message)) >= count && scene.isLoaded) {
+            break;
+          }
+          await this.#dawdle();
+        }
+      } catch (error) {
+        last = undefined;
+        await this.#onError(topic.name, undefined, error);
+      }
+      loop.isOpen = false;
+    }
+  }
+
+  #chooseStart(last: Message | undefined): readonly [Loop['from'], Position] {
+    const random = this.#random;
+    if (last === undefined || !this.#scene.isLoaded) {
+      const from = this.#scene.isLoaded && random.chance(0.7) ? 'now' : 'start';
+      return [from, from];
+    }
+    const offset = Math.max(0, last.offset - random.nextInt(30));
+    const timeMs = last.timeMs - random.pick([0, 1, random.nextInt(2000)]);
+    return random.pick<readonly [Loop['from'], Position]>([
+      [{ after: seenOf(last) }, last.checkpoint],
+      [{ after: seenOf(last) }, last.checkpoint],
+      [{ offset }, { offset }],
+      [{ timeMs }, new Date(timeMs)],
+    ]);
+  }
+
+  /** The journal follows the guide: its transaction stores effect and checkpoint, unless a later instance has been there. */
+  async consume(topic: Topic, consumer: Consumer): Promise<void> {
+    const scene = this.#scene;
+    const store = scene.stores.get(consumer);
+    let epoch = 0;
+    const checkpoint = (grant: { readonly epoch: number }): string | undefined => {
+      epoch = grant.epoch;
+      consumer.grants.push({ epoch, at: scene.now() });
+      Object.assign(store as Store, { epoch: Math.max((store as Store).epoch, epoch) });
+      return store?.checkpoint;
+    };
+    const options = { signal: this.#abort.signal, checkpoint: store && checkpoint };
+    while (this.#isRunning) {
+      try {
+        for await (const message of topic.consume(consumer.name, options)) {
+          const handling: Handling = { message: seenOf(message), program: this.id, epoch, began: scene.now() };
+          consumer.handlings.push(handling);
+          await this.#dawdle();
+          if (this.#hasCrashed || (store !== undefined && store.epoch !== epoch)) {
+            break;
+          }
+          handling.done = scene.now();
+          Object.assign(store ?? {}, { checkpoint: message.checkpoint });
+        }
+      } catch (error) {
+        await this.#onError(topic.name, consumer, error);
+      }
+    }
+  }
+
+  async work(topic: Topic, consumer: Consumer): Promise<void> {
+    const { history, now } = this.#scene;
+    const options = { ...WORK_OPTIONS, deadline: history.deadlineMs, signal: this.#abort.signal, onError() {} };
+    while (this.#isRunning) {
+      const working = topic.work(consumer.name, options, async (message) => {
+        if (this.#hasCrashed) {
+          throw new Error('the program has crashed');
+        }
+        const handling: Handling = { message: seenOf(message), program: this.id, began: now() };
+        const release = (): void => {
+          handling.released ??= now();
+          this.#holdings.delete(handling);
+        };
+        consumer.handlings.push(handling);
+        this.#holdings.add(handling);
+        message.signal.addEventListener('abort', release);
+        try {
+          if (this.#random.chance(0.01)) {
+            await message.extend();
+          }
+          await this.#dawdle();
+          if (this.#hasCrashed || handling.message.call % POISON_PERIOD === 0 || this.#random.chance(0.02)) {
+            throw new Error('the function has failed');
+          }
+          handling.done = now();
+        } finally {
+          release();
+        }
+      });
+      await working.catch((error) => this.#onError(topic.name, consumer, error));
+    }
+  }
+
+  /** Most messages take no time. A few take longer than a deadline. */
+  async #dawdle(): Promise<void> {
+    const random = this.#random;
+    if (this.#scene.isLoaded && random.chance(0.05)) {
+      await this.#scene.sleep(random.nextInt(random.chance(0.03) ? 2 * this.#scene.history.deadlineMs : 60));
+    }
+  }
+
+  /** Does what docs/reference/TOPICS.md advises. */
+  async #onError(topic: string, consumer: Consumer | undefined, error: unknown): Promise<void> {
+    const scene = this.#scene;
+    if (!this.#isRunning) {
+      return;
+    }
+    const { code, message: text } = error as CallError;
+    scene.history.errors.push({ topic, consumer: consumer?.name, code, text, at: scene.now() });
+    const isRefused = code === 'HISTORY_CHANGED' && text.includes('delete your checkpoint');
+    if (consumer !== undefined && (code === 'MESSAGES_GONE' || isRefused)) {
+      const store = scene.stores.get(consumer);
+      const reset = { began: scene.now() };
+      consumer.resets.push(reset);
+      // No instance has that epoch, so none stores a checkpoint before it has read the store again.
+      Object.assign(store ?? {}, { checkpoint: undefined, epoch: Math.floor(store?.epoch ?? 0) + 0.5 });
+      await scene.reset(consumer, reset);
+    }
+    await scene.sleep(100);
+  }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Programs that use topics, and come, crash and go. The simulation and the chaos run both drive it. See ADR 244. */
+import type { SeededRandom } from '@aeron/core/testing';
+import type { CallError, StandbyTopicClient, Topic, TopicClient } from '@aeron/topics';
+import { laggardsOf } from './checker.ts';
+import type { Consumer, History, Moment, Publish, Reset, TopicPlan } from './history.ts';
+import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS } from './program.ts';
+
+const POLL_MS = 200;
+const WITHOUT_END = { timeoutMs: Number.POSITIVE_INFINITY };
+/** The program that makes the topics, resets consumers, and reads all at the end. */
+const ADMIN = -1;
+
+/** The world in which the programs run. */
+export interface Surroundings {
+  readonly random: SeededRandom;
+  /** Since 1970. */
+  nowMs(): number;
+  sleep(durationMs: number): Promise<void>;
+  note(text: string): void;
+  connect(): Promise<TopicClient>;
+  connectStandby?: (() => Promise<StandbyTopicClient>) | undefined;
+  /** Ends a client without a word to the cluster about its loops. */
+  crash(client: TopicClient): void;
+}
+
+export interface WorkloadPlan {
+  readonly topics: readonly TopicPlan[];
+  /** The programs that run at the same time. */
+  readonly programCount: number;
+  readonly maxLifeMs: number;
+  /** Between two bursts of a producer. */
+  readonly maxPauseMs: number;
+  readonly deadlineMs: number;
+}
+
+export class TopicWorkload implements Scene {
+  readonly history: History;
+  readonly random: SeededRandom;
+  readonly stores = new Map<Consumer, Store>();
+  readonly unsent = new Map<string, Publish[]>();
+  readonly maxPauseMs: number;
+  isLoaded = true;
+  /** Rejects if a program meets an error that is not one of a call. */
+  readonly failed: Promise<never>;
+  readonly #world: Surroundings;
+  readonly #plan: WorkloadPlan;
+  readonly #topics = new Map<string, Topic>();
+  #fail!: (error: unknown) => void;
+  #stepCount = 0;
+  #programCount = 0;
+
+  constructor(world: Surroundings, plan: WorkloadPlan) {
+    const { topics, deadlineMs } = plan;
+    const consumers = topics.flatMap(({ name: topic }) =>
+      (['journal', 'plain', 'shared'] as const).map((name) => ({ topic, name, handlings: [], grants: [], resets: [] })),
+    );
+    this.history = { topics, deadlineMs, publishes: [], loops: [], consumers, errors: [], restores: [], remains: {} };
+    this.random = world.random.fork();
+    this.maxPauseMs = plan.maxPauseMs;
+    this.#world = world;
+    this.#plan = plan;
+    this.failed = new Promise((_, reject) => {
+      this.#fail = reject;
+    });
+    for (const consumer of consumers.filter(({ name }) => name === 'journal')) {
+      this.stores.set(consumer, { epoch: 0, checkpoint: undefined });
+    }
+  }
+
+  get confirmedCount(): number {
+    return this.history.publishes.filter(({ offset }) => offset !== undefined).length;
+  }
+
+  readonly now = (): Moment => ({ step: ++this.#stepCount, timeMs: this.#world.nowMs() });
+
+  sleep(durationMs: number): Promise<void> {
+    return this.#world.sleep(durationMs);
+  }
+
+  /** Makes the topics and their consumers, so that each backup has them, and starts the programs. */
+  async start(): Promise<void> {
+    const admin = await this.#world.connect();
+    for (const { name, ...settings } of this.#plan.topics) {
+      const topic = await admin.topic(name, { ...settings, duplicateWindow: '24h' });
+      const abort = new AbortController();
+      const { signal } = abort;
+      const loops = Promise.allSettled([
+        topic.consume('journal', { signal }).next(),
+        topic.consume('plain', { signal }).next(),
+        topic.work('shared', { ...WORK_OPTIONS, signal }, () => undefined),
+      ]);
+      while ((await topic.consumers()).length < 3) {
+        await this.sleep(1);
+      }
+      abort.abort();
+      await loops;
+      this.#topics.set(name, topic);
+      this.unsent.set(name, []);
+    }
+    for (let slot = 0; slot < this.#plan.programCount; slot++) {
+      this.#keepRunning(slot, false).catch(this.#fail);
+    }
+    if (this.#world.connectStandby !== undefined) {
+      this.#keepRunning(0, true).catch(this.#fail);
+    }
+  }
+
+  async reset({ topic, name }: Consumer, reset: Reset): Promise<void> {
+    const handle = this.#topics.get(topic) as Topic;
+    this.#world.note(`a consumer is reset: topic=${topic} consumer=${name}`);
+    reset.offset = (await this.#insist(() => handle.resetConsumer(name, 'start', WITHOUT_END))).offset;
+    reset.ended = this.now();
+  }
+
+  /** Ends the load, gives the consumers time to reach the end, and reads what remains. The cluster must be healthy. */
+  async finish(limitMs: number): Promise<void> {
+    const { history } = this;
+    const endMs = this.#world.nowMs() + limitMs;
+    const waitFor = async (condition: () => Promise<boolean> | boolean): Promise<void> => {
+      while (!(await condition()) && this.#world.nowMs() < endMs) {
+        await this.sleep(POLL_MS);
+      }
+    };
+    this.isLoaded = false;
+    const lengths = (): Promise<number[]> =>
+      Promise.all(Array.from(this.#topics.values(), async (topic) => (await topic.info()).nextOffset));
+    // The calls of crashed programs never end, so the topics themselves must show that nothing is on its way.
+    await waitFor(async () => {
+      const before = await this.#insist(lengths);
+      await this.sleep(1000);
+      return `${before}` === `${await this.#insist(lengths)}`;
+    });
+    for (const [name, topic] of this.#topics) {
+      // From here on nothing is deleted, so each loop must get the last message.
+      await this.#insist(() => topic.configure({ maxAge: null, maxBytes: null }));
+      await publish(this, topic, { program: ADMIN, key: undefined, id: undefined, length: 16 });
+      await waitFor(async () => {
+        const last = await topic.last();
+        const isDone = (await topic.consumers()).every(({ lagMessages }) => lagMessages === 0);
+        return isDone && last !== undefined && laggardsOf(history, name, seenOf(last).call).length === 0;
+      });
+      await this.#readRemains(topic);
+    }
+  }
+
+  async #readRemains(topic: Topic): Promise<void> {
+    const { firstOffset, nextOffset } = await topic.info();
+    const remains = { firstOffset, nextOffset, messages: [], deadLetters: [], at: this.now() };
+    const { messages, deadLetters } = Object.assign(this.history.remains, { [topic.name]: remains })[
+      topic.name
+    ] as History['remains'][string];
+    this.#world.note(`the consumers at the end: ${JSON.stringify(await topic.consumers())}`);
+    for await (const message of topic.read({ end: 'now' })) {
+      messages.push(seenOf(message));
+    }
+    for await (const letter of topic.deadLetters('shared').read({ end: 'now' })) {
+      const { 'aeron-offset': offset, 'aeron-time-ms': timeMs } = letter.headers;
+      deadLetters.push(seenOf({ ...letter, offset: Number(offset), timeMs: Number(timeMs) }));
+    }
+  }
+
+  /** Runs one program after the other. The last one stays. */
+  async #keepRunning(slot: number, isAtStandby: boolean): Promise<void> {
+    const world = this.#world;
+    const random = this.random.fork();
+    const connect = (isAtStandby ? world.connectStandby : world.connect) as Surroundings['connect'];
+    for (;;) {
+      const program = new Program(this, this.#programCount++, await this.#insist(connect));
+      world.note(`program ${program.id} starts: atStandby=${isAtStandby} timeMs=${world.nowMs()}`);
+      for (const [index, plan] of this.#plan.topics.entries()) {
+        const topic = await this.#insist(() => program.client.topic(plan.name, { create: false }));
+        const roles = isAtStandby ? [program.read(topic, true)] : this.#rolesOf(program, topic, plan, slot + index);
+        Promise.all(roles).catch(this.#fail);
+      }
+      await this.sleep(random.nextInt(this.#plan.maxLifeMs));
+      if (!this.isLoaded) {
+        return;
+      }
+      const isCrash = random.chance(0.5);
+      world.note(`program ${program.id} ${isCrash ? 'crashes' : 'closes'}`);
+      if (isCrash) {
+        world.crash(program.client);
+      }
+      program.end(isCrash);
+      await (isCrash || program.client.close());
+    }
+  }
+
+  /** With three programs, each topic has two producers, two instances of each consumer, and one reader. */
+  #rolesOf(program: Program, topic: Topic, plan: TopicPlan, turn: number): Promise<void>[] {
+    const [journal, plain, shared] = this.history.consumers.filter((each) => each.topic === plan.name) as [
+      Consumer,
+      Consumer,
+      Consumer,
+    ];
+    const roles = [
+      () => [program.produce(topic, plan), program.consume(topic, journal), program.work(topic, shared)],
+      () => [program.produce(topic, plan), program.consume(topic, plain), program.work(topic, shared)],
+      () => [program.read(topic, false), program.consume(topic, journal), program.consume(topic, plain)],
+    ];
+    return roles[turn % roles.length]?.() ?? [];
+  }
+
+  /** Repeats a call that faults can defeat. */
+  async #insist<Result>(call: () => Promise<Result>): Promise<Result> {
+    for (; ; await this.sleep(POLL_MS)) {
+      try {
+        return await call();
+      } catch (error) {
+        if (typeof (error as CallError).code !== 'string') {
+          throw error;
+        }
+        this.#world.note(`a call is repeated: ${(error as Error).message}`);
+      }
+    }
+  }
+}
