@@ -58,6 +58,20 @@ describe('a single consumer', () => {
       expect(store.epochs).toHaveLength(3);
     }));
 
+  it('ends if its client is closed during a slow message', () =>
+    run(
+      async ({ client, cluster }) => {
+        const topic = await client.topic('t');
+        await Promise.all([topic.publish('slow'), topic.publish('next')]);
+        const loop = follow(
+          () => topic.consume('journal'),
+          () => cluster.advance(1500).then(() => client.close()),
+        );
+        expect([await loop.ended, loop.items.length]).toEqual([undefined, 1]);
+      },
+      { nodes: 1 },
+    ));
+
   it('belongs to its topic, keeps its kind, and can be reset and dropped', () =>
     run(async ({ client, cluster }) => {
       const [orders, refunds] = await Promise.all([client.topic('orders'), client.topic('refunds')]);

@@ -4,6 +4,7 @@
  * messages, so a failover can cause neither gaps nor repeats.
  */
 import { AeronError } from '@aeron/core';
+import { CallError } from '../wire/call-error.ts';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
 import { invalid } from './calls.ts';
@@ -266,6 +267,10 @@ class Tenure {
   confirm(): Promise<void> | undefined {
     if (this.#failure !== undefined) {
       throw this.#failure;
+    }
+    if (this.#ending !== undefined) {
+      // No commit is sent any more, so asking again would never end.
+      throw new CallError('CLOSED', 'the instance has given its name back', { outcome: 'not-applied' });
     }
     const isRecent = this.#source.link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS;
     return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
