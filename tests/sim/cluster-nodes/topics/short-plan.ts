@@ -5,7 +5,7 @@ import type { TopicsPlan } from './topics-script.ts';
 export const SHORT_PLAN: TopicsPlan = {
   nodes: 1,
   hasStandby: false,
-  stepMs: 8,
+  stepMs: 16,
   syncMs: 1,
   roundCount: 1,
   hasRestore: false,

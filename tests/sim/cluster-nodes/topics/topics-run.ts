@@ -32,7 +32,7 @@ export function chooseTopicsPlan(seed: number): TopicsPlan {
   return {
     nodes,
     hasStandby: random.chance(0.3),
-    stepMs: random.pick([4, 8, 8]),
+    stepMs: random.pick([8, 16, 16]),
     syncMs: random.pick([1, 5, 20]),
     roundCount: random.pick([1, 2, 2, 3]),
     hasRestore: random.chance(0.3),
@@ -40,7 +40,7 @@ export function chooseTopicsPlan(seed: number): TopicsPlan {
     topics: random.shuffle([...TOPICS]).slice(0, random.pick([2, 2, 3])),
     programCount: 3,
     maxLifeMs: random.pick([4000, 15_000, 60_000]),
-    maxPauseMs: random.pick([400, 1000]),
+    maxPauseMs: random.pick([600, 1500]),
     deadlineMs: random.pick([1500, 4000]),
     properties: {
       ...(random.chance(0.7) && { [RETENTION]: random.pick(['1', '2']), 'aeron.cluster.retention.interval': '200ms' }),

@@ -13,11 +13,11 @@ import { Vandal } from '../swarm/vandal.ts';
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 const LIVENESS_LIMIT_MS = 60_000;
 const MAX_FAULT_MS = [100, 1000, 4000, 4000, 14_000];
-const CALM_STEP_MS = 24;
+const CALM_STEP_MS = 48;
 /** The answers of the old members have arrived by then. */
 const RESTORE_PAUSE_MS = 500;
 /** Most damage hits the files of the topics. */
-const DAMAGED_ENDINGS = ['', '.seg', '.seg', '.seg'];
+const DAMAGED_ENDINGS = ['', '.seg.dat', '.seg.dat', '.seg.dat'];
 
 export interface TopicsPlan extends WorkloadPlan {
   readonly nodes: number;
