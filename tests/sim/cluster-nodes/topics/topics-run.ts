@@ -11,7 +11,6 @@ import type { SimulatedRun } from '../../scenarios.ts';
 import type { RunSummary } from '../../simulation.ts';
 import { FAULT_KINDS, type FaultKind } from '../swarm/faults.ts';
 import { RETENTION } from '../swarm/plan.ts';
-import { ALLOW_JOINS } from '../swarm/replacement.ts';
 import { type TopicsPlan, TopicsScript } from './topics-script.ts';
 
 const TOPICS: readonly TopicPlan[] = [
@@ -75,8 +74,7 @@ export class TopicsRun implements SimulatedRun {
       seed: this.#seed,
       nodes: plan.nodes,
       stepMs: plan.stepMs,
-      properties: plan.properties,
-      module: () => ({ authorisationService: ALLOW_JOINS }),
+      properties: { ...plan.properties, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
       log: (line: string): void => void this.trace.push(line),
       memory,
       allowsNodeFailures: true,
