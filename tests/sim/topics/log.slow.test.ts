@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publishing, reading and retention. */
 import * as v from 'valibot';
+import { BACKUP, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+import { type Cluster, Machine, runTool } from '../cluster-nodes/operator/machine.ts';
 import { follow, range, run, texts } from './stage.ts';
 
 const RESERVE_LENGTH = 64 * 1024 ** 2;
@@ -144,6 +146,27 @@ it('reads from the start, an offset, a time, a checkpoint and now', () =>
     await (await client.topic('t')).publish('a');
     await expect(texts(topic.read({ from }))).rejects.toMatchObject({ code: 'HISTORY_CHANGED' });
   }));
+
+it('ends a live loop whose last message a restore has taken, although its oldest read fits the backup', () =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const machine = new Machine(cluster as Cluster, (cluster as Cluster).nodes[0] as Machine['node']);
+      const topic = await client.topic('t');
+      await topic.publish('kept');
+      const loop = follow(() => topic.read());
+      expect(await runTool(cluster as Cluster, VAULT, [BACKUP, 'backup', 'node0:9003'])).toMatchObject({ isDone: true });
+      await topic.publish('lost');
+      await cluster.until(() => loop.items.length === 2);
+      cluster.permitLoss();
+      expect(await machine.restore(VAULT, BACKUP, [])).toMatchObject({ isDone: true });
+      await cluster.recover();
+      const restored = await (await connect()).topic('t');
+      await Promise.all([restored.publish('other'), restored.publish('later')]);
+      const third = cluster.until(() => loop.items.length > 2).catch(() => undefined);
+      expect(await Promise.race([loop.ended, third])).toMatchObject({ code: 'HISTORY_CHANGED' });
+    },
+    { nodes: 1, stepMs: 16 },
+  ));
 
 it('deletes by age from a slow topic, also if the limit comes later, and tells a reader of the gap', () =>
   run(async ({ client, cluster }) => {

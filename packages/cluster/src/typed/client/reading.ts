@@ -100,7 +100,7 @@ class Cursor {
       this.#failure = error;
       return { messages, nextOffset: (messages.at(-1)?.offset ?? Math.max(firstOffset, result.start.offset) - 1) + 1 };
     }
-    this.#place = result.next.offset < firstOffset ? (this.#place as Place) : result.next;
+    this.#place = result.next;
     return { messages, nextOffset: this.#place.offset };
   }
 
@@ -110,7 +110,7 @@ class Cursor {
     this.#plan.signal?.removeEventListener('abort', this.#onAbort);
   }
 
-  /** @returns an answer that begins at or before the place. */
+  /** @returns an answer that begins at the place. */
   async #nextResult(place: Place): Promise<ReadResult> {
     const { link } = this.#source;
     for (;;) {
@@ -123,7 +123,8 @@ class Cursor {
       const oldest = this.#ahead.shift() as { offset: number; result: Promise<ReadResult> };
       try {
         const result = await oldest.result;
-        if (result.start.offset <= place.offset) {
+        // A new leader begins at the place of the oldest read. After a restore, other messages can follow that place.
+        if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
           return result;
         }
       } catch (error) {
