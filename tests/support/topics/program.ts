@@ -5,13 +5,13 @@ import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, Message, Position, Topic, TopicClient } from '@aeron/topics';
 import type { Consumer, Handling, History, Loop, Moment, Publish, Reset, Seen, TopicPlan } from './history.ts';
 
-const KEY_COUNT = 12;
+const KEY_COUNT = 40;
 /** One call of this many is a message at which each worker fails. */
 const POISON_PERIOD = 97;
 const MAX_PENDING_COUNT = 150;
 /** A producer that starts again can't know whether its last messages have arrived. */
 const RESENT_COUNT = 5;
-export const LONG_VALUE_LENGTH = 3000;
+const LONG_VALUE_LENGTH = 3000;
 export const WORK_OPTIONS = { maxDeliveries: 3, backoff: 50, concurrency: 8 };
 
 /** The database of the consumer `journal`, which outlives programs. */

@@ -3,7 +3,7 @@
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, StandbyTopicClient, Topic, TopicClient } from '@aeron/topics';
 import { laggardsOf } from './checker.ts';
-import type { Consumer, History, Moment, Publish, Reset, TopicPlan } from './history.ts';
+import type { Consumer, History, Moment, Publish, Reset, Seen, TopicPlan } from './history.ts';
 import { Program, publish, type Scene, type Store, seenOf, WORK_OPTIONS } from './program.ts';
 
 const POLL_MS = 200;
@@ -113,10 +113,14 @@ export class TopicWorkload implements Scene {
     reset.ended = this.now();
   }
 
-  /** Ends the load, gives the consumers time to reach the end, and reads what remains. The cluster must be healthy. */
+  /**
+   * Ends the load, gives the consumers time to reach the end, and reads what remains. The cluster must be healthy.
+   *
+   * @param limitMs it begins anew whenever the lag of a topic reaches a new low.
+   */
   async finish(limitMs: number): Promise<void> {
     const { history } = this;
-    const endMs = this.#world.nowMs() + limitMs;
+    let endMs = this.#world.nowMs() + limitMs;
     const waitFor = async (condition: () => Promise<boolean> | boolean): Promise<void> => {
       while (!(await condition()) && this.#world.nowMs() < endMs) {
         await this.sleep(POLL_MS);
@@ -135,10 +139,13 @@ export class TopicWorkload implements Scene {
       // From here on nothing is deleted, so each loop must get the last message.
       await this.#insist(() => topic.configure({ maxAge: null, maxBytes: null }));
       await publish(this, topic, { program: ADMIN, key: undefined, id: undefined, length: 16 });
+      let lowestLag = Number.POSITIVE_INFINITY;
       await waitFor(async () => {
         const last = await topic.last();
-        const isDone = (await topic.consumers()).every(({ lagMessages }) => lagMessages === 0);
-        return isDone && last !== undefined && laggardsOf(history, name, seenOf(last).call).length === 0;
+        const lag = (await topic.consumers()).reduce((sum, { lagMessages }) => sum + lagMessages, 0);
+        endMs = lag < lowestLag ? this.#world.nowMs() + limitMs : endMs;
+        lowestLag = Math.min(lowestLag, lag);
+        return lag === 0 && last !== undefined && laggardsOf(history, name, seenOf(last).call).length === 0;
       });
       await this.#readRemains(topic);
     }
@@ -146,10 +153,8 @@ export class TopicWorkload implements Scene {
 
   async #readRemains(topic: Topic): Promise<void> {
     const { firstOffset, nextOffset } = await topic.info();
-    const remains = { firstOffset, nextOffset, messages: [], deadLetters: [], at: this.now() };
-    const { messages, deadLetters } = Object.assign(this.history.remains, { [topic.name]: remains })[
-      topic.name
-    ] as History['remains'][string];
+    const [messages, deadLetters]: [Seen[], Seen[]] = [[], []];
+    this.history.remains[topic.name] = { firstOffset, nextOffset, messages, deadLetters, at: this.now() };
     this.#world.note(`the consumers at the end: ${JSON.stringify(await topic.consumers())}`);
     for await (const message of topic.read({ end: 'now' })) {
       messages.push(seenOf(message));

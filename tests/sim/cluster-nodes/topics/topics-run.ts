@@ -25,7 +25,7 @@ const FILE_FAULTS: readonly FaultKind[] = ['flip', 'flip-while-running', 'cut', 
 /** A process runs one seed at a time. */
 const memory = new MemoryPool();
 
-export function chooseTopicsPlan(seed: number): TopicsPlan {
+function chooseTopicsPlan(seed: number): TopicsPlan {
   const random = new SeededRandom(-seed);
   const nodes = random.pick([1, 3, 3, 3, 3]);
   return {
