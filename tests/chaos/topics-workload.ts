@@ -101,6 +101,18 @@ export class TopicsWorkload implements Workload {
       rmSync(dataDirectory, { recursive: true });
       await tool('restore', `${dataDirectory}/cluster`, `${dataDirectory}/archive`);
     }
+    // A bare majority can begin only one history (ADR 216). The others start later, and must copy the topics.
+    const majority = this.#machines.slice(0, Math.floor(this.#machines.length / 2) + 1);
+    for (const machine of majority) {
+      machine.start();
+    }
+    const hasLeader = async (): Promise<boolean> =>
+      (await Promise.all(majority.map((machine) => machine.health()))).some(({ role }) => role === 'LEADER');
+    for (const endMs = performance.now() + FINAL_TIMEOUT_MS; !(await hasLeader()); await delay(250)) {
+      if (performance.now() > endMs) {
+        throw new Error(`the restored members have no leader: limitMs=${FINAL_TIMEOUT_MS}`);
+      }
+    }
   }
 
   async verify(): Promise<void> {

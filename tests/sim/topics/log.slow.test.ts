@@ -154,7 +154,9 @@ it('ends a live loop whose last message a restore has taken, although its oldest
       const topic = await client.topic('t');
       await topic.publish('kept');
       const loop = follow(() => topic.read());
-      expect(await runTool(cluster as Cluster, VAULT, [BACKUP, 'backup', 'node0:9003'])).toMatchObject({ isDone: true });
+      expect(await runTool(cluster as Cluster, VAULT, [BACKUP, 'backup', 'node0:9003'])).toMatchObject({
+        isDone: true,
+      });
       await topic.publish('lost');
       await cluster.until(() => loop.items.length === 2);
       cluster.permitLoss();
