@@ -75,6 +75,17 @@ it('keeps the messages of seven producers once and in their order, for three rea
     await cluster.snapshot();
   }));
 
+it('gives the next leader the loops that have begun at a leader that is cut off', () =>
+  run(
+    async ({ client, cluster }) => {
+      const topic = await client.topic('t');
+      await topic.publish('a');
+      cluster.partition(await cluster.awaitLeader());
+      expect(await Promise.all([texts(topic.read(), 1), texts(topic.read({ end: 'now' }))])).toEqual([['a'], ['a']]);
+    },
+    { stepMs: 16, timeLimitMs: 60_000, properties: { 'aeron.cluster.leader.heartbeat.timeout': '10s' } },
+  ));
+
 it('batches concurrent calls, and adds nothing to the log for reading', () =>
   run(async ({ client, cluster }) => {
     const topic = await client.topic('t');

@@ -75,7 +75,7 @@ class Cursor {
   async endAt(end: Start): Promise<void> {
     const { link, topic } = this.#source;
     this.#plan.signal?.throwIfAborted();
-    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END };
+    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true };
     this.#endOffset = (await link.query('aeron.locate', { topic, from: end }, wait)).offset;
   }
 
@@ -146,7 +146,8 @@ class Cursor {
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
-      waitsForNews: reader !== null,
+      // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
+      waitsForNews: true,
       outlivesHistory,
     });
   }
