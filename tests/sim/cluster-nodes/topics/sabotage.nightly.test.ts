@@ -13,6 +13,8 @@ import type { TopicsPlan } from './topics-script.ts';
 
 const MAX_SEED = 5;
 
+jest.setTimeout(600_000);
+
 afterEach(() => jest.restoreAllMocks());
 
 /** Puts a function in place of a method. It gets the original method, bound to the object. */

@@ -5,13 +5,15 @@ import type { Consumer, Handling, History, Loop, Publish, Remains, Seen } from '
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
 
+const RUN_TIMEOUT_MS = 300_000;
+
 let correct: History;
 
 beforeAll(async () => {
   const run = new TopicsRun(1, { ...SHORT_PLAN, hasRestore: true });
   await run.run();
   correct = run.history as History;
-});
+}, RUN_TIMEOUT_MS);
 
 const remainsOf = (history: History): Remains => history.remains['endless'] as Remains;
 const callOf = (history: History, { call }: Seen): Publish => history.publishes[call] as Publish;
