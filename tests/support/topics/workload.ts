@@ -12,7 +12,7 @@ const WITHOUT_END = { timeoutMs: Number.POSITIVE_INFINITY };
 const ADMIN = -1;
 
 /** The world in which the programs run. */
-export interface Surroundings {
+export interface WorkloadDependencies {
   readonly random: SeededRandom;
   /** Since 1970. */
   nowMs(): number;
@@ -43,14 +43,14 @@ export class TopicWorkload implements Scene {
   isLoaded = true;
   /** Rejects if a program meets an error that is not one of a call. */
   readonly failed: Promise<never>;
-  readonly #world: Surroundings;
+  readonly #world: WorkloadDependencies;
   readonly #plan: WorkloadPlan;
   readonly #topics = new Map<string, Topic>();
   #fail!: (error: unknown) => void;
   #stepCount = 0;
   #programCount = 0;
 
-  constructor(world: Surroundings, plan: WorkloadPlan) {
+  constructor(world: WorkloadDependencies, plan: WorkloadPlan) {
     const { topics, deadlineMs } = plan;
     const consumers = topics.flatMap(({ name: topic }) =>
       (['journal', 'plain', 'shared'] as const).map((name) => ({ topic, name, handlings: [], grants: [], resets: [] })),
@@ -169,7 +169,7 @@ export class TopicWorkload implements Scene {
   async #keepRunning(slot: number, isAtStandby: boolean): Promise<void> {
     const world = this.#world;
     const random = this.random.fork();
-    const connect = (isAtStandby ? world.connectStandby : world.connect) as Surroundings['connect'];
+    const connect = (isAtStandby ? world.connectStandby : world.connect) as WorkloadDependencies['connect'];
     for (;;) {
       const program = new Program(this, this.#programCount++, await this.#insist(connect));
       world.note(`program ${program.id} starts: atStandby=${isAtStandby} timeMs=${world.nowMs()}`);

@@ -50,7 +50,9 @@ it('notices a service that confirms a batch and does not store it', () => {
 it('notices a producer that sends a batch twice', () => {
   replace(TopicLink.prototype, 'command', (command, name, ...args) => {
     const result = command(name, ...args);
-    void (name === 'aeron.publish' && command(name, ...args).catch(() => undefined));
+    if (name === 'aeron.publish') {
+      command(name, ...args).catch(() => undefined);
+    }
     return result;
   });
   return expectFinding(/^doubled: one message has two places/m);

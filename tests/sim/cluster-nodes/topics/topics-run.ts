@@ -85,7 +85,7 @@ export class TopicsRun implements SimulatedRun {
     const { entryCount, virtualMs } = await simulateService(options, ({ cluster, connect, connectStandby }) => {
       const { clock } = cluster.world.platform('clients');
       const standby = plan.hasStandby ? cluster.addNode({ standby: true }) : undefined;
-      const surroundings = {
+      const dependencies = {
         random: cluster.random,
         nowMs: () => clock.epochMs(),
         sleep: (durationMs: number) => cluster.advance(Math.max(1, durationMs)),
@@ -94,7 +94,7 @@ export class TopicsRun implements SimulatedRun {
         connectStandby: standby && (() => connectStandby(standby)),
         crash: (client: TopicClient) => (client.cluster.config.platform as SimulatedPlatform).crash(),
       };
-      const workload = new TopicWorkload(surroundings, plan);
+      const workload = new TopicWorkload(dependencies, plan);
       this.world = cluster.world;
       this.history = workload.history;
       script = new TopicsScript(cluster, plan, workload);
