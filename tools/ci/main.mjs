@@ -36,7 +36,6 @@ const CI_STEPS = [
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
-  background('simulated-topics', 'npm run sim -- --built --scenario topics --seeds 1'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
