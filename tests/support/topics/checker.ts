@@ -207,12 +207,17 @@ class TopicCheck {
       byId.set(id ?? '', entry);
     }
     for (const [call, { outcome, id, offset = -1, ended }] of this.#publishes) {
-      const first = outcome === 'duplicate' ? this.#at(this.#eraAt((ended as Moment).timeMs), offset) : null;
-      // Retention can delete a message that nobody has seen.
-      const isWrong =
-        first === undefined ? offset >= this.#remains.firstOffset : first !== null && this.#idOf(first) !== id;
+      if (outcome !== 'duplicate') {
+        continue;
+      }
+      const era = this.#eraAt((ended as Moment).timeMs);
+      const first = this.#at(era, offset);
+      // Retention and a restore can take a message that nobody has seen.
+      const remains = offset >= this.#remains.firstOffset && this.#isIn({ era, offset }, this.#history.restores.length);
+      const isWrong = first === undefined ? remains : this.#idOf(first) !== id;
       if (isWrong) {
-        this.#report('lost', `a message was dropped as the duplicate of another one: call=${call} offset=${offset}`);
+        const facts = `calls=${first?.call},${call} offset=${offset}`;
+        this.#report('lost', `a message was dropped as the duplicate of another one: ${facts}`);
       }
     }
   }

@@ -80,7 +80,7 @@ it('notices a read that leaves a batch out', () => {
     const result: ReadResult = await query(name, input, ...args);
     return name === 'aeron.read' && result.runs.length > 2 ? { ...result, runs: result.runs.toSpliced(1, 1) } : result;
   });
-  return expectFinding(/^gap: a reader/m);
+  return expectFinding(/^gap: .* has not got the next message/m);
 });
 
 it('notices retention that is not asked for', () => {
