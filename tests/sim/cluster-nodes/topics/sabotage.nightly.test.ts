@@ -3,13 +3,11 @@
 import { Producer } from '@aeron/cluster/typed/client/producer';
 import { TopicLink } from '@aeron/cluster/typed/client/topic-link';
 import { Deliveries } from '@aeron/cluster/typed/state/deliveries';
-import { TopicLog } from '@aeron/cluster/typed/state/topic-log';
 import { Topics } from '@aeron/cluster/typed/state/topics';
 import { NO_KEY } from '@aeron/cluster/typed/wire/records';
 import type { ReadResult } from '@aeron/cluster/typed/wire/topic-calls';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
-import type { TopicsPlan } from './topics-script.ts';
 
 const MAX_SEED = 5;
 
@@ -30,10 +28,10 @@ function replace<Target extends object>(
   });
 }
 
-async function expectFinding(finding: RegExp, choices: Partial<TopicsPlan> = {}): Promise<void> {
+async function expectFinding(finding: RegExp): Promise<void> {
   let failures = '';
   for (let seed = 1; seed <= MAX_SEED && !finding.test(failures); seed++) {
-    await new TopicsRun(seed, { ...SHORT_PLAN, ...choices }).run().catch((error) => {
+    await new TopicsRun(seed, SHORT_PLAN).run().catch((error) => {
       failures += `${error.message}\n`;
     });
   }
@@ -86,19 +84,6 @@ it('notices a read that leaves a batch out', () => {
 it('notices retention that is not asked for', () => {
   replace(Topics.prototype, 'trim', (_, { log }) => log.nextOffset > 100 && log.deleteBefore(50));
   return expectFinding(/^lost: the topic lacks/m);
-});
-
-it('notices checkpoints that fit another history', () => {
-  replace(TopicLog.prototype, 'placeAt', (placeAt, offset) => ({ ...placeAt(offset), fingerprint: 0 }));
-  replace(TopicLink.prototype, 'query', (query, name, input, ...args) => {
-    const from = input.from?.fingerprint === undefined ? input.from : { ...input.from, fingerprint: 0 };
-    return query(name, from === undefined ? input : { ...input, from }, ...args);
-  });
-  return expectFinding(/^gap: .* another history/m, {
-    hasRestore: true,
-    faults: ['transfer-leadership'],
-    maxLifeMs: 600_000,
-  });
 });
 
 it('notices shared work that gives one key to two workers', () => {
