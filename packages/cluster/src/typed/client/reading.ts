@@ -4,6 +4,7 @@
  * messages, so a failover can cause neither gaps nor repeats.
  */
 import { AeronError, isAeronError } from '@aeron/core';
+import { CallError } from '../wire/call-error.ts';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
 import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
 import { invalid } from './calls.ts';
@@ -74,7 +75,7 @@ class Cursor {
   async endAt(end: Start): Promise<void> {
     const { link, topic } = this.#source;
     this.#plan.signal?.throwIfAborted();
-    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END };
+    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true };
     this.#endOffset = (await link.query('aeron.locate', { topic, from: end }, wait)).offset;
   }
 
@@ -121,6 +122,7 @@ class Cursor {
       const oldest = this.#ahead.shift() as { offset: number; result: Promise<ReadResult> };
       try {
         const result = await oldest.result;
+        // A new leader begins at the place of the oldest read. After a restore, other messages can follow that place.
         if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
           return result;
         }
@@ -145,7 +147,8 @@ class Cursor {
     return link.query('aeron.read', input, {
       signal: this.#abort.signal,
       timeoutMs: WITHOUT_END,
-      waitsForNews: reader !== null,
+      // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
+      waitsForNews: true,
       outlivesHistory: reader === null && isPortable,
     });
   }
@@ -265,6 +268,10 @@ class Tenure {
   confirm(): Promise<void> | undefined {
     if (this.#failure !== undefined) {
       throw this.#failure;
+    }
+    if (this.#ending !== undefined) {
+      // No commit is sent any more, so asking again would never end.
+      throw new CallError('CLOSED', 'the instance has given its name back', { outcome: 'not-applied' });
     }
     const { link } = this.#source;
     const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS && this.#confirmedMs >= link.sessionLostMs;
