@@ -40,6 +40,8 @@ try {
 
 function startMember(id: number): Child {
   const options = ['--self', peers[id] as string, '--peers', peers.join(), '--directory', join(root, `${id}`)];
+  // The only setting that is no default lets this program ask for snapshots.
+  options.push('-Daeron.cluster.authorisation.service.supplier=ALLOW_ALL');
   return new Child(join(PACKAGES, 'topics/dist/bin/aeron-topics.js'), ['serve', ...options]);
 }
 
@@ -63,12 +65,22 @@ function residentOf({ pid }: Child): { all: number; own: number } {
 
 async function run(): Promise<void> {
   const admin = await open(0);
+  /** The cluster refuses a request while it takes a snapshot by itself. @returns whether it has taken this one. */
+  const timeSnapshot = async (timesMs: number[]): Promise<boolean> => {
+    try {
+      timesMs.push(await timed(() => admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS })));
+      return true;
+    } catch (error) {
+      assert.match(String(error), /Failed to switch/);
+      return false;
+    }
+  };
   /** The median of five, after one that has written what was pending. */
   const snapshotMs = async (): Promise<number> => {
     const timesMs: number[] = [];
     for (const _ of range(6)) {
       await (await admin.topic('ticks')).publish('');
-      timesMs.push(await timed(() => admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS })));
+      await until(() => timeSnapshot(timesMs), 'the end of an automatic snapshot', LIMIT_MS);
       await sleep(500);
     }
     return timesMs.slice(1).sort((a, b) => a - b)[2] as number;

@@ -38,7 +38,7 @@ void runProgram({
     'aeron-topics serve --self a:9000 --peers a:9000,b:9000,c:9000',
     'aeron-topics create trips --max-age 7d --max-bytes 10g',
     'aeron-topics tail trips --from 15m --json',
-    'aeron-topics reset trips journal start',
+    'aeron-topics reset trips mailer start',
   ],
   isServer: process.argv.includes('serve'),
   explain: (error) => (error instanceof CallError ? [error.message] : explainError(error)),

@@ -121,7 +121,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   reset: {
     group: 'Consumers',
     usage: '<topic> <consumer> <place>',
-    doc: 'moves a consumer; its instances go on there',
+    doc: 'moves a consumer, unless its program stores its own checkpoint',
     async run(call, name, consumer, place) {
       const to = parsePlace(place, call.nowMs);
       await show(
@@ -150,7 +150,15 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { signal } = call;
       const topic = await open(call, name);
       const letters = topic.deadLetters(consumer);
-      const { firstOffset, nextOffset, sentBackOffset = 0 } = await letters.info({ signal });
+      const {
+        firstOffset,
+        nextOffset,
+        sentBackOffset = 0,
+      } = await letters.info({ signal }).catch((error) => {
+        throw error?.code === 'UNKNOWN_TOPIC'
+          ? new ConfigurationError(`the topic has no shared consumer of this name: topic=${name} consumer=${consumer}`)
+          : error;
+      });
       await printMessages(call, letters, { offset: Math.max(firstOffset, sentBackOffset) }, { offset: nextOffset });
     },
   },

@@ -210,7 +210,7 @@ export function bytesOf(name: string, given: Size, minLength: number): number {
   const length = typeof given === 'string' ? parseSize(given) : given;
   if (!(isCount(length) && (length as number) >= minLength)) {
     throw invalid(
-      `expected at least ${minLength} bytes, as a number or as a text such as 512m or 10g: ${name}=${given}`,
+      `expected a size of at least ${minLength} bytes, as a number with or without one of the letters k, m and g: ${name}=${given}`,
     );
   }
   return length as number;

@@ -391,8 +391,12 @@ export class TopicCommands {
   }
 
   #shared(topic: Topic, name: string): SharedConsumer {
-    consumerOf(topic, name);
-    return this.#existing(topic, name, 'shared') as SharedConsumer;
+    const consumer = consumerOf(topic, name);
+    if (consumer.kind !== 'shared') {
+      const facts = `topic=${topic.name} consumer=${name}`;
+      reject('INVALID_INPUT', `this consumer was made by consume(), so it has no workers or dead letters: ${facts}`);
+    }
+    return consumer as SharedConsumer;
   }
 
   #newOffset(topic: Topic, name: string, owner: string, from: Start): number {
