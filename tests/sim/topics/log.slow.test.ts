@@ -283,3 +283,20 @@ it('confirms the publishes of a client that closes without waiting for them', ()
     expect(await client.topics()).toMatchObject([{ nextOffset: 2000 }]);
     await expect(topic.publish('late')).rejects.toMatchObject({ code: 'CLOSED', outcome: 'not-applied' });
   }));
+
+it('a publish waits for as long as its timeout says, also beside those with the default', () =>
+  run(async ({ client, cluster }) => {
+    const orders = await client.topic('orders');
+    await orders.publish('first');
+    cluster.nodes.forEach((node) => void node.kill());
+    const outcomes: Promise<unknown>[] = [];
+    // So many that some are on their way, and the others wait in the client.
+    for (const n of range(24)) {
+      const published = orders.publish(`${n}`, n % 2 === 0 ? { timeoutMs: 200_000 } : {});
+      outcomes.push(published.then(() => 'stored').catch(({ code }) => code));
+      await cluster.advance(1);
+    }
+    await cluster.advance(100_000);
+    cluster.nodes.forEach((node) => void node.start());
+    expect(await Promise.all(outcomes)).toEqual(range(24).map((n) => (n % 2 === 0 ? 'stored' : 'TIMEOUT')));
+  }));

@@ -6,7 +6,7 @@
 
 import { CallError, messageOf } from '../wire/call-error.ts';
 import type { TopicResult } from '../wire/topic-calls.ts';
-import { type Caller, type CallOptions, MAX_REGISTRATIONS } from './calls.ts';
+import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, MAX_REGISTRATIONS } from './calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /** With this many batches on their way, further messages collect in one. */
@@ -32,6 +32,8 @@ interface Batch {
   readonly entries: Entry[];
   length: number;
   attemptCount: number;
+  /** Until when its callers wait, if they wait longer than the default. Otherwise it is 0. */
+  deadlineMs: number;
 }
 
 export class Producer {
@@ -61,18 +63,26 @@ export class Producer {
     return new Promise((resolve, reject) => {
       const entry = { record, resolve, reject };
       const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
-      this.#add(hasLimits ? this.#limited(entry, options) : entry);
+      const { timeoutMs = 0 } = options;
+      const deadlineMs = timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
+      this.#add(hasLimits ? this.#limited(entry, options) : entry, deadlineMs);
     });
   }
 
-  #add(entry: Entry): void {
+  #add(entry: Entry, deadlineMs: number): void {
     const last = this.#queue.at(-1);
     const { length } = entry.record;
-    if (last !== undefined && last.length + length <= this.#link.batchLength && last.entries.length < MAX_BATCH_COUNT) {
+    if (
+      last !== undefined &&
+      last.length + length <= this.#link.batchLength &&
+      last.entries.length < MAX_BATCH_COUNT &&
+      (last.deadlineMs === 0) === (deadlineMs === 0)
+    ) {
+      last.deadlineMs = Math.max(last.deadlineMs, deadlineMs);
       last.entries.push(entry);
       last.length += length;
     } else {
-      this.#queue.push({ entries: [entry], length, attemptCount: 0 });
+      this.#queue.push({ entries: [entry], length, attemptCount: 0, deadlineMs });
     }
     if (!this.#isWaiting) {
       this.#isWaiting = true;
@@ -138,11 +148,13 @@ export class Producer {
   }
 
   #send(batch: Batch): void {
-    const { entries, length } = batch;
+    const { entries, length, deadlineMs } = batch;
     const records = entries.length === 1 ? (entries[0] as Entry).record : Buffer.concat(entries.map(recordOf), length);
     this.#sentCount++;
     batch.attemptCount++;
-    this.#link.command('aeron.publish', { topic: this.#topic, records }, undefined, this.#caller).then(
+    const options =
+      deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
+    this.#link.command('aeron.publish', { topic: this.#topic, records }, options, this.#caller).then(
       (result) => {
         confirm(entries, result);
         this.#onAnswered();
@@ -180,8 +192,13 @@ export class Producer {
   #failQueue(cause: CallError): void {
     const text = `publish: the message was not sent, because an earlier call has failed: topic=${this.#topic}`;
     const error = new CallError(cause.code, text, { outcome: 'not-applied', cause });
-    for (const { reject } of this.#queue.splice(0).flatMap(({ entries }) => entries)) {
-      reject(error);
+    const nowMs = this.#link.nowMs();
+    for (const batch of this.#queue.splice(0)) {
+      if (cause.code === 'TIMEOUT' && batch.deadlineMs > nowMs) {
+        this.#queue.push(batch);
+      } else {
+        batch.entries.forEach(({ reject }) => void reject(error));
+      }
     }
   }
 }
