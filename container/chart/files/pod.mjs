@@ -202,6 +202,8 @@ async function leave() {
     if (Date.now() > endMs) {
       throw error;
     }
+    // The quorum may need this member until a dead one has gone, and a leader that leaves no longer watches for those.
+    await removeSurplus().catch(({ message }) => log(`waits for other members to leave: ${message}`));
     await delay(CHECK_INTERVAL_MS / 2);
   }
   // Members do this by themselves when they are closed, but an application may not close its member.
