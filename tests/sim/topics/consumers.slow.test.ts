@@ -266,3 +266,26 @@ it('each topic says who may publish, read, consume and manage it', () => {
     { ...as('member'), module: () => ({ authenticator: authenticator() }) },
   );
 });
+
+it('passes on the name of an instance that has ended together with the leader, while others keep the cluster busy', () =>
+  run(async ({ client, cluster, connect }) => {
+    const [first, second] = [await connect(), await connect()];
+    const orders = await client.topic('orders');
+    await orders.publish('first');
+    const open = async (each: typeof client) => {
+      const topic = await each.topic('orders');
+      return follow((signal) => topic.consume('books', { signal }));
+    };
+    const active = await open(first);
+    await cluster.until(() => active.items.length === 1);
+    const waiting = await open(second);
+    const topics = await Promise.all(range(40).map((n) => client.topic(`t${n}`)));
+    (await cluster.awaitLeader()).kill();
+    void first.cluster.close(); // the next leader never hears of this session
+    await orders.publish('second');
+    for (const endMs = cluster.nowMs + 20_000; waiting.items.length === 0; await cluster.advance(1000)) {
+      expect(cluster.nowMs).toBeLessThan(endMs);
+      await Promise.all(topics.map((topic) => topic.publish('burst')));
+    }
+    await waiting.stop();
+  }));

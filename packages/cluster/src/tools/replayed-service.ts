@@ -111,6 +111,7 @@ export class ReplayedService {
     cancelTimer: (): void => undefined,
     asQuery: (): void => undefined,
     reportFailure: (): void => undefined,
+    markRefused: (): void => undefined,
     continueEntry: (steps: Iterator<unknown>): void => void Array.from({ [Symbol.iterator]: () => steps }),
   } satisfies Partial<Cluster>;
   readonly #call: ClusterToolCall;

@@ -116,6 +116,9 @@ export class Ingress {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
+    if (count < ingressFragmentLimit) {
+      this.#requests.onIngressRead();
+    }
     if (admission.turns.held.size > 0) {
       admission.endPass(count);
     }
@@ -283,6 +286,10 @@ export class ClientRequests {
       this.#dependencies.warn((header.context as Image).identity, () => toError(error));
     }
     return ControlledAction.CONTINUE;
+  }
+
+  onIngressRead(): void {
+    this.#open.onIngressRead();
   }
 
   onIngressLost(imageId: number): void {

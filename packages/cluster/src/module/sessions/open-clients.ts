@@ -49,6 +49,12 @@ interface CloseNotice {
   readonly untilMs: number;
 }
 
+interface Backlog {
+  sinceMs: number | undefined;
+  /** Whether the image was held back in the current pass over the ingress. */
+  isHeld: boolean;
+}
+
 export class OpenClients {
   readonly #dependencies: HostDependencies;
   readonly #clients = new Map<number, OpenClient>();
@@ -62,6 +68,8 @@ export class OpenClients {
   readonly #heldImages = new Set<Image>();
   /** Those of them whose sender was seen alive. The count of transports is also 0 for a new image, and for IPC. */
   readonly #liveImages = new WeakSet<Image>();
+  /** The images that have not been read to their end since they were first held back. */
+  readonly #backlogs = new Map<Image, Backlog>();
   #firstTermId: number | undefined;
 
   constructor(dependencies: HostDependencies) {
@@ -124,6 +132,25 @@ export class OpenClients {
   /** The next message of the image has to wait, and the keep-alives of all its sessions wait behind it. */
   onHeldBack(image: Image): void {
     this.#heldImages.add(image);
+    const backlog = this.#backlogs.get(image);
+    if (backlog === undefined) {
+      this.#backlogs.set(image, { sinceMs: undefined, isHeld: true });
+    } else {
+      backlog.isHeld = true;
+    }
+  }
+
+  /** Each ingress image was read to its end, unless it was held back. */
+  onIngressRead(): void {
+    if (this.#backlogs.size === 0) {
+      return;
+    }
+    for (const [image, backlog] of this.#backlogs) {
+      if (!backlog.isHeld) {
+        this.#backlogs.delete(image);
+      }
+      backlog.isHeld = false;
+    }
   }
 
   /** A client still uses a closed session, so the close notice is sent again. */
@@ -201,6 +228,7 @@ export class OpenClients {
     this.#pendingEvents.clear();
     this.#unlinked.clear();
     this.#heldImages.clear();
+    this.#backlogs.clear();
     for (const { stream } of this.#closeNotices.splice(0)) {
       stream.close();
     }
@@ -217,7 +245,8 @@ export class OpenClients {
     const { sessions } = this.#dependencies.state;
     const images = [...this.#heldImages];
     const imageIds = new Set(images.map(({ correlationId }) => correlationId));
-    const identities = [...new Set(images.map(({ identity }) => identity))];
+    const hiding = images.filter((image) => this.#mayHideClients(image, nowMs));
+    const identities = [...new Set(hiding.map(({ identity }) => identity))];
     this.#heldImages.clear();
     for (const [clusterSessionId, { imageId }] of this.#clients) {
       const unbound = imageId === undefined ? sessions.get(clusterSessionId) : undefined;
@@ -232,6 +261,19 @@ export class OpenClients {
         this.onIngressLost(image.correlationId); // its sender has fallen silent without ending the stream
       }
     }
+  }
+
+  /**
+   * Only a long backlog can hide a client until its timeout. Short ones are frequent, and would keep a session for ever
+   * whose client has ended during a change of the leader.
+   */
+  #mayHideClients(image: Image, nowMs: number): boolean {
+    const backlog = this.#backlogs.get(image);
+    if (backlog === undefined) {
+      return false;
+    }
+    backlog.sinceMs ??= nowMs;
+    return nowMs - backlog.sinceMs >= this.#dependencies.config.sessionTimeoutNs / NS_PER_MS / 2;
   }
 
   /** Gets publications and counters from the media driver. A client can't know this leader before, so it does not time out. */
