@@ -186,7 +186,10 @@ it('compare names the first difference in a backup, and tries new migrations', a
   // The module also exports the link before the permission, under a name that comes first.
   const whole = `shop.allow('consumers', () => false).allow('admin', () => false)`;
   const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = ${whole}`);
-  expect(await tool(backup, 'compare', closed, deployed)).toEqual([255, expect.stringContaining('in a permission')]);
+  expect(await tool(backup, 'compare', closed, deployed)).toEqual([
+    255,
+    expect.stringMatching(/new: .*aeron.acquire .*error=FORBIDDEN/),
+  ]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=7 /)]);
 
   expect(await tool(root, 'compare', deployed)).toEqual([255, expect.stringContaining('expected the directory')]);

@@ -11,7 +11,7 @@ const Order = v.object({ item: v.string(), count: v.number(), note: v.optional(v
 
 export function shopWith(stock, hasPermission = true) {
   const shop = openShopWith(stock);
-  return hasPermission ? shop.allow('consumers', () => true) : shop;
+  return hasPermission ? shop.allow('consumers', () => true).allow('admin', () => false) : shop;
 }
 
 function openShopWith(stock) {

@@ -267,7 +267,7 @@ it('each topic says who may publish, read, consume and manage it', () => {
   );
 });
 
-it('passes on the name of an instance that has ended together with the leader, while others keep the cluster busy', () =>
+it('passes on the name of an instance that has ended together with the leader, in spite of bursts and snapshots', () =>
   run(async ({ client, cluster, connect }) => {
     const [first, second] = [await connect(), await connect()];
     const orders = await client.topic('orders');
@@ -286,6 +286,7 @@ it('passes on the name of an instance that has ended together with the leader, w
     for (const endMs = cluster.nowMs + 20_000; waiting.items.length === 0; await cluster.advance(1000)) {
       expect(cluster.nowMs).toBeLessThan(endMs);
       await Promise.all(topics.map((topic) => topic.publish('burst')));
+      cluster.requestSnapshot();
     }
     await waiting.stop();
   }));

@@ -186,8 +186,10 @@ export class EffectActions {
         break;
       case 'moduleStateChanged':
         status.onChange(effect, platform.clock.nanoTime());
-        // Only an active leader reads ingress, so the clients' silence until now must not count.
-        this.#targets.state.sessions.refresh(platform.clock.nanoTime() / NS_PER_MS, false);
+        this.#targets.state.sessions.onModuleStateChange(
+          platform.clock.nanoTime() / NS_PER_MS,
+          effect.from === 'ACTIVE',
+        );
         break;
       case 'appendClusterAction':
         this.#appendAction(effect);

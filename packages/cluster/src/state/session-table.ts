@@ -63,6 +63,7 @@ export class SessionTable {
   #committedNextId = 1;
   /** Saves a look at all sessions for each commit. */
   #hasUncommitted = false;
+  #stateChangeMs = Number.NEGATIVE_INFINITY;
 
   constructor(limits: ClientSessionLimits) {
     this.#limits = limits;
@@ -165,7 +166,18 @@ export class SessionTable {
   }
 
   /**
-   * Restarts the session timeouts after an election or a snapshot, during which ingress was not read.
+   * Only an active leader reads ingress, so the time in other states does not count as silence. To restart the timeouts
+   * would keep dead sessions for ever in a cluster that takes snapshots often.
+   */
+  onModuleStateChange(nowMs: number, wasActive: boolean): void {
+    for (const session of wasActive ? [] : this.#sessions.values()) {
+      session.lastActivityMs = Math.min(nowMs, session.lastActivityMs + (nowMs - this.#stateChangeMs));
+    }
+    this.#stateChangeMs = nowMs;
+  }
+
+  /**
+   * Restarts the session timeouts after an election or a full disk, during which ingress was not read.
    *
    * @param isStartup the whole cluster was down. Its clients have given up, and their sessions are closed.
    */
