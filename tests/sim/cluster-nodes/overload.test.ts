@@ -71,7 +71,7 @@ it('keeps leader and session during a snapshot that takes longer than their time
     await cluster.advance(3000);
     leader.resume();
     await echo(client, 'hello');
-    expect(leader.counter('SNAPSHOT_COUNT')?.get()).toBe(1);
+    await cluster.until(() => leader.counter('SNAPSHOT_COUNT')?.get() === 1);
     expect(client.session).toEqual(session);
   }));
 

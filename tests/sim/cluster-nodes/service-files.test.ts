@@ -109,6 +109,7 @@ it('a disk that takes no writes loses nothing: the snapshot fails, and the log w
     const { cluster } = site;
     const [node] = site.followers;
     await site.append('a', 70_000);
+    await cluster.until(() => node.service.cluster?.files.length('a') === 70_000);
     const { faults } = node.host.disk;
     faults.tearNextWrite(100, pathOf('a'));
     faults.failNext({ operation: 'write', pathIncludes: FILES_DIRECTORY, count: 1e6 }, 'ENOSPC');

@@ -205,7 +205,8 @@ export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length
     result = product ^ (product >>> 15);
   }
   for (; i < end; i++) {
-    result = mix(result, bytes[i] as number);
+    const product = Math.imul((result ^ (bytes[i] as number)) + 1, MULTIPLIER); // `mix`, without a call for each byte
+    result = product ^ (product >>> 15);
   }
   return result;
 }

@@ -116,7 +116,7 @@ export class Ingress {
         count += stream.reader.poll(stream.subscription, ingressFragmentLimit, nowNs);
       }
     }
-    if (count < ingressFragmentLimit) {
+    if (this.#requests.hasBacklog && count < ingressFragmentLimit) {
       this.#requests.onIngressRead();
     }
     if (admission.turns.held.size > 0) {
@@ -198,6 +198,8 @@ export class ClientRequests {
   isBetweenTerms = false;
   /** A message has to wait. Not all that ends the wait causes a wake-up. */
   isHeldUp = false;
+  /** Whether an image that was held back may not have been read to its end since. */
+  hasBacklog = false;
   readonly admission: Admission;
   readonly #dependencies: ClientDependencies;
   readonly #open: OpenClients;
@@ -289,7 +291,7 @@ export class ClientRequests {
   }
 
   onIngressRead(): void {
-    this.#open.onIngressRead();
+    this.hasBacklog = this.#open.onIngressRead();
   }
 
   onIngressLost(imageId: number): void {
@@ -323,6 +325,7 @@ export class ClientRequests {
         : this.admission.offerMessage(arrival);
     if (!isTaken) {
       this.isHeldUp = true;
+      this.hasBacklog = true;
       this.#open.onHeldBack(image);
     }
     return isTaken ? ControlledAction.CONTINUE : ControlledAction.ABORT;

@@ -140,17 +140,15 @@ export class OpenClients {
     }
   }
 
-  /** Each ingress image was read to its end, unless it was held back. */
-  onIngressRead(): void {
-    if (this.#backlogs.size === 0) {
-      return;
-    }
+  /** Each ingress image was read to its end, unless it was held back. @returns whether one still has a backlog. */
+  onIngressRead(): boolean {
     for (const [image, backlog] of this.#backlogs) {
       if (!backlog.isHeld) {
         this.#backlogs.delete(image);
       }
       backlog.isHeld = false;
     }
+    return this.#backlogs.size > 0;
   }
 
   /** A client still uses a closed session, so the close notice is sent again. */
