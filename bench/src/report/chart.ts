@@ -106,8 +106,8 @@ export async function writeOverloadChart(
 const LONGEST_NINES = 5;
 
 /**
- * Two charts for each group of rows. That by percentile has the median of the rounds, and their range as a band. That over
- * time has the round whose longest call is the median.
+ * Draws two charts for each group of rows. The chart by percentile shows the median of the rounds, and their range as a band.
+ * The chart over time shows the round whose longest call is the median.
  *
  * @returns the paths of the pictures.
  */

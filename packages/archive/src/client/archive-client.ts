@@ -408,7 +408,7 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   }
 
   #reportDisconnected(): void {
-    // An Aeron client that has closed has reported that itself.
+    // A closed Aeron client has already reported why it closed, so a second error would only repeat that.
     if (!this.aeron.isClosed) {
       const text = 'lost the connection to the archive. The client connects again, and repeats its pending queries';
       const facts = `controlRequestChannel=${this.config.settings.controlRequestChannel}`;

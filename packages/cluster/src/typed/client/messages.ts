@@ -91,7 +91,7 @@ export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, tim
 function unpackedValue(bytes: Uint8Array): unknown {
   const value = decode(bytes);
   if (value === undefined) {
-    throw new Error('its value is no valid MessagePack');
+    throw new Error('the value is not valid MessagePack');
   }
   return value;
 }
@@ -130,7 +130,7 @@ function packedBytes(schema: Schema, value: unknown): Uint8Array {
   try {
     validate(schema, value, 'value');
     if (value === undefined) {
-      throw new Error('a value must not be undefined');
+      throw new Error('the value of a message must not be undefined');
     }
     return encode(copier.copy(value, 'value', MAX_RECORD_LENGTH));
   } catch (error) {
