@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Contender, referenceContender } from '../contenders/contender.ts';
 import { integer, text } from './arguments.ts';
 import { nextMessage, timeCalls } from './everyday/call-times.ts';
+import { floorJob } from './everyday/floor.ts';
 import { NATS_JOBS } from './everyday/nats-jobs.ts';
 import { OUR_JOBS } from './everyday/our-jobs.ts';
 import { type Call, onceStarted, Site } from './everyday/site.ts';
@@ -51,7 +52,12 @@ function java(): Contender {
 
 async function startJob(): Promise<Call> {
   const job = text('job') as keyof typeof OUR_JOBS;
-  const call = await (text('system') === 'nats' ? NATS_JOBS[job](site) : OUR_JOBS[job](site, integer('rowCount')));
+  const starts = {
+    ours: () => OUR_JOBS[job](site, integer('rowCount')),
+    nats: () => NATS_JOBS[job](site),
+    floor: () => floorJob(site),
+  };
+  const call = await starts[text('system') as keyof typeof starts]();
   await onceStarted(() => call(nextMessage(pace.length)));
   await timeCalls(call, WARM_UP_CALLERS, pace.warmUpMs / 2);
   return call;

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The jobs of an event pipeline with 256-byte messages, on topics or on JetStream. It starts its own servers. */
+/** The jobs of an event pipeline with 256-byte messages, on topics, on JetStream or on the floor. It starts its own servers. */
 import { serve } from '@aeron/topics';
 import { integer, text } from './arguments.ts';
 import { Site } from './everyday/site.ts';
 import { startPacedCalls } from './tail/paced-calls.ts';
-import { type Log, PEERS, startJetStream, startOurs } from './topics/logs.ts';
+import { type Log, PEERS, startBareLog, startJetStream, startOurs } from './topics/logs.ts';
 
 const MESSAGE_LENGTH = 256;
 const IN_FLIGHT = 1000;
 const BACKLOG_COUNT = 30_000;
 const PACED_PER_SECOND = 2000;
+const SYSTEMS = { ours: startOurs, nats: startJetStream, floor: startBareLog };
 const message = Buffer.alloc(MESSAGE_LENGTH, 1);
 
 if (text('role') === 'member') {
@@ -22,14 +23,16 @@ if (text('role') === 'member') {
 
 async function measure(site: Site): Promise<void> {
   const windowMs = integer('windowMs');
-  const open = await (text('system') === 'ours' ? startOurs : startJetStream)(site);
+  const open = await SYSTEMS[text('system') as keyof typeof SYSTEMS](site);
   const [backlog, live] = [await open('backlog'), await open('live')];
   let left = BACKLOG_COUNT;
   await publishWhile(backlog, IN_FLIGHT, () => left-- > 0);
-  const single = await timeSingle(live, windowMs);
-  const delivery = await timeDelivery(live, 3 * windowMs);
-  const endMs = performance.now() + windowMs;
-  const publish = await rateOf(0, () => publishWhile(live, IN_FLIGHT, () => performance.now() < endMs));
+  const publishForAWindow = (): Promise<number> => {
+    const endMs = performance.now() + windowMs;
+    return publishWhile(live, IN_FLIGHT, () => performance.now() < endMs);
+  };
+  await publishForAWindow();
+  const publish = await rateOf(0, publishForAWindow);
   const readBacklog = async (): Promise<number> => {
     let count = 0;
     await backlog.read('start', () => ++count < BACKLOG_COUNT);
@@ -37,10 +40,13 @@ async function measure(site: Site): Promise<void> {
   };
   let consumerCount = 0;
   const workBacklog = (): Promise<number> => backlog.work(`w${consumerCount++}`).then(() => BACKLOG_COUNT);
-  await readBacklog();
+  await rateOf(windowMs, readBacklog);
   const read = await rateOf(windowMs, readBacklog);
   await workBacklog();
   const work = await rateOf(windowMs, workBacklog);
+  // The latencies come last, because V8 compiles for many seconds, and takes a core for that.
+  const single = await timeSingle(live, windowMs);
+  const delivery = await timeDelivery(live, 3 * windowMs);
   console.log(JSON.stringify({ publish, read, work, single, delivery }));
 }
 

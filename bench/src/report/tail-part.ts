@@ -13,7 +13,7 @@ export interface TailRow {
   /** The rows of a group share their charts. */
   readonly group: 'transport' | 'archive' | 'cluster' | 'snapshot';
   readonly name: string;
-  readonly system: 'ours' | 'nats' | 'java';
+  readonly system: 'ours' | 'nats' | 'java' | 'floor';
   /** One of the everyday jobs. */
   readonly job: 'udp' | 'archive' | 'cluster' | 'typed';
   readonly load: typeof HEAVY;
@@ -35,6 +35,7 @@ export const TAIL_ROWS: readonly TailRow[] = [
   row('cluster.typed', 'typed service', 'ours', 'typed'),
   row('cluster.nats', 'JetStream', 'nats', 'cluster'),
   row('cluster.java', 'Java', 'java', 'cluster'),
+  row('cluster.floor', 'floor, bare Node', 'floor', 'cluster'),
   { ...row('snapshot.empty', 'typed, no rows', 'ours', 'typed'), load: LIGHT },
   { ...row('snapshot.million', 'typed, a million rows', 'ours', 'typed'), load: LIGHT, rowCount: 1_000_000 },
 ];
@@ -76,8 +77,15 @@ export function tailTables(results: TailResults): string[] {
     `${results[id]?.rounds.length} × ${results[id]?.seconds} s`,
   ]);
   const compared = (results['cluster.nats'] === undefined ? [] : COMPARED).map(([key, name, target]) => {
-    const [raw, typed, nats] = ['raw', 'typed', 'nats'].map((each) => samples.summary(`cluster.${each}`, key));
-    return [name, target, ...[raw, typed, nats].map(summaryText), ratioOf(raw, nats), ratioOf(typed, nats)];
+    const [raw, typed, nats, floor] = ['raw', 'typed', 'nats', 'floor'].map((each) =>
+      samples.summary(`cluster.${each}`, key),
+    );
+    return [
+      name,
+      target,
+      ...[raw, typed, nats].map(summaryText),
+      ...[raw, typed, floor].map((each) => ratioOf(each, nats)),
+    ];
   });
   const snapshots = rows.flatMap(({ id, name, load }) => {
     const [during, without] = [samples.summary(id, 'during'), samples.summary(id, 'without')];
@@ -87,7 +95,19 @@ export function tailTables(results: TailResults): string[] {
   });
   const tables: [string[], string[][]][] = [
     [['job', 'system', ...Object.values(COLUMNS), 'runs'], all],
-    [['three synced members', 'target', 'raw', 'typed', 'JetStream', 'raw ÷ JetStream', 'typed ÷ JetStream'], compared],
+    [
+      [
+        'three synced members',
+        'target',
+        'raw',
+        'typed',
+        'JetStream',
+        'raw ÷ JetStream',
+        'typed ÷ JetStream',
+        'floor ÷ JetStream',
+      ],
+      compared,
+    ],
     [['service', 'load', 'longest call during a snapshot, ms', 'longest without, ms', 'during ÷ without'], snapshots],
   ];
   return tables.filter(([, lines]) => lines.length > 0).map(([head, lines]) => markdownTable(head, lines));

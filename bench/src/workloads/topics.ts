@@ -34,11 +34,14 @@ export const topics: Workload = {
     targets: { '': { peer: { name: 'NATS', ratio: metric.isMoreBetter ? target : 1 / target } } },
   })),
   isOursOnly: true,
-  peers: [{ peer: 'NATS', run: (scale) => runJobs('nats', scale) }],
+  peers: [
+    { peer: 'NATS', run: (scale) => runJobs('nats', scale) },
+    { peer: 'floor', run: (scale) => runJobs('floor', scale) },
+  ],
   run: ({ scale }) => runJobs('ours', scale),
 };
 
-async function runJobs(system: 'ours' | 'nats', { windowMs }: Scale): Promise<Values> {
+async function runJobs(system: 'ours' | 'nats' | 'floor', { windowMs }: Scale): Promise<Values> {
   const result = await new Program(ours.program('topics', { role: 'main', system, windowMs }, {})).result();
   return Object.fromEntries(Object.entries(result).map(([key, value]) => [`topics.${key}`, value]));
 }

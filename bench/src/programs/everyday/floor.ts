@@ -1,117 +1,194 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A bare cluster of three Node processes, which shows how fast ours could be at best. Member 0 sends each request to
- * the others, and answers when two members have synced it to disk. There are no elections, sessions or checks, and a
- * lost datagram is not sent again.
+ * the others over TCP, and answers when two members have synced it to disk. There are no elections, sessions, checksums
+ * or snapshots, and the leader keeps what is published in memory.
  */
-import { createSocket, type Socket } from 'node:dgram';
-import { existsSync, fdatasync, openSync, writevSync } from 'node:fs';
+import { once } from 'node:events';
+import { fdatasync, openSync, writevSync } from 'node:fs';
+import { createConnection, createServer, type Socket } from 'node:net';
 import { freePort } from '../../contenders/places.ts';
 import { integer, text } from '../arguments.ts';
 import { type Call, onceStarted, type Site } from './site.ts';
 
 const HOST = '127.0.0.1';
-const MESSAGE_LENGTH = 32;
-const MESSAGES_PER_DATAGRAM = 42;
 const MEMBER_IDS = [0, 1, 2];
+/** A frame is the length of its body, its kind, and the body. */
+const HEADER_LENGTH = 5;
+const NOTHING = Buffer.alloc(0);
 
-/** Starts the members. Their answers come in the order of the requests. */
-export async function floorJob(site: Site): Promise<Call> {
-  const ports = await Promise.all([...MEMBER_IDS, 'client'].map(() => freePort()));
-  const logs = MEMBER_IDS.map((id) => `${site.disk}/log${id}`);
-  for (const [id, log] of logs.entries()) {
-    site.startResponder({ system: 'floor', id, log, ports: ports.join() });
+/** `read` and `take` have the index of a published batch as their body. All requests but `read` go through the log. */
+export const KINDS = { echo: 0, publish: 1, read: 2, take: 3 } as const;
+
+/** The answers of one connection come in the order of its requests. */
+export type Request = (kind: number, body: Buffer) => Promise<Buffer>;
+
+/** Starts the members. @returns a function that connects a client. */
+export async function startFloor(site: Site): Promise<() => Promise<Request>> {
+  const ports = await Promise.all(MEMBER_IDS.map(() => freePort()));
+  for (const id of MEMBER_IDS) {
+    site.startResponder({ system: 'floor', id, log: `${site.disk}/log${id}`, ports: ports.join() });
   }
-  await onceStarted(async () => {
-    const memberId = logs.findIndex((log) => !existsSync(log));
-    if (memberId >= 0) {
-      const facts = `memberId=${memberId} path=${logs[memberId]}`;
-      throw new Error(`a member of the bare cluster has not created its log file: ${facts}`);
-    }
-  });
-  const socket = await bind(ports[MEMBER_IDS.length]);
-  site.own({ close: async () => void socket.close() });
-  const waiting: ((answer: unknown) => void)[] = [];
-  const unsent: Buffer[] = [];
-  socket.on('message', (answers) => {
-    for (const resolve of waiting.splice(0, answers.length / MESSAGE_LENGTH)) {
-      resolve(answers);
-    }
-  });
-  const sendAll = (): void => {
-    while (unsent.length > 0) {
-      socket.send(Buffer.concat(unsent.splice(0, MESSAGES_PER_DATAGRAM)), ports[0], HOST);
-    }
-  };
-  return (message) => {
-    if (unsent.push(message) === 1) {
-      process.nextTick(sendAll);
-    }
-    return new Promise((resolve) => waiting.push(resolve));
+  return async () => {
+    const socket = await onceStarted(() => connectTo(ports[0] as number));
+    site.own({ close: async () => void socket.destroy() });
+    const waiting: ((answer: Buffer) => void)[] = [];
+    onFrames(socket, (frames) => {
+      for (const [index, resolve] of waiting.splice(0, frames.length).entries()) {
+        resolve((frames[index] as Buffer).subarray(HEADER_LENGTH));
+      }
+    });
+    const send = senderOf(socket);
+    return (kind, body) => {
+      send(frameOf(kind, body));
+      return new Promise((resolve) => waiting.push(resolve));
+    };
   };
 }
 
-/** Positions count datagrams. What arrives during a sync shares the next write and the next sync. */
+export async function floorJob(site: Site): Promise<Call> {
+  const request = await (await startFloor(site))();
+  return (message) => request(KINDS.echo, message);
+}
+
+/** Positions count frames. What arrives during a sync shares the next write and the next sync. */
 export async function runFloorMember(): Promise<void> {
-  const id = integer('id');
-  const ports = text('ports').split(',').map(Number);
-  const socket = await bind(ports[id]);
-  const log = openSync(text('log'), 'w');
-  const send = (bytes: Uint8Array, to: number): void => socket.send(bytes, ports[to], HOST);
+  const [id, ports] = [integer('id'), text('ports').split(',').map(Number)];
+  const onConnection = id === 0 ? await lead(ports.slice(1)) : follow;
+  createServer({ noDelay: true }, (socket) => onConnection(socket.on('error', () => socket.destroy()))).listen(
+    ports[id],
+    HOST,
+  );
+}
+
+function follow(leader: Socket): void {
+  onFrames(
+    leader,
+    logOf((position) => leader.write(frameOf(0, Buffer.from(Uint32Array.of(position).buffer)))),
+  );
+}
+
+async function lead(followerPorts: readonly number[]): Promise<(client: Socket) => void> {
+  const followers = await Promise.all(followerPorts.map((port) => onceStarted(() => connectTo(port))));
+  const sendToFollowers = followers.map(senderOf);
   const synced = MEMBER_IDS.map(() => 0);
-  const unwritten: Buffer[] = [];
-  const unanswered: Buffer[] = [];
-  let [written, answered, isBusy] = [0, 0, false];
+  const uncommitted: (() => void)[] = [];
+  const batches: Buffer[] = [];
+  const waitingReads: (() => void)[] = [];
+  let committed = 0;
 
-  function onSynced(memberId: number, position: number): void {
+  const onSynced = (memberId: number, position: number): void => {
     synced[memberId] = position;
-    const committed = [...synced].sort((a, b) => a - b)[1] ?? 0;
-    for (const answers of unanswered.splice(0, committed - answered)) {
-      send(answers, MEMBER_IDS.length);
+    const majority = [...synced].sort((a, b) => a - b)[1] as number;
+    for (const apply of uncommitted.splice(0, majority - committed)) {
+      apply();
     }
-    answered = committed;
+    committed = majority;
+  };
+  const store = logOf((position) => onSynced(0, position));
+  for (const [index, follower] of followers.entries()) {
+    onFrames(follower, (frames) => onSynced(index + 1, (frames.at(-1) as Buffer).readUInt32LE(HEADER_LENGTH)));
   }
 
-  function store(): void {
-    isBusy = unwritten.length > 0;
-    if (!isBusy) {
-      return;
-    }
-    written += unwritten.length;
-    writevSync(log, unwritten.splice(0));
-    fdatasync(log, (error) => {
-      if (error !== null) {
-        throw error;
+  const apply = (frame: Buffer, answer: (frame: Buffer) => void): void => {
+    const kind = frame[HEADER_LENGTH - 1];
+    if (kind === KINDS.echo) {
+      answer(frame);
+    } else if (kind === KINDS.publish) {
+      answer(frameOf(0, Buffer.from(Uint32Array.of(batches.push(frame)).buffer)));
+      waitingReads.shift()?.();
+    } else {
+      const batch = batches[frame.readUInt32LE(HEADER_LENGTH)];
+      if (batch === undefined && kind === KINDS.read) {
+        waitingReads.push(() => apply(frame, answer));
+      } else {
+        answer(batch ?? frameOf(0, NOTHING));
       }
-      id === 0 ? onSynced(id, written) : send(new Uint8Array(Uint32Array.of(id, written).buffer), 0);
-      store();
+    }
+  };
+  return (client) => {
+    const answer = senderOf(client);
+    onFrames(client, (frames) => {
+      for (const frame of frames) {
+        if (frame[HEADER_LENGTH - 1] === KINDS.read) {
+          apply(frame, answer);
+        } else {
+          sendToFollowers.forEach((send) => void send(frame));
+          store([frame]);
+          uncommitted.push(() => apply(frame, answer));
+        }
+      }
     });
-  }
+  };
+}
 
-  socket.on('message', (bytes) => {
-    if (bytes.length < MESSAGE_LENGTH) {
-      return onSynced(bytes.readUInt32LE(0), bytes.readUInt32LE(4));
+/** @returns a function that appends frames to this member's file. */
+function logOf(onSynced: (position: number) => void): (frames: readonly Buffer[]) => void {
+  const file = openSync(text('log'), 'w');
+  const unwritten: Buffer[] = [];
+  let [position, isBusy] = [0, false];
+  const write = (): void => {
+    isBusy = unwritten.length > 0;
+    if (isBusy) {
+      position += unwritten.length;
+      writevSync(file, unwritten.splice(0));
+      fdatasync(file, (error) => {
+        if (error !== null) {
+          throw error;
+        }
+        onSynced(position);
+        write();
+      });
     }
-    if (id === 0) {
-      send(bytes, 1);
-      send(bytes, 2);
-      unanswered.push(bytes);
-    }
-    unwritten.push(bytes);
+  };
+  return (frames) => {
+    unwritten.push(...frames);
     if (!isBusy) {
       isBusy = true;
-      setImmediate(store);
+      setImmediate(write);
+    }
+  };
+}
+
+function frameOf(kind: number, body: Buffer): Buffer {
+  const frame = Buffer.allocUnsafe(HEADER_LENGTH + body.length);
+  frame.writeUInt32LE(body.length);
+  frame[HEADER_LENGTH - 1] = kind;
+  frame.set(body, HEADER_LENGTH);
+  return frame;
+}
+
+function onFrames(socket: Socket, handle: (frames: Buffer[]) => void): void {
+  let rest: Buffer = NOTHING;
+  socket.on('data', (chunk: Buffer) => {
+    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+    const frames: Buffer[] = [];
+    let start = 0;
+    while (start + HEADER_LENGTH <= bytes.length && start + HEADER_LENGTH + bytes.readUInt32LE(start) <= bytes.length) {
+      const frame = bytes.subarray(start, start + HEADER_LENGTH + bytes.readUInt32LE(start));
+      frames.push(frame);
+      start += frame.length;
+    }
+    rest = bytes.subarray(start);
+    if (frames.length > 0) {
+      handle(frames);
     }
   });
 }
 
-async function bind(port: number | undefined): Promise<Socket> {
-  // By default, `send` resolves even an IP address asynchronously, which delays each datagram. This `lookup` answers at once.
-  const socket = createSocket({
-    type: 'udp4',
-    recvBufferSize: 2 ** 22,
-    lookup: (host, _, done) => done(null, host, 4),
-  });
-  await new Promise<void>((resolve) => socket.bind(port, HOST, resolve));
-  return socket;
+/** The frames of one tick share a system call. */
+function senderOf(socket: Socket): (frame: Buffer) => void {
+  const unsent: Buffer[] = [];
+  const flush = (): boolean => socket.write(Buffer.concat(unsent.splice(0)));
+  return (frame) => {
+    if (unsent.push(frame) === 1) {
+      process.nextTick(flush);
+    }
+  };
+}
+
+async function connectTo(port: number): Promise<Socket> {
+  const socket = createConnection({ port, host: HOST, noDelay: true });
+  await once(socket, 'connect');
+  return socket.on('error', () => socket.destroy());
 }
