@@ -176,6 +176,8 @@ export interface StartFacts extends StartRecord, StoredMembership {
   readonly hasWaited: boolean;
   /** The answers of the other voters. */
   readonly disks: readonly HeardDisk[];
+  /** The voters that have asked this one for its disk a short while ago. */
+  readonly askingIds: readonly number[];
   readonly hasReferenceMember: boolean;
   /** The latest term whose leader was heard, or -1. */
   readonly leadershipTermId: number;
@@ -230,10 +232,13 @@ const NEW_HISTORY_ROWS = {
   },
   // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must copy.
   MAJORITY: (facts) => {
-    const { configuration, disks, hasWaited, memberId, origin, randomId } = facts;
+    const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = facts;
     const { ids } = votersOf(configuration, memberId);
     const founderDiskIds = readyDiskIds(facts);
-    const isFirst = !disks.some((disk) => disk.sourceId === origin?.sourceId && disk.memberId < memberId);
+    // A voter that has asked, and does not answer, may be storing the id that it has chosen.
+    const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
+    const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
+    const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
     const isEnough = founderDiskIds.length >= (hasWaited ? quorumOf(facts) : ids.length);
     const begins = isVoter(facts) && facts.lack === undefined && isFirst && isEnough;
     return begins ? { action: 'found', historyId: randomId, founderDiskIds } : WAIT;

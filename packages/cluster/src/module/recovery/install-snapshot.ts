@@ -58,6 +58,8 @@ const LONGEST_POLL_GAP_NS = 200_000_000;
 
 /** The voters that run have answered after this many election timeouts. */
 const PATIENCE = 2;
+/** A member that has chosen a history id answers again within this many election timeouts, unless it has ended. */
+const CHOOSING_PATIENCE = 10;
 const NO_SURVEY: Survey<DiskReport> = {
   disks: [],
   waitedMs: 0,
@@ -131,6 +133,8 @@ export class Installer {
   /** How much longer the member listens for a cluster that it may have belonged to. See ADR 181. */
   #listenNs: number;
   #polledNs: number;
+  /** When each of the other voters has last asked for this member's disk. */
+  readonly #askedNsById = new Map<number, number>();
 
   constructor(disk: Disk, peers: Peers) {
     const { configurations, inbox, survey } = peers;
@@ -205,9 +209,11 @@ export class Installer {
   /** @returns undefined while the member must wait. @throws ConfigurationError if it refuses to start. */
   #decide(survey: Survey<DiskReport>, lack: StartFacts['lack']): Decision | undefined {
     const { config, memberFiles, platform, roster } = this.#disk;
+    const recentNs = this.#polledNs - CHOOSING_PATIENCE * config.electionTimeoutNs;
     const plan = planStart({
       ...memberFiles.record,
       ...survey,
+      askingIds: [...this.#askedNsById].flatMap(([id, askedNs]) => (askedNs >= recentNs ? [id] : [])),
       memberId: roster.memberId,
       configuration: roster.configuration,
       randomId: awaitsHistory(memberFiles.record) ? randomId(platform.host) : NO_HISTORY,
@@ -240,6 +246,9 @@ export class Installer {
   #answer(query: DiskQuery): void {
     const { memberFiles, roster } = this.#disk;
     const { record } = memberFiles;
+    if (roster.voters.otherIds.includes(query.memberId)) {
+      this.#askedNsById.set(query.memberId, this.#polledNs);
+    }
     // A learner would conclude from the answer of the only voter that there is nothing to copy.
     const isListening = this.#listenNs > 0 && (record.historyId === undefined || roster.voters.otherIds.length === 0);
     if (!isListening || awaitsHistory(record)) {
