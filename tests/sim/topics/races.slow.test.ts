@@ -33,6 +33,27 @@ it('a live read does not skip in silence after a restore', () =>
     { nodes: 1, stepMs: 1 },
   ));
 
+it('the first publish after a restore survives a crash, although the backup does not know its client', () =>
+  run(
+    async ({ client, cluster, connect }) => {
+      const stage = new BackupStage(cluster as never);
+      await client.topic('t');
+      await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+      const late = await connect();
+      const topic = await late.topic('t');
+      const { historyId } = late.cluster;
+      cluster.permitLoss();
+      await stage.restoreAll();
+      await cluster.until(() => late.cluster.isConnected && late.cluster.historyId !== historyId);
+      const published = topic.publish('once', { timeoutMs: 60_000 });
+      cluster.nodes[0]?.kill();
+      await cluster.advance(100);
+      cluster.nodes[0]?.start();
+      expect(await published).toEqual({ offset: 0, isDuplicate: false });
+    },
+    { nodes: 1, stepMs: 1 },
+  ));
+
 it('a message does not wait while a worker is idle, after another was woken without room', () =>
   run(
     async ({ client, cluster, connect }) => {

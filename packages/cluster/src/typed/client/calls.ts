@@ -93,6 +93,8 @@ export class Calls {
   /** The last command that was made behind a long queue. */
   #behindUntilId = -1;
   #caller: Caller | undefined;
+  /** The history that has given the caller its id. */
+  #callerHistoryId: string | undefined;
   #isRegistering = false;
 
   constructor(client: ClusterClient, nowMs: () => number) {
@@ -101,9 +103,12 @@ export class Calls {
     client.useEnvelope({ ...ENVELOPE, pack: (commands) => this.#pack(commands as Uint8Array[]) });
   }
 
-  /** Undefined if the next command has to register first. */
+  /**
+   * Undefined if the next command has to register first. A restored cluster may not know the caller, and its refusal of
+   * a command that was sent twice would leave the outcome unknown.
+   */
   get caller(): Caller | undefined {
-    return this.#caller;
+    return this.#callerHistoryId === this.#client.historyId ? this.#caller : undefined;
   }
 
   /** Gets an id that outlives sessions. */
@@ -114,14 +119,15 @@ export class Calls {
     }
     this.#isRegistering = true;
     try {
-      if (this.#caller === undefined) {
+      if (this.caller === undefined) {
         const { host } = this.#client.config.platform;
         const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
         const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
         const id = await this.ask(hello, 'registration', wait());
         this.#caller = { id: id as number, secret };
+        this.#callerHistoryId = this.#client.historyId;
       }
-      return this.#caller;
+      return this.#caller as Caller;
     } finally {
       this.#isRegistering = false;
     }
@@ -149,12 +155,13 @@ export class Calls {
     let forgottenCount = 0;
     let command: Buffer | undefined;
     for (let attempt = 1; ; attempt++) {
-      const isFirst = attempt === 1 && (pinned ?? this.#caller) !== undefined;
+      const known = pinned ?? this.caller;
+      const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
         // The caller may change the bytes of its input while this call waits.
         plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
       }
-      const caller = pinned ?? this.#caller ?? (await this.#registerUntil(deadlineMs, signal));
+      const caller = known ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
       this.#advanceOldest(id);
       this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
