@@ -49,6 +49,21 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await site.expectWhole();
   }));
 
+it('a file whose last sector is bad is copied as a whole, because nothing can be appended to it', () =>
+  onFileSite(PURGING, async (site) => {
+    const [behind, other] = site.followers;
+    await site.append('gone', 100);
+    await writeAndPurge(site);
+    await behind.stop();
+    behind.disk.spoil(pathOf('a1'), 69_999);
+    await site.append('a1', 1000);
+    await site.delete('gone');
+    await site.fillLog();
+    await site.cluster.snapshot();
+    await site.cluster.until(() => [site.leader, other].every((node) => !site.has(node, 'gone')));
+    expect(await copiesOf(site, behind)).toContain('a1.copy');
+  }));
+
 it('reportDamage ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;

@@ -233,10 +233,17 @@ export class FileCopier {
     yield* synced(files.startDirectorySync(directory));
     let isIntact = false;
     try {
-      isIntact = yield* this.#fetch(target, source, path, local);
-    } finally {
-      if (!isIntact) {
-        withOpenFile(files, path, 'read-write', (open) => open.truncate(local.length));
+      try {
+        isIntact = yield* this.#fetch(target, source, path, local);
+      } finally {
+        if (!isIntact) {
+          withOpenFile(files, path, 'read-write', (open) => open.truncate(local.length));
+        }
+      }
+    } catch (error) {
+      // Bytes that a snapshot names were not read again, so their last sector can be bad. A whole copy gets new sectors.
+      if ((error as { readonly code?: unknown }).code !== 'EIO') {
+        throw error;
       }
     }
     if (isIntact) {
