@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { ReportedSnapshot } from './messages.ts';
-import { chooseHistory, isOutOfReach, isTurnToLeave, type OwnDisk, type PeerDisk, planRejoin } from './plan-rejoin.ts';
+import {
+  chooseHistory,
+  findOutOfReach,
+  isTurnToLeave,
+  type OwnDisk,
+  type PeerDisk,
+  planRejoin,
+} from './plan-rejoin.ts';
 
 const SETTINGS = { memberIds: [0, 1, 2], electionTimeoutMs: 1000, leaderHeartbeatTimeoutMs: 10_000 };
 const PEER: PeerDisk = {
@@ -43,9 +50,19 @@ describe('the snapshots to install', () => {
     expect(plan(2, { kind: 'EMPTY' }, true)?.logPosition).toBe(400);
   });
 
+  const follower = { ...PEER, memberId: 1 };
+
   it('are needed if the other log lacks the entries or the terms after this one', () => {
     const ends = [end(3, 300), end(2, 800), end(3, 400)];
-    expect(ends.map((each) => isOutOfReach(PEER, each))).toEqual([true, true, false]);
+    const noLeader = { leaderMemberId: -1, leadershipTermId: -1 };
+    expect(ends.map((each) => findOutOfReach([follower], each, noLeader))).toEqual([follower, follower, undefined]);
+  });
+
+  it('are not needed while the leader of the latest term has the log, although a follower has deleted it', () => {
+    const leader = { ...follower, memberId: 2, logStartPosition: 0 };
+    const find = (leadershipTermId: number) =>
+      findOutOfReach([follower, leader], end(3, 300), { leaderMemberId: leader.memberId, leadershipTermId });
+    expect([find(follower.candidateTermId), find(follower.candidateTermId - 1)]).toEqual([undefined, follower]);
   });
 });
 

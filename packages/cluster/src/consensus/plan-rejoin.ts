@@ -125,9 +125,23 @@ export function isTurnToLeave(memberIndex: number, memberCount: number, clusterT
 }
 
 /** Whether a member with this log can't follow the other one, which has deleted the entries or terms in between. */
-export function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
+function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: LogEnd): boolean {
   const lacksTerms = logStartPosition > 0 && (oldest?.leadershipTermId ?? NULL_VALUE) > end.logLeadershipTermId;
   return logStartPosition > end.logPosition || lacksTerms;
+}
+
+/**
+ * The member whose deletions keep this one from catching up. Only the leader sends the log, so the others do not count while
+ * it answers. Under a steady load they delete what the leader still keeps for a member that it has just repaired.
+ */
+export function findOutOfReach<Disk extends PeerDisk & Pick<DiskReport, 'memberId'>>(
+  disks: readonly Disk[],
+  end: LogEnd,
+  { leaderMemberId, leadershipTermId }: { readonly leaderMemberId: number; readonly leadershipTermId: number },
+): Disk | undefined {
+  const isLatest = disks.every(({ candidateTermId }) => candidateTermId <= leadershipTermId);
+  const leaders = disks.filter(({ memberId }) => isLatest && memberId === leaderMemberId);
+  return (leaders.length > 0 ? leaders : disks).find((disk) => isOutOfReach(disk, end));
 }
 
 /** Entries of an earlier term that lie beyond a snapshot were never committed. */

@@ -12,7 +12,7 @@ import { type DiskFacts, recoveryBases } from '../../consensus/plan-recovery.ts'
 import {
   canLeaveForRepair,
   chooseHistory,
-  isOutOfReach,
+  findOutOfReach,
   isTurnToLeave,
   NO_HISTORY,
 } from '../../consensus/plan-rejoin.ts';
@@ -148,7 +148,7 @@ export class RecoveryWatch {
     this.#electionPosition = logPosition;
     const disks = hasStalled ? yield* this.#survey.ask() : [];
     const end = { logLeadershipTermId: recordingLog.terms.at(-1)?.leadershipTermId ?? -1, logPosition };
-    const other = disks.find((disk) => isOutOfReach(disk, end));
+    const other = findOutOfReach(disks, end, this.#view);
     if (other === undefined || recording.position !== this.#electionPosition || this.hasRefusedLeader) {
       return;
     }
