@@ -12,6 +12,8 @@ import { Vandal } from '../swarm/vandal.ts';
 
 /** Several timeouts of 10 s can follow each other: of an image, a request to an archive, a session. */
 const LIVENESS_LIMIT_MS = 60_000;
+/** A backup copies several MiB of log, at one window in two steps. */
+const BACKUP_LIMIT_MS = 120_000;
 const MAX_FAULT_MS = [100, 1000, 4000, 4000, 14_000];
 const CALM_STEP_MS = 48;
 /** The answers of the old members have arrived by then. */
@@ -125,7 +127,12 @@ export class TopicsScript {
   async #backUp(): Promise<Moment> {
     const began = this.#workload.now();
     const endpoints = this.#voters.map(({ id }) => `node${id}:${9003 + 100 * id}`).join();
-    const { isDone, text } = await runTool(this.#cluster as Cluster, VAULT, [BACKUP, 'backup', endpoints]);
+    const { isDone, text } = await runTool(
+      this.#cluster as Cluster,
+      VAULT,
+      [BACKUP, 'backup', endpoints],
+      BACKUP_LIMIT_MS,
+    );
     if (!isDone) {
       throw new Error(`the backup of a healthy cluster has failed: ${text}`);
     }
