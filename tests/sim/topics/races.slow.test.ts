@@ -54,6 +54,23 @@ it('the first publish after a restore survives a crash, although the backup does
     { nodes: 1, stepMs: 1 },
   ));
 
+it('admission learns what the queries about topics cost, so that many share a round with the followers', () =>
+  run(
+    async ({ client, cluster }) => {
+      const topic = await client.topic('t');
+      const timeQueries = async (count: number): Promise<number> => {
+        const startMs = cluster.nowMs;
+        await Promise.all(range(count).map(() => topic.info()));
+        return cluster.nowMs - startMs;
+      };
+      await timeQueries(300);
+      const roundMs = await timeQueries(1);
+      // At the price of an unknown call, three queries fill a round.
+      expect((await timeQueries(300)) / roundMs).toBeLessThan(30);
+    },
+    { stepMs: 1 },
+  ));
+
 it('a message does not wait while a worker is idle, after another was woken without room', () =>
   run(
     async ({ client, cluster, connect }) => {

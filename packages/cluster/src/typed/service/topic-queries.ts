@@ -20,6 +20,7 @@ import {
 } from '../wire/topic-calls.ts';
 import type { RequestDependencies } from './executor.ts';
 import { identityOf } from './replies.ts';
+import { isJunk } from './screening.ts';
 import { hasWork } from './shared-work.ts';
 import { activeConsumerOf, consumerOf, requireValid } from './topic-commands.ts';
 import { type RecordFilter, TopicGuard } from './topic-guard.ts';
@@ -75,6 +76,32 @@ export class TopicQueries {
 
   /** @returns undefined if the request waits, and is answered later. */
   onQuery(session: ClientSession, id: number, name: keyof Signatures, input: unknown): Outcome | undefined {
+    return this.#priced(name, () => this.#onQuery(session, id, name, input));
+  }
+
+  /** The container keeps a read that waits. @returns undefined while it waits. */
+  onStandbyQuery(
+    session: ClientSession,
+    name: keyof Signatures,
+    input: unknown,
+    query: StandbyQuery,
+  ): Outcome | undefined {
+    return this.#priced(name, () => this.#onStandbyQuery(session, name, input, query));
+  }
+
+  /** Admission takes a call for a costly one until it has a price. Junk is cheap, and must not lower that. */
+  #priced(name: keyof Signatures, run: () => Outcome | undefined): Outcome | undefined {
+    const { cluster } = this.#dependencies;
+    const { clock } = cluster.aeron.platform;
+    const startNs = clock.nanoTime();
+    const outcome = run();
+    if (outcome === undefined || !isJunk(outcome)) {
+      cluster.noteCall(name, clock.nanoTime() - startNs);
+    }
+    return outcome;
+  }
+
+  #onQuery(session: ClientSession, id: number, name: keyof Signatures, input: unknown): Outcome | undefined {
     return this.#attempt(session, (guard) => {
       requireValid(name, input);
       const { reader } = input as Read;
@@ -90,8 +117,7 @@ export class TopicQueries {
     });
   }
 
-  /** The container keeps a read that waits. @returns undefined while it waits. */
-  onStandbyQuery(
+  #onStandbyQuery(
     session: ClientSession,
     name: keyof Signatures,
     input: unknown,
