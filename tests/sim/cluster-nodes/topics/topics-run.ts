@@ -74,7 +74,12 @@ export class TopicsRun implements SimulatedRun {
       seed: this.#seed,
       nodes: plan.nodes,
       stepMs: plan.stepMs,
-      properties: { ...plan.properties, 'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL' },
+      properties: {
+        ...plan.properties,
+        'aeron.cluster.authorisation.service.supplier': 'ALLOW_ALL',
+        // A step is one duty cycle. With two datagrams in each, a replay is hardly faster than the programs write.
+        'aeron.network.publication.max.messages.per.send': '8',
+      },
       log: (line: string): void => void this.trace.push(line),
       memory,
       allowsNodeFailures: true,
