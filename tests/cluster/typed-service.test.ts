@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `serve` and `connect` in real processes. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, defineService, type KeyFileOptions, serve } from '@aeron/cluster/typed';
@@ -76,6 +76,25 @@ it('three members repair one that goes wrong, count each call once through a kil
   }
   const ends = await Promise.all(members.map(({ ended }) => ended));
   expect(ends.map(({ code, signal }) => code ?? signal).sort()).toEqual([0, 0, 'SIGKILL']);
+});
+
+it('by default a member and a client have short terms, which carry the longest value', async () => {
+  const mirror = defineService({ version: 1 }).command('echo', v.string(), (_, text) => text);
+  const [self, directory] = [await freeAddress(), join(folder, 'defaults')];
+  const properties = { 'aeron.dir': join(directory, 'driver'), 'aeron.archive.low.storage.space.threshold': '1m' };
+  await using _member = await serve(mirror, { self, directory, properties });
+  await using client = await connect(mirror, { peers: [self], connectTimeoutMs: LIMIT_MS });
+  const text = 'x'.repeat(499_990);
+  expect(await client.echo(text, { timeoutMs: LIMIT_MS })).toBe(text);
+
+  const longestTermMib = (driver: string, kind: string): number => {
+    // A stream that has ended can go at any time.
+    const lengthOf = (name: string) => statSync(join(driver, kind, name), { throwIfNoEntry: false })?.size ?? 0;
+    return Math.floor(Math.max(...readdirSync(join(driver, kind)).map(lengthOf)) / 3 / 1024 ** 2);
+  };
+  const drivers = [properties['aeron.dir'], client.cluster.aeron.aeronDirectory];
+  expect(drivers.map((driver) => longestTermMib(driver, 'publications'))).toEqual([16, 4]);
+  expect(drivers.map((driver) => longestTermMib(driver, 'images'))).toEqual([4, 4]);
 });
 
 it('a single member that was killed ends its process rather than replay with a changed constant', async () => {

@@ -14,6 +14,7 @@ import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
 import { openClient, type ServiceClient, type StandbyClient } from '../typed/client/service-client.ts';
 import type { Shape } from '../typed/definition/shape.ts';
 import type { Definition } from '../typed/service-definition.ts';
+import { typedTermDefaults } from './node-defaults.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 
 /** Fits one message if the term length is 1 MiB or more. */
@@ -83,7 +84,7 @@ export async function connect(
     ...rest
   } = options;
   const { securityKeyFile, securityPeersFile, ...given } = rest;
-  const { aeron, aeronDirectoryName, properties, errorHandler } = given;
+  const { aeron, aeronDirectoryName, properties } = given;
   const { environment } = (given.platform ?? nodePlatform()).host;
   const set = resolveSettings(addressSettings, { environment, properties: properties ?? {} });
   const ingressEndpoints =
@@ -100,16 +101,7 @@ export async function connect(
       `this client uses a media driver that runs already. Give the keys to that driver: ${files}`,
     );
   }
-  const driver = needsDriver
-    ? await MediaDriver.launch({
-        // Not the directory that AERON_DIR names: another driver may use that.
-        aeronDirectoryName: randomAeronDirectory(nodePlatform().host),
-        ...(securityKeyFile !== undefined && { securityKeyFile }),
-        ...(securityPeersFile !== undefined && { securityPeersFile }),
-        properties: { 'aeron.dir.delete.on.shutdown': 'true', ...properties },
-        ...(errorHandler && { errorHandler }),
-      })
-    : undefined;
+  const driver = needsDriver ? await launchDriver(rest) : undefined;
   const clientOptions = {
     ...given,
     ingressEndpoints,
@@ -124,6 +116,20 @@ export async function connect(
     signal,
     batchLength: BATCH_LENGTH,
     onClose: () => driver?.close(),
+  });
+}
+
+function launchDriver({ securityKeyFile, securityPeersFile, properties, errorHandler }: ConnectOptions) {
+  const { host, files } = nodePlatform();
+  // Not the directory that AERON_DIR names: another driver may use that.
+  const aeronDirectoryName = randomAeronDirectory(host);
+  const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
+  return MediaDriver.launch({
+    aeronDirectoryName,
+    ...(securityKeyFile !== undefined && { securityKeyFile }),
+    ...(securityPeersFile !== undefined && { securityPeersFile }),
+    properties: { 'aeron.dir.delete.on.shutdown': 'true', 'aeron.term.buffer.length': termLength, ...properties },
+    ...(errorHandler && { errorHandler }),
   });
 }
 

@@ -22,7 +22,7 @@ import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import type { NodeSources } from './node-defaults.ts';
-import { SNAPSHOT_DEFAULTS } from './node-defaults.ts';
+import { SNAPSHOT_DEFAULTS, typedTermDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
@@ -171,10 +171,11 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
   if (typeof directory !== 'string' || directory === '') {
     throw new ConfigurationError(`a member needs a directory for its log and snapshots: directory=${directory}`);
   }
-  const { host } = nodePlatform();
+  const { host, files } = nodePlatform();
   const root = resolve(directory);
   // The name is the same after a crash, so that the next start replaces the abandoned shared memory.
   const suffix = createHash('sha256').update(root).digest('hex').slice(0, 8);
+  const aeronDirectoryName = properties?.['aeron.dir'] ?? `${defaultAeronDirectory(host)}-member-${suffix}`;
   return {
     environment: {
       ...Object.fromEntries(Object.entries(host.environment).filter(([name]) => !REPLACED.test(name))),
@@ -185,7 +186,8 @@ function sourcesOf(options: ServeOptions, self: string, peers: readonly string[]
     },
     properties: {
       ...DEFAULTS,
-      'aeron.dir': `${defaultAeronDirectory(host)}-member-${suffix}`,
+      ...typedTermDefaults(files.totalSpace(aeronDirectoryName)),
+      'aeron.dir': aeronDirectoryName,
       'aeron.archive.dir': resolve(root, 'archive'),
       'aeron.cluster.dir': resolve(root, 'cluster'),
       ...Object.fromEntries(Object.entries(properties ?? {}).filter(([, value]) => value !== undefined)),

@@ -9,8 +9,8 @@ import type { TopicResult } from '../wire/topic-calls.ts';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, MAX_REGISTRATIONS } from './calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
-/** With this many batches on their way, further messages collect in one. */
-const MAX_SHORT_BATCHES = 4;
+/** With this many batches on their way, further messages collect in one. An entry costs the members more than 100 messages do. */
+const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
 

@@ -22,6 +22,9 @@ const LINGER_MS = 5000;
 /** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
+const BATCHES_PER_READ = 4;
+/** A message may have an eighth of a term. The other half of that is left for the fields of the answer. */
+const READS_PER_TERM = 16;
 /** The time may come from a machine whose clock is a little ahead. */
 const FUTURE_SLACK_MS = 1000;
 
@@ -63,8 +66,20 @@ export class TopicLink {
     return this.cluster.config.settings.readsStandby;
   }
 
+  /** Each read costs the leader a round with its followers, so it asks for as much as the stream of the answers allows. */
   get readLength(): number {
-    return Math.min(this.batchLength, Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount)));
+    const termLengths = this.cluster.subscription?.images.map((image) => image.termBufferLength) ?? [];
+    const fitting = termLengths.length === 0 ? 0 : Math.min(...termLengths) / READS_PER_TERM;
+    return Math.min(this.#loopLength, BATCHES_PER_READ * this.batchLength, Math.max(this.batchLength, fitting));
+  }
+
+  /** Shorter than a read, because all members store the answer until the worker has confirmed it. */
+  get takeLength(): number {
+    return Math.min(this.#loopLength, this.batchLength);
+  }
+
+  get #loopLength(): number {
+    return Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
   }
 
   nowMs(): number {

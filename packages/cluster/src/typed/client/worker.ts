@@ -206,7 +206,7 @@ export class Worker {
       topic,
       consumer,
       count: this.#wantedCount,
-      maxLength: link.readLength,
+      maxLength: link.takeLength,
       deadlineMs,
       done: this.#done.splice(0, reportCount),
       failed: this.#failed.splice(
