@@ -14,7 +14,8 @@ import { TAIL_ROWS, type TailResults, type TailRow, tailTables } from './report/
 
 /** Three snapshots at the distance at which our members would take them by themselves. */
 const DEFAULT_SECONDS = 36;
-const WARM_UP_MS = 2000;
+/** A cluster has the most code to compile, in three members at once. */
+const WARM_UP_MS = { transport: 3000, archive: 3000, cluster: 10_000, snapshot: 3000 };
 /** For one call at a time, and for 1,000 in flight. */
 const WINDOW_MS = 1500;
 /** For the start, the rows and a backlog, on a busy machine. */
@@ -77,7 +78,11 @@ function isPossible({ id, system }: TailRow, reference: Reference): boolean {
 
 async function measure(row: TailRow, seconds: number, reference: Reference): Promise<TailFigures> {
   const { system, job, rowCount = 0, load } = row;
-  const times = { warmUpMs: WARM_UP_MS, durationMs: 1000 * seconds, windowMs: row.group === 'cluster' ? WINDOW_MS : 0 };
+  const times = {
+    warmUpMs: WARM_UP_MS[row.group],
+    durationMs: 1000 * seconds,
+    windowMs: row.group === 'cluster' ? WINDOW_MS : 0,
+  };
   const limitMs = times.durationMs + ALLOWANCE_MS;
   const args = { reference: JSON.stringify(reference), limitMs, ...load, ...times, rowCount, system, job };
   const program = new Program({ ...ours.program('tail', args, {}), plannedMs: limitMs });

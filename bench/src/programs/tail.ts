@@ -19,6 +19,8 @@ const MAX_SNAPSHOT_INTERVAL_MS = 12_000;
 /** The calls that have piled up, and the deletion of the old log, belong to the snapshot. */
 const AFTERMATH_MS = 1000;
 const WARM_UP_CALLERS = 20;
+/** The last part of the warm-up. */
+const PACED_WARM_UP_MS = 1000;
 
 const pace: Pace = {
   perSecond: integer('perSecond'),
@@ -37,7 +39,9 @@ await measure().finally(() => site.close());
 async function measure(): Promise<void> {
   const call = text('system') === 'java' ? undefined : await startJob();
   const calls =
-    call === undefined ? await startJavaCalls(site, java(), text('job'), pace) : startPacedCalls(call, pace);
+    call === undefined
+      ? await startJavaCalls(site, java(), text('job'), pace)
+      : startPacedCalls(call, { ...pace, warmUpMs: PACED_WARM_UP_MS });
   const [timesMs, snapshots] = await Promise.all([calls.timesMs, takeSnapshots(calls)]);
   // With Java, this process only watches.
   const memory = site.total('proportionalBytes', call !== undefined) / 2 ** 20;
@@ -59,7 +63,13 @@ async function startJob(): Promise<Call> {
   };
   const call = await starts[text('system') as keyof typeof starts]();
   await onceStarted(() => call(nextMessage(pace.length)));
-  await timeCalls(call, WARM_UP_CALLERS, pace.warmUpMs / 2);
+  // Callers that await their answers leave no backlog. At a fixed rate, that of V8's first seconds would last into the run.
+  await timeCalls(call, WARM_UP_CALLERS, pace.warmUpMs - PACED_WARM_UP_MS, 0, pace.length);
+  if (site.clusterDirectories.length > 0) {
+    // The automatic snapshot would otherwise come at an unknown time.
+    const snapshots = new Snapshots(site.clusterDirectories);
+    await snapshots.take(await snapshots.findLeader());
+  }
   return call;
 }
 

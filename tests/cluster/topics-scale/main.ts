@@ -21,6 +21,7 @@ const LIMIT_MS = 600_000;
 
 // The built packages, because the threads of a driver can't load the sources.
 const { connect } = (await import(join(PACKAGES, 'topics/dist/index.js'))) as typeof import('@aeron/topics');
+const { ClusterTool } = (await import(join(PACKAGES, 'cluster/dist/index.js'))) as typeof import('@aeron/cluster');
 const { MediaDriver } = (await import(join(PACKAGES, 'driver/dist/index.js'))) as typeof import('@aeron/driver');
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
@@ -65,10 +66,19 @@ function residentOf({ pid }: Child): { all: number; own: number } {
 
 async function run(): Promise<void> {
   const admin = await open(0);
+  /** From the request until the leader has stored the set. */
+  const takeSnapshot = async (): Promise<void> => {
+    const tool = new ClusterTool(join(root, `${admin.cluster.session?.leaderMemberId}`, 'cluster'));
+    const newest = (): number =>
+      Math.max(0, ...tool.recordingLog().map(({ type, logPosition }) => (type === 'SNAPSHOT' ? logPosition : 0)));
+    const before = newest();
+    await admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS });
+    await until(() => newest() > before, 'a stored snapshot', LIMIT_MS);
+  };
   /** The cluster refuses a request while it takes a snapshot by itself. @returns whether it has taken this one. */
   const timeSnapshot = async (timesMs: number[]): Promise<boolean> => {
     try {
-      timesMs.push(await timed(() => admin.cluster.requestSnapshot({ timeoutMs: LIMIT_MS })));
+      timesMs.push(await timed(takeSnapshot));
       return true;
     } catch (error) {
       assert.match(String(error), /Failed to switch/);
@@ -87,6 +97,7 @@ async function run(): Promise<void> {
   };
   const emptySnapshotMs = await snapshotMs();
   console.log(`crowd: durationMs=${await timed(crowd)} topics=${(await admin.topics()).length}`);
+  const crowdSnapshotMs = await snapshotMs();
 
   const topics = await Promise.all(range(TOPIC_COUNT).map((index) => admin.topic(`t${index}`)));
   const value = Buffer.alloc(16 * 1024, 1);
@@ -101,7 +112,9 @@ async function run(): Promise<void> {
   console.log(
     `filled: lengthMiB=${TOTAL_LENGTH / 1024 ** 2} durationMs=${fillMs} ${JSON.stringify(members.map(residentOf))}`,
   );
-  console.log(`snapshot: emptyMs=${emptySnapshotMs} fullMs=${await snapshotMs()}`);
+  console.log(
+    `snapshot: noTopicsMs=${emptySnapshotMs} shortTopicsMs=${crowdSnapshotMs} fullTopicsMs=${await snapshotMs()}`,
+  );
   await sleep(30_000); // the logs of the clients that have gone are given back
   const resident = members.map(residentOf);
   console.log(`resident MiB: ${JSON.stringify(resident)}`);

@@ -18,13 +18,19 @@ export function nextMessage(length: number): Buffer {
   return message;
 }
 
-/** @param pauseMs after each call. */
-export async function timeCalls(call: Call, inFlight: number, durationMs: number, pauseMs = 0): Promise<CallTimes> {
+/** @param pauseMs after each call. @param length of each message, in bytes. */
+export async function timeCalls(
+  call: Call,
+  inFlight: number,
+  durationMs: number,
+  pauseMs = 0,
+  length = 32,
+): Promise<CallTimes> {
   const timesMs: number[] = [];
   const startMs = performance.now();
   const caller = async (): Promise<void> => {
     while (performance.now() - startMs < durationMs) {
-      const message = nextMessage(32);
+      const message = nextMessage(length);
       const sentMs = performance.now();
       await call(message);
       timesMs.push(performance.now() - sentMs);
