@@ -96,6 +96,8 @@ export class Calls {
   /** The history that has given the caller its id. */
   #callerHistoryId: string | undefined;
   #isRegistering = false;
+  /** The calls that wait for a caller, oldest first. */
+  readonly #unregistered = new Set<(caller: Caller) => void>();
 
   constructor(client: ClusterClient, nowMs: () => number) {
     this.nowMs = nowMs;
@@ -111,26 +113,47 @@ export class Calls {
     return this.#callerHistoryId === this.#client.historyId ? this.#caller : undefined;
   }
 
-  /** Gets an id that outlives sessions. */
-  async register(wait: () => CallOptions): Promise<Caller> {
+  /** Gets an id that outlives sessions. The calls that wait for it go on in the order in which they came. */
+  register(wait: () => CallOptions): Promise<Caller> {
+    return new Promise((resolve, reject) => {
+      this.#unregistered.add(resolve);
+      this.#registerFor(resolve, wait).catch((error) => {
+        this.#unregistered.delete(resolve);
+        reject(error);
+      });
+    });
+  }
+
+  async #registerFor(waiter: (caller: Caller) => void, wait: () => CallOptions): Promise<void> {
     // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
-    while (this.#isRegistering) {
+    while (this.#isRegistering && this.#unregistered.has(waiter)) {
       await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
+    }
+    if (!this.#unregistered.has(waiter)) {
+      return;
     }
     this.#isRegistering = true;
     try {
-      if (this.caller === undefined) {
-        const { host } = this.#client.config.platform;
-        const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
-        const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
-        const id = await this.ask(hello, 'registration', wait());
-        this.#caller = { id: id as number, secret };
-        this.#callerHistoryId = this.#client.historyId;
+      const caller = this.caller ?? (await this.#hello(wait()));
+      const { historyId } = this.#client;
+      // The caller stays unknown until all have gone on, or a call from a microtask in between would pass them.
+      while (this.#unregistered.size > 0) {
+        this.#unregistered.forEach((resolve) => void resolve(caller));
+        this.#unregistered.clear();
+        await Promise.resolve();
       }
-      return this.#caller as Caller;
+      this.#caller = caller;
+      this.#callerHistoryId = historyId;
     } finally {
       this.#isRegistering = false;
     }
+  }
+
+  async #hello(options: CallOptions): Promise<Caller> {
+    const { host } = this.#client.config.platform;
+    const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
+    const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
+    return { id: (await this.ask(hello, 'registration', options)) as number, secret };
   }
 
   /**

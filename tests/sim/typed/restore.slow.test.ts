@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A client that outlives a restore of its cluster. */
+import { simulateService } from '@aeron/cluster/testing';
+import { defineService, table } from '@aeron/cluster/typed';
+import * as v from 'valibot';
+import { BACKUP, BackupStage, VAULT } from '../cluster-nodes/backup/backup-stage.ts';
+
+const service = defineService({ version: 1, state: { rows: table<true, number>() } }).command(
+  'add',
+  v.void(),
+  ({ state }) => {
+    state.rows.set(state.rows.size, true);
+    return state.rows.size - 1;
+  },
+);
+
+it('runs commands in the order of their calls, while their client registers anew', () =>
+  simulateService({ service, nodes: 1, stepMs: 4 }, async ({ cluster, connect }) => {
+    const stage = new BackupStage(cluster as never);
+    const client = await connect({ errorHandler: () => undefined });
+    const { historyId } = client.cluster;
+    await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+    cluster.permitLoss();
+    await stage.restoreAll();
+    await cluster.until(() => client.cluster.isConnected && client.cluster.historyId !== historyId);
+    const calls: Promise<number>[] = [];
+    while (calls.length < 20) {
+      calls.push(client.add());
+      await cluster.advance(4);
+    }
+    expect(await Promise.all(calls)).toEqual(calls.map((_, index) => index));
+  }));
