@@ -118,7 +118,10 @@ async function replace({ machines, others, random, victim }: Scene): Promise<voi
     }
   };
   await Promise.all([remove(), disturb()]);
-  await repeat('the removal', async () => (await remove()) !== undefined);
+  // The removal of a member that is gone already is an error.
+  const isGone = async (): Promise<boolean> =>
+    (await runTool(random.pick(others), 'list-members'))?.includes(`${victim.address}:${INGRESS_PORT}`) === false;
+  await repeat('the removal', async () => (await remove()) !== undefined || (await isGone()));
   await victim.stop();
   rmSync(victim.dataDirectory, { recursive: true });
   victim.environment['AERON_CLUSTER_JOIN'] = others.map(({ address }) => `${address}:${INGRESS_PORT}`).join();
