@@ -71,6 +71,32 @@ it('admission learns what the queries about topics cost, so that many share a ro
     { stepMs: 1 },
   ));
 
+it('a read goes on at a leader whose terms are shorter than those of the one before', () =>
+  run(async ({ client, cluster, connect }) => {
+    const first = await cluster.awaitLeader();
+    for (const node of cluster.nodes) {
+      await node.stop();
+      node.properties['aeron.term.buffer.length'] = node === first ? '256k' : '64k';
+    }
+    await cluster.recover();
+    for (let leader = await cluster.awaitLeader(); leader !== first; leader = await cluster.awaitLeader()) {
+      await leader.stop();
+      await cluster.awaitLeader();
+      leader.start();
+      await cluster.settle();
+    }
+    const topic = await client.topic('t');
+    await Promise.all(range(100).map(() => topic.publish('x'.repeat(1000))));
+    const own = await (await connect()).topic('t');
+    const offsets: number[] = [];
+    for await (const { offset } of own.read({ end: 'now' })) {
+      if (offsets.push(offset) === 20) {
+        first.kill(); // the next reads are on their way
+      }
+    }
+    expect(offsets).toEqual(range(100));
+  }));
+
 it('a message does not wait while a worker is idle, after another was woken without room', () =>
   run(
     async ({ client, cluster, connect }) => {

@@ -63,6 +63,14 @@ export class ClientSession {
   }
 
   /**
+   * The most bytes that `send` can take, with the session's header. Undefined unless this member has the stream to the
+   * client. It differs between the members, so only the answer to a query may depend on it.
+   */
+  get maxMessageLength(): number | undefined {
+    return this.#egress.maxMessageLength;
+  }
+
+  /**
    * Sends a message to the client. Only the leader sends; on the other members nothing happens, so a service calls it
    * in the same way everywhere. No retry is needed: messages wait while the client is slow. If too many wait, the
    * client has fallen behind for good, and its session is closed.
@@ -153,6 +161,10 @@ export class SessionEgress {
     this.#dependencies = dependencies;
     this.#facts = facts;
     this.#header.clusterSessionId = facts.clusterSessionId;
+  }
+
+  get maxMessageLength(): number | undefined {
+    return this.#publication?.maxMessageLength;
   }
 
   /**

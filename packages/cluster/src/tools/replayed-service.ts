@@ -15,7 +15,7 @@ import { containerSettings } from '../service/container-settings.ts';
 import { importService } from '../service/import-service.ts';
 import type { Rules } from '../typed/definition/rules.ts';
 import { nowMsOf } from '../typed/service/executor.ts';
-import { type Call, Requests } from '../typed/service/requests.ts';
+import { type Call, type RequestListener, Requests } from '../typed/service/requests.ts';
 import { decodeMessage } from '../typed/service/typed-service.ts';
 import { requireRules } from '../typed/service/versions.ts';
 import type { Definition } from '../typed/service-definition.ts';
@@ -182,7 +182,13 @@ export class ReplayedService {
       });
       return execution;
     };
-    const listener = { run, onSwitch: nothing, onChange: nothing, onEntryEnd: nothing };
+    const listener: RequestListener = {
+      run,
+      runTopicQuery: (_, answer) => answer(),
+      onSwitch: nothing,
+      onChange: nothing,
+      onEntryEnd: nothing,
+    };
     this.#requests = new Requests(cluster as unknown as Cluster, state, newest, listener);
     return this;
   }

@@ -23,8 +23,6 @@ const LINGER_MS = 5000;
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
-/** A message may have an eighth of a term. The other half of that is left for the fields of the answer. */
-const READS_PER_TERM = 16;
 /** The time may come from a machine whose clock is a little ahead. */
 const FUTURE_SLACK_MS = 1000;
 
@@ -66,20 +64,15 @@ export class TopicLink {
     return this.cluster.config.settings.readsStandby;
   }
 
-  /** Each read costs the leader a round with its followers, so it asks for as much as the stream of the answers allows. */
+  /** Each read costs the leader a round with its followers, so it is long. The leader shortens it if its stream needs that. */
   get readLength(): number {
-    const termLengths = this.cluster.subscription?.images.map((image) => image.termBufferLength) ?? [];
-    const fitting = termLengths.length === 0 ? 0 : Math.min(...termLengths) / READS_PER_TERM;
-    return Math.min(this.#loopLength, BATCHES_PER_READ * this.batchLength, Math.max(this.batchLength, fitting));
+    const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
+    return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
   /** Shorter than a read, because all members store the answer until the worker has confirmed it. */
   get takeLength(): number {
-    return Math.min(this.#loopLength, this.batchLength);
-  }
-
-  get #loopLength(): number {
-    return Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
+    return Math.min(this.batchLength, this.readLength);
   }
 
   nowMs(): number {

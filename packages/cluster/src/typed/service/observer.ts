@@ -8,6 +8,7 @@ import type { Rules } from '../definition/rules.ts';
 import type { Execution, Usage } from '../state/budgets.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
 import { deadLetterCountOf } from '../state/topics.ts';
+import type { Outcome } from '../wire/envelope.ts';
 import { EVENTS_TOPIC, isTopicCommand } from '../wire/topic-calls.ts';
 import { currentTracer, hasContext, parentOf, SPAN } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
@@ -118,6 +119,17 @@ export class Observer {
     }
     this.onChange();
     return execution;
+  }
+
+  /** Admission takes a call for a costly one until it has a price. Junk is cheap, and must not lower that. */
+  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined {
+    const { clock } = this.#cluster.aeron.platform;
+    const startNs = clock.nanoTime();
+    const outcome = answer();
+    if (outcome === undefined || !isJunk(outcome)) {
+      this.#cluster.noteCall(name, clock.nanoTime() - startNs);
+    }
+    return outcome;
   }
 
   /** The counters follow soon. An idle service has no timer. */

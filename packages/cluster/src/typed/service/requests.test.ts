@@ -66,6 +66,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
   const state = new ServiceState(memoryFiles());
   const requests = new Requests(cluster as unknown as Cluster, state, rules, {
     run: (_, execute) => execute(),
+    runTopicQuery: (_, answer) => answer(),
     onSwitch() {},
     onChange() {},
     onEntryEnd() {},

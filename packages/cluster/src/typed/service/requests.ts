@@ -88,6 +88,8 @@ export interface Call {
 export interface RequestListener {
   /** Must call `execute` once, and return its result. It sees no copy of a command that was answered before. */
   run(call: Call, execute: () => Execution): Execution;
+  /** The same for a query about topics. The outcome is undefined while it waits. */
+  runTopicQuery(name: string, answer: () => Outcome | undefined): Outcome | undefined;
   /** A version has begun, or its migration has failed. */
   onSwitch(isUpgrade: boolean): void;
   /** A command, a timer or a migration has run. */
@@ -181,20 +183,22 @@ export class Requests {
     if (![QUERY, STATUS].includes(request.type)) {
       return READ_ONLY;
     }
-    const outcome =
-      request.type === QUERY && isTopicQuery(request.name)
-        ? this.#topicQueries.onStandbyQuery(session, request.name, request.input, query)
-        : this.#query(session, request);
+    const outcome = this.#query(session, request, query);
     return outcome && { code: null, result: agedOutcomeFields({ ageMs, outcome }) };
   }
 
-  /** @returns undefined while a query about a topic waits. */
-  #query(session: ClientSession, request: Request | undefined): Outcome | undefined {
+  /** @param atStandby undefined on the leader. @returns undefined while a query about a topic waits. */
+  #query(session: ClientSession, request: Request | undefined, atStandby?: StandbyQuery): Outcome | undefined {
     if (request?.type !== QUERY) {
       return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
     }
-    if (isTopicQuery(request.name)) {
-      return this.#topicQueries.onQuery(session, request.id, request.name, request.input);
+    const { id, name, input } = request;
+    if (isTopicQuery(name)) {
+      return this.#listener.runTopicQuery(name, () =>
+        atStandby === undefined
+          ? this.#topicQueries.onQuery(session, id, name, input)
+          : this.#topicQueries.onStandbyQuery(session, name, input, atStandby),
+      );
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor } = this.#dependencies;

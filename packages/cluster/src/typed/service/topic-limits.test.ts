@@ -40,7 +40,11 @@ function start({ rules }: Definition = server) {
   const files = new Map<string, Buffer>();
   const state = new ServiceState(memoryFiles(files));
   const listener = { onSwitch: nothing, onChange: nothing, onEntryEnd: nothing };
-  const requests = new Requests(cluster as never, state, rules, { ...listener, run: (_, execute) => execute() });
+  const requests = new Requests(cluster as never, state, rules, {
+    ...listener,
+    run: (_, execute) => execute(),
+    runTopicQuery: (_, answer) => answer(),
+  });
   requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32]);
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;

@@ -20,7 +20,6 @@ import {
 } from '../wire/topic-calls.ts';
 import type { RequestDependencies } from './executor.ts';
 import { identityOf } from './replies.ts';
-import { isJunk } from './screening.ts';
 import { hasWork } from './shared-work.ts';
 import { activeConsumerOf, consumerOf, requireValid } from './topic-commands.ts';
 import { type RecordFilter, TopicGuard } from './topic-guard.ts';
@@ -30,6 +29,8 @@ const MAX_READERS = 50_000;
 const MAX_REQUESTS_PER_READER = 8;
 /** Upper bound for the fields of a run, besides its records. */
 const RUN_LENGTH = 32;
+/** The longest message at the shortest term length. It applies while a new leader opens its stream to a client. */
+const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
 /** The most that one read passes over because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
@@ -76,32 +77,6 @@ export class TopicQueries {
 
   /** @returns undefined if the request waits, and is answered later. */
   onQuery(session: ClientSession, id: number, name: keyof Signatures, input: unknown): Outcome | undefined {
-    return this.#priced(name, () => this.#onQuery(session, id, name, input));
-  }
-
-  /** The container keeps a read that waits. @returns undefined while it waits. */
-  onStandbyQuery(
-    session: ClientSession,
-    name: keyof Signatures,
-    input: unknown,
-    query: StandbyQuery,
-  ): Outcome | undefined {
-    return this.#priced(name, () => this.#onStandbyQuery(session, name, input, query));
-  }
-
-  /** Admission takes a call for a costly one until it has a price. Junk is cheap, and must not lower that. */
-  #priced(name: keyof Signatures, run: () => Outcome | undefined): Outcome | undefined {
-    const { cluster } = this.#dependencies;
-    const { clock } = cluster.aeron.platform;
-    const startNs = clock.nanoTime();
-    const outcome = run();
-    if (outcome === undefined || !isJunk(outcome)) {
-      cluster.noteCall(name, clock.nanoTime() - startNs);
-    }
-    return outcome;
-  }
-
-  #onQuery(session: ClientSession, id: number, name: keyof Signatures, input: unknown): Outcome | undefined {
     return this.#attempt(session, (guard) => {
       requireValid(name, input);
       const { reader } = input as Read;
@@ -113,11 +88,12 @@ export class TopicQueries {
         this.#serve(this.#enqueue(guard, session, id, name, input as Read));
         return undefined;
       }
-      return { code: null, result: this.#answer(guard, name, input) };
+      return { code: null, result: this.#answer(guard, session, name, input) };
     });
   }
 
-  #onStandbyQuery(
+  /** The container keeps a read that waits. @returns undefined while it waits. */
+  onStandbyQuery(
     session: ClientSession,
     name: keyof Signatures,
     input: unknown,
@@ -128,7 +104,7 @@ export class TopicQueries {
       if (name === 'aeron.await' || (name === 'aeron.read' && (input as Read).consumer !== null)) {
         reject('READ_ONLY', 'a standby serves no named consumers');
       }
-      return { code: null, result: name === 'aeron.stop' ? undefined : this.#answer(guard, name, input) };
+      return { code: null, result: name === 'aeron.stop' ? undefined : this.#answer(guard, session, name, input) };
     }) as Outcome;
     const isValid = (name === 'aeron.read' || name === 'aeron.locate') && invalidFieldOf(name, input) === undefined;
     const { from, reader, topic } = (isValid ? input : {}) as Partial<Read>;
@@ -189,7 +165,7 @@ export class TopicQueries {
     return isAnswered ? replies.track(execution, 'of a permission').outcome : undefined;
   }
 
-  #answer(guard: TopicGuard, name: keyof Signatures, input: unknown): unknown {
+  #answer(guard: TopicGuard, session: ClientSession, name: keyof Signatures, input: unknown): unknown {
     const { cluster, state } = this.#dependencies;
     const { topics } = state;
     const { topic: topicName, after, maxLength } = input as TopicInput<'aeron.consumers'>;
@@ -209,7 +185,8 @@ export class TopicQueries {
     if (name === 'aeron.locate') {
       return topic.log.placeAt(locate(topic, (input as TopicInput<'aeron.locate'>).from));
     }
-    return readFrom(topic, input as Read, guard.filterOf(topic, (input as Read).only, (input as Read).consumer));
+    const read = input as Read;
+    return readFrom(topic, read, session, guard.filterOf(topic, read.only, read.consumer));
   }
 
   #enqueue(guard: TopicGuard, session: ClientSession, requestId: number, name: keyof Signatures, input: Read): Reader {
@@ -341,7 +318,7 @@ export class TopicQueries {
     if ((read.from as Place).offset === topic.log.nextOffset) {
       return undefined;
     }
-    const result = readFrom(topic, read, guard.filterOf(topic, read.only, read.consumer));
+    const result = readFrom(topic, read, reader.session, guard.filterOf(topic, read.only, read.consumer));
     reader.read = { ...read, from: result.next };
     return { code: null, result };
   }
@@ -416,7 +393,12 @@ function pageOf<Item>(
  * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the filter
  * has refused all that it has seen.
  */
-function readFrom(topic: Topic, { from, maxLength, consumer }: Read, filter: RecordFilter | undefined): ReadResult {
+function readFrom(
+  topic: Topic,
+  { from, maxLength, consumer }: Read,
+  session: ClientSession,
+  filter: RecordFilter | undefined,
+): ReadResult {
   const { log } = topic;
   if (from === 'last') {
     return lastOf(topic, filter);
@@ -424,7 +406,8 @@ function readFrom(topic: Topic, { from, maxLength, consumer }: Read, filter: Rec
   const start = log.placeAt(locate(topic, from, consumer));
   const runs: Run[] = [];
   let next: Place = start;
-  let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+  // Half of a message is left for the fields of the answer.
+  let room = Math.min(maxLength, MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
   let skippedCount = 0;
   let skippedLength = 0;
   for (const batch of log.batchesFrom(start.offset)) {

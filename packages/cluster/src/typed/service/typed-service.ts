@@ -61,6 +61,7 @@ export function createTypedService(options: TypedServiceOptions): ClusteredServi
     };
     requests = new Requests(cluster, state, rules, {
       run: (call, execute) => observer.run(call, execute),
+      runTopicQuery: (name, answer) => observer.runTopicQuery(name, answer),
       onSwitch: planWork,
       onChange: () => options.onChange?.(state.tables, state.scalars.version),
       onEntryEnd() {
