@@ -66,7 +66,7 @@ async function startJob(): Promise<Call> {
   // Callers that await their answers leave no backlog. At a fixed rate, that of V8's first seconds would last into the run.
   await timeCalls(call, WARM_UP_CALLERS, pace.warmUpMs - PACED_WARM_UP_MS, 0, pace.length);
   if (site.clusterDirectories.length > 0) {
-    // The automatic snapshot would otherwise come at an unknown time.
+    // Members take a snapshot after each 128 MiB of log. This one restarts that count, so none comes unasked in the run.
     const snapshots = new Snapshots(site.clusterDirectories);
     await snapshots.take(await snapshots.findLeader());
   }

@@ -44,7 +44,7 @@ async function measure(site: Site): Promise<void> {
   const read = await rateOf(windowMs, readBacklog);
   await workBacklog();
   const work = await rateOf(windowMs, workBacklog);
-  // The latencies come last, because V8 compiles for many seconds, and takes a core for that.
+  // Latency is measured last. In the first seconds V8's compiler takes a core, which would delay the calls.
   const single = await timeSingle(live, windowMs);
   const delivery = await timeDelivery(live, 3 * windowMs);
   console.log(JSON.stringify({ publish, read, work, single, delivery }));

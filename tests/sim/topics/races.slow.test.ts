@@ -65,7 +65,7 @@ it('admission learns what the queries about topics cost, so that many share a ro
       };
       await timeQueries(300);
       const roundMs = await timeQueries(1);
-      // At the price of an unknown call, three queries fill a round.
+      // Admission counts a call without a price as 50 ms. It would then let only about three queries into each round.
       expect((await timeQueries(300)) / roundMs).toBeLessThan(30);
     },
     { stepMs: 1 },

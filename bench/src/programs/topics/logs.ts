@@ -137,7 +137,7 @@ export async function startBareLog(site: Site): Promise<OpenLog> {
       },
       async work() {
         let index = 0;
-        // Each request stands for the acknowledgement of the batch before, so the last one gets no messages.
+        // A request also acknowledges the batch before it. So a worker ends with a request for a batch that does not exist.
         const work = async (request: Request): Promise<void> => {
           while (index < endIndex) {
             for (const message of messagesOf(await request(KINDS.take, uint32Of(index++)))) {

@@ -131,8 +131,8 @@ function isOutOfReach({ logStartPosition, snapshots: [oldest] }: PeerDisk, end: 
 }
 
 /**
- * The member whose deletions keep this one from catching up. Only the leader sends the log, so the others do not count while
- * it answers. Under a steady load they delete what the leader still keeps for a member that it has just repaired.
+ * Finds a member that has deleted log which this member needs. If the leader has answered, only its log counts, because
+ * only the leader sends the log. A follower may delete a part that the leader still keeps for this member.
  */
 export function findOutOfReach<Disk extends PeerDisk & Pick<DiskReport, 'memberId'>>(
   disks: readonly Disk[],

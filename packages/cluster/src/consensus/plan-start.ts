@@ -235,7 +235,7 @@ const NEW_HISTORY_ROWS = {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = facts;
     const { ids } = votersOf(configuration, memberId);
     const founderDiskIds = readyDiskIds(facts);
-    // A voter that has asked, and does not answer, may be storing the id that it has chosen.
+    // A voter that has just asked for our disk, and is now silent, may be storing a history id. We must not choose a second.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);

@@ -262,8 +262,8 @@ export class OpenClients {
   }
 
   /**
-   * Only a long backlog can hide a client until its timeout. Short ones are frequent, and would keep a session for ever
-   * whose client has ended during a change of the leader.
+   * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts. Short
+   * backlogs are frequent, so counting them would keep the session of a dead client open for ever.
    */
   #mayHideClients(image: Image, nowMs: number): boolean {
     const backlog = this.#backlogs.get(image);

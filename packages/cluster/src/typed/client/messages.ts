@@ -91,7 +91,7 @@ export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, tim
 function unpackedValue(bytes: Uint8Array): unknown {
   const value = decode(bytes);
   if (value === undefined) {
-    throw new Error('the value is not valid MessagePack');
+    throw new Error(`the stored value of the message is not valid MessagePack: length=${bytes.length}`);
   }
   return value;
 }
@@ -130,7 +130,9 @@ function packedBytes(schema: Schema, value: unknown): Uint8Array {
   try {
     validate(schema, value, 'value');
     if (value === undefined) {
-      throw new Error('the value of a message must not be undefined');
+      throw new Error(
+        'a message needs a value: value=undefined. For an empty message, publish null with a schema that accepts it',
+      );
     }
     return encode(copier.copy(value, 'value', MAX_RECORD_LENGTH));
   } catch (error) {
