@@ -3,5 +3,10 @@ import { defineConfig } from 'tsup';
 import { packageBuild } from '../../tools/build/tsup-preset.ts';
 
 export default defineConfig(
-  packageBuild({ index: 'src/index.ts', internal: 'src/internal.ts', metrics: 'src/metrics.ts' }),
+  packageBuild({
+    index: 'src/index.ts',
+    internal: 'src/internal.ts',
+    'low-level': 'src/low-level.ts',
+    metrics: 'src/metrics.ts',
+  }),
 );

@@ -12,7 +12,7 @@ import {
   type AuthorisationService,
   SimpleAuthenticator,
   SimpleAuthorisationService,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);

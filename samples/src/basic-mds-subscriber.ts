@@ -5,7 +5,8 @@
  *
  * @source aeron-samples/basic_mds_subscriber
  */
-import { createIdleStrategy, FragmentAssembler } from '@aeron/client';
+import { FragmentAssembler } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop } from './support/busy-loop.ts';
 import { connect, PRINT_IMAGES } from './support/connect.ts';

@@ -8,7 +8,8 @@
 import { statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { createIdleStrategy, FragmentAssembler } from '@aeron/client';
+import { FragmentAssembler } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { decode } from './files/file-messages.ts';
 import { IncomingFiles } from './files/incoming-files.ts';
 import { parseOptions } from './options/parse-options.ts';

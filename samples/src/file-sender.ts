@@ -6,7 +6,8 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { basename } from 'node:path';
-import { AtomicBuffer, BufferClaim, createIdleStrategy, NOT_CONNECTED, type Publication } from '@aeron/client';
+import { AtomicBuffer, BufferClaim, NOT_CONNECTED, type Publication } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { CONTENT_OFFSET, encodeChunkHead, encodeCreate } from './files/file-messages.ts';
 import { parseOptions, type SampleOptions } from './options/parse-options.ts';
 import { busyLoop, DONE } from './support/busy-loop.ts';

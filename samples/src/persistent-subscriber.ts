@@ -7,7 +7,7 @@
  */
 import { FROM_START } from '@aeron/archive';
 import { PersistentSubscription } from '@aeron/archive/low-level';
-import { createIdleStrategy } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop } from './support/busy-loop.ts';
 import { connect } from './support/connect.ts';

@@ -7,7 +7,7 @@
  * @source aeron-samples/ReplayMergeSubscriber
  */
 import { ReplayMerge } from '@aeron/archive/low-level';
-import { createIdleStrategy } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop, DONE } from './support/busy-loop.ts';
 import { connect } from './support/connect.ts';

@@ -4,7 +4,8 @@
  *
  * @source aeron-samples/response_client
  */
-import { createIdleStrategy, FragmentAssembler } from '@aeron/client';
+import { FragmentAssembler } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';
 import { busyLoop, DONE } from './support/busy-loop.ts';
 import { connect, PRINT_IMAGES } from './support/connect.ts';

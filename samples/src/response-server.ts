@@ -5,7 +5,8 @@
  *
  * @source aeron-samples/response_server
  */
-import { createIdleStrategy, type Image } from '@aeron/client';
+import type { Image } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions } from './options/parse-options.ts';
 import { RequestSession } from './response/respond.ts';
 import { busyLoop } from './support/busy-loop.ts';

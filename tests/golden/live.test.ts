@@ -5,7 +5,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { BufferClaim, DirectBufferVector, type ExclusivePublication, type Publication } from '@aeron/client';
+import { BufferClaim, type ExclusivePublication, type Publication } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { PublicationFixture } from '@aeron/client/testing/publication-fixture';
 import { AtomicBuffer, CountersManager } from '@aeron/core/internal';
 import { allocateResolverCounters, ResolverCounters } from '@aeron/driver/naming/resolver-counters';

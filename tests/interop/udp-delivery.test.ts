@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `flush` and closing with the reference on the other side, or below our client. */
-import { Aeron, DRIVER_COUNTERS } from '@aeron/client';
+import { Aeron } from '@aeron/client';
+import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { freePort } from '../support/ports.ts';
 import { LOSSES } from './support/losses.ts';
 import { REFERENCE_VERSIONS } from './support/reference-versions.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** UDP with simulated losses in the driver of either side, in both directions. */
 
-import { SystemCounterId } from '@aeron/client';
+import { SystemCounterId } from '@aeron/client/low-level';
 import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';
 import type { InteropClient } from './support/clients.ts';

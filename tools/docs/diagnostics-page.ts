@@ -10,7 +10,7 @@ ${GENERATED} How to listen: [diagnostics](../guides/diagnostics.md).`;
 
 const CLIENT = `## Of a client
 
-Each message also has \`clientId\`, \`clientName\` and \`aeronDirectory\`. Types: \`ClientDiagnosticMessages\` of \`@aeron/client\`.`;
+Each message also has \`clientId\`, \`clientName\` and \`aeronDirectory\`. Types: \`ClientDiagnosticMessages\` of \`@aeron/client/low-level\`.`;
 
 const DRIVER = `## Of a driver
 

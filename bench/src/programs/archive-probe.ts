@@ -2,14 +2,8 @@
 /** Measures an archive as a publisher and a late subscriber see it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AeronArchive, RecordingPos } from '@aeron/archive/low-level';
-import {
-  type Aeron,
-  AtomicBuffer,
-  type ExclusivePublication,
-  type Image,
-  NULL_COUNTER_ID,
-  type Subscription,
-} from '@aeron/client';
+import { type Aeron, AtomicBuffer, type ExclusivePublication, type Image, type Subscription } from '@aeron/client';
+import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { FRAGMENT_LIMIT } from './arguments.ts';
 import { Latencies } from './latencies.ts';
 import { turnOfEventLoop } from './window.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The measured ways to send a message. */
-import { type Aeron, AtomicBuffer, BufferClaim, DirectBufferVector, type Publication } from '@aeron/client';
+import { type Aeron, AtomicBuffer, BufferClaim, type Publication } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { integer, text } from './arguments.ts';
 
 /** Tries to send this number of messages, and stops at the first failure. @returns the number of sent messages. */

@@ -3,6 +3,7 @@
 
 export { MAX_CLIENT_NAME_LENGTH } from './conductor/client-settings.ts';
 export * from './index.ts';
+export * from './low-level.ts';
 export { OfferQueue } from './publication/offer-queue.ts';
 export * from './servers/authorisation-service.ts';
 export { resolveConnectOptions } from './servers/connect-dependencies.ts';

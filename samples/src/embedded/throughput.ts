@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Common code of the embedded throughput samples: a subscriber that prints the rate, and a loop that publishes. */
-import { createIdleStrategy, type Publication } from '@aeron/client';
+import type { Publication } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions, type SampleOptions } from '../options/parse-options.ts';
 import { busyLoop, DONE } from '../support/busy-loop.ts';
 import type { Session } from '../support/connect.ts';

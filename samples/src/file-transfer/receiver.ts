@@ -2,7 +2,8 @@
 /** The second process: for each route it receives a file, reports the result, then echoes pings until an empty one. */
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { Aeron, ControlledAction, type Publication, type Subscription } from '@aeron/client';
+import { Aeron, type Publication, type Subscription } from '@aeron/client';
+import { ControlledAction } from '@aeron/client/low-level';
 import { listen } from './listen.ts';
 import {
   type FileOffer,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends pings one at a time and records the round-trip times. */
-import { AtomicBuffer, createIdleStrategy, type Image, ImageFragmentAssembler, type Publication } from '@aeron/client';
+import { AtomicBuffer, type Image, type Publication } from '@aeron/client';
+import { createIdleStrategy, ImageFragmentAssembler } from '@aeron/client/low-level';
 import { build, type Histogram } from 'hdr-histogram-js';
 import type { SampleSettings } from '../options/sample-settings.ts';
 import { busyLoop, DONE } from '../support/busy-loop.ts';

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Echoes messages. */
-import {
-  ControlledAction,
-  ControlledFragmentAssembler,
-  createIdleStrategy,
-  type Publication,
-  type Subscription,
-} from '@aeron/client';
+import type { Publication, Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler, createIdleStrategy } from '@aeron/client/low-level';
 import type { SampleSettings } from '../options/sample-settings.ts';
 import { busyLoop } from '../support/busy-loop.ts';
 import { checkRetryable } from '../support/offer.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Handles one client of a response server: its requests, and the stream for its responses. */
-import { type Aeron, type ConcurrentPublication, type Image, ImageFragmentAssembler } from '@aeron/client';
+import type { Aeron, ConcurrentPublication, Image } from '@aeron/client';
+import { ImageFragmentAssembler } from '@aeron/client/low-level';
 import { describeFailure } from '../support/program.ts';
 
 /** Creates the response to a request, and receives the result of the offer. */

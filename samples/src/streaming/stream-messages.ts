@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The common code of the two streaming publishers. */
-import { AtomicBuffer, createIdleStrategy, type Publication } from '@aeron/client';
+import { AtomicBuffer, type Publication } from '@aeron/client';
+import { createIdleStrategy } from '@aeron/client/low-level';
 import { parseOptions, type SampleOptions } from '../options/parse-options.ts';
 import { busyLoop, DONE } from '../support/busy-loop.ts';
 import { connect } from '../support/connect.ts';

@@ -2,13 +2,8 @@
 /** The ways to consume other than `poll`; each checks length and content of each message. */
 
 import { closeSync, openSync, readSync } from 'node:fs';
-import {
-  ControlledAction,
-  ControlledFragmentAssembler,
-  type ControlledFragmentHandler,
-  type Image,
-  type Subscription,
-} from '@aeron/client';
+import type { Image, Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { messageLength, messageMatches } from '../../support/messages.ts';
 import { pause } from '../../support/until.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Counters of the driver that a client is on, by the names of the tables in codecs. */
-import { DRIVER_COUNTERS, SystemCounterId } from '@aeron/client';
+import { DRIVER_COUNTERS, SystemCounterId } from '@aeron/client/low-level';
 import type { InteropClient } from './interop-client.ts';
 
 export async function systemCounter(client: InteropClient, name: keyof typeof SystemCounterId): Promise<number> {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ways to publish other than one buffer by `offer`. */
 
-import { BufferClaim, DirectBufferVector, ExclusivePublication, isRetryable, type Publication } from '@aeron/client';
+import { BufferClaim, ExclusivePublication, isRetryable, type Publication } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { fillMessage, messageLength } from '../../support/messages.ts';
 import { pause } from '../../support/until.ts';

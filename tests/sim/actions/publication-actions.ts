@@ -5,10 +5,10 @@ import {
   BACK_PRESSURED,
   CLOSED,
   ConcurrentPublication,
-  DirectBufferVector,
   ExclusivePublication,
   NOT_CONNECTED,
 } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { expectThat } from '../model/expect.ts';
 import { fillPattern } from '../model/message-pattern.ts';

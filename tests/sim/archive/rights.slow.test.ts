@@ -2,7 +2,8 @@
 /** In an archive with keys, a recording belongs to its key, and the archive lends its own key to nobody. See ADR 224. */
 import { ArchiveClient, type ArchiveOptions } from '@aeron/archive';
 import { compact } from '@aeron/archive/tool';
-import { Aeron, type AuthorisationSubject } from '@aeron/client';
+import { Aeron } from '@aeron/client';
+import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';

@@ -3,7 +3,8 @@
 import { finished } from 'node:stream/promises';
 import { RecordingPos } from '@aeron/archive/low-level';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
-import { Aeron, DRIVER_COUNTERS, type Publication, writable, writableStream } from '@aeron/client';
+import { Aeron, type Publication, writable, writableStream } from '@aeron/client';
+import { DRIVER_COUNTERS } from '@aeron/client/low-level';
 import { Receipts } from '@aeron/codecs/internal';
 import { SimulatedWorld, wokenPlatform } from '@aeron/core/testing';
 import { MediaDriver } from '@aeron/driver';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The limits of `LIMITS`, with their defaults unless a test says otherwise. See ADR 193. */
-import { Aeron, type PublicationErrorFrame } from '@aeron/client';
+import { Aeron } from '@aeron/client';
+import type { PublicationErrorFrame } from '@aeron/client/low-level';
 import { type SimulatedCluster, simulate } from '@aeron/cluster/testing';
 import { LIMITS, type LimitName, limitLabel } from '@aeron/codecs/internal';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';

@@ -4,7 +4,8 @@
 import { once } from 'node:events';
 import { Archive } from '@aeron/archive';
 import { AeronArchive } from '@aeron/archive/low-level';
-import { Aeron, ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client';
+import { Aeron } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR, type SessionProxy } from '@aeron/client/low-level';
 import type { ConsensusModuleControl } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { wokenPlatform } from '@aeron/core/testing';

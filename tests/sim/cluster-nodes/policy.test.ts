@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Members agree on the settings and declarations that decide what a client may do. */
-import { type Authenticator, SimpleAuthenticator } from '@aeron/client';
+import { type Authenticator, SimpleAuthenticator } from '@aeron/client/low-level';
 import { type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
 import { defineService } from '@aeron/cluster/typed';
 import * as v from 'valibot';

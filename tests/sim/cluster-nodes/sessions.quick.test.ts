@@ -2,7 +2,8 @@
 /** Sessions between the real client and real members. */
 
 import { once } from 'node:events';
-import { ALLOW_ALL_AUTHENTICATOR, type Authenticator, NULL_CREDENTIALS, type Publication } from '@aeron/client';
+import type { Publication } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR, type Authenticator, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import type { ClusterClientOptions } from '@aeron/cluster';
 import { MODULE_STATES } from '@aeron/cluster/consensus/states';
 import { AeronCluster, AsyncConnect, type OpenedSession } from '@aeron/cluster/low-level';

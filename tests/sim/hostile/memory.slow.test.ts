@@ -3,8 +3,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ArchiveClient } from '@aeron/archive';
-import { Aeron, ControlledAction, type Image } from '@aeron/client';
+import { Aeron, type Image } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
+import { ControlledAction } from '@aeron/client/low-level';
 import { AuthConnectRequestFlyweight } from '@aeron/codecs/archive';
 import { DATA_HEADER_BEGIN_FLAG, Ledger, LIMITS, MAX_CLIENT_INFO_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';

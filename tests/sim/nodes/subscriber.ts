@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A subscription of a simulated application, with a follower for each of its images. */
-import { ControlledAction, type Header, type Image, type Subscription } from '@aeron/client';
+import type { Header, Image, Subscription } from '@aeron/client';
+import { ControlledAction } from '@aeron/client/low-level';
 import type { AtomicBuffer } from '@aeron/core';
 import { expectThat, violated } from '../model/expect.ts';
 import { ImageFollower } from '../model/image-follower.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Named consumers: one active instance, and shared work. */
-import type { Authenticator } from '@aeron/client';
+import type { Authenticator } from '@aeron/client/low-level';
 import { follow, range, run, texts } from './stage.ts';
 
 describe('a single consumer', () => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A typed service among clients that do not trust each other. */
-import type { Authenticator } from '@aeron/client';
+import type { Authenticator } from '@aeron/client/low-level';
 import { type SimulatedNode, simulateService } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Clients read at a standby. `SEED=2` gives other runs. */
-import type { Authenticator } from '@aeron/client';
+import type { Authenticator } from '@aeron/client/low-level';
 import { AeronCluster } from '@aeron/cluster/low-level';
 import {
   type ServiceSimulation,

@@ -4,7 +4,8 @@
  * frame before all of it was written notices. Arguments, as JSON: the Aeron directory, `role` (publish or subscribe), `kind`,
  * `count`. The subscriber prints what it received as one line of JSON.
  */
-import { Aeron, AtomicBuffer, BufferClaim, DirectBufferVector } from '@aeron/client';
+import { Aeron, AtomicBuffer, BufferClaim } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 
 const { aeronDirectoryName, role, kind, count } = JSON.parse(process.argv[2] ?? '{}');
 const STREAM = 1001;

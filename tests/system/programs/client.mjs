@@ -4,16 +4,8 @@
  * `{id, error}` out. Its options are the first argument. Ends when its input does.
  */
 import { createInterface } from 'node:readline';
-import {
-  ADMIN_ACTION,
-  Aeron,
-  BufferClaim,
-  ControlledAction,
-  ControlledFragmentAssembler,
-  DirectBufferVector,
-  errorString,
-  FragmentAssembler,
-} from '@aeron/client';
+import { ADMIN_ACTION, Aeron, BufferClaim, errorString, FragmentAssembler } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler, DirectBufferVector } from '@aeron/client/low-level';
 import { CommandId } from '@aeron/codecs';
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { AtomicBuffer, ManyToOneRingBuffer, nodePlatform } from '@aeron/core/internal';

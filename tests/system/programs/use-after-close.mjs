@@ -4,7 +4,8 @@
  * was given up. Arguments: the Aeron directory, the mapping provider. Prints, as one line of JSON, the outcome of each use:
  * what it gave or the name and code of its error. What must not happen is that this process ends before that.
  */
-import { Aeron, BufferClaim, FragmentAssembler, ImageFragmentAssembler } from '@aeron/client';
+import { Aeron, BufferClaim, FragmentAssembler } from '@aeron/client';
+import { ImageFragmentAssembler } from '@aeron/client/low-level';
 import { nodePlatform } from '@aeron/core/internal';
 
 const [aeronDirectoryName, provider] = process.argv.slice(2);

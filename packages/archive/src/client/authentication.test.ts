@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Authenticator, CredentialsSupplier, SessionProxy } from '@aeron/client';
+import type { Authenticator, CredentialsSupplier, SessionProxy } from '@aeron/client/low-level';
 import { ArchiveStage } from '../testing/archive-stage.ts';
 import { ArchiveClient } from './archive-client.ts';
 

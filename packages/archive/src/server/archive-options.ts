@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `Archive.launch`: the settings, and the options that are code. */
 
-import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client';
+import type { Authenticator, AuthorisationService, ClientDependencies } from '@aeron/client/low-level';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { isModulePresent, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type ArchiveConfig, type ArchiveSettingsOptions, resolveArchiveConfig } from '../config/archive-config.ts';

@@ -7,7 +7,7 @@ import {
   type AuthorisationService,
   type ClientDependencies,
   DENY_ALL,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import type { ErrorHandler } from '@aeron/core';
 import { createConfigured, type Platform, type ThreadUse, threadModule } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../config/archive-config.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusterBackup.launch`: the settings, and the options that are code. */
 import type { ArchiveClientOptions } from '@aeron/archive';
-import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client';
+import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { ChannelUri, defaultAeronDirectory } from '@aeron/codecs/internal';
 import type { ServerDependencies } from '@aeron/core';
 import {

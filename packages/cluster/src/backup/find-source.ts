@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds a member to copy from. */
 
-import {
-  type Aeron,
-  type CredentialsSupplier,
-  FragmentAssembler,
-  NULL_CREDENTIALS,
-  type Publication,
-  type Subscription,
-} from '@aeron/client';
+import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
+import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
 import { type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, toError, until, within } from '@aeron/core/internal';

@@ -19,12 +19,12 @@ import {
   MAX_POSITION_EXCEEDED,
   type MessageBytes,
   type MessageParts,
-  type MessageRange,
   NOT_CONNECTED,
   type Publication,
   type Subscription,
 } from '@aeron/client';
 import { ownAeronOptions, untilConnected } from '@aeron/client/internal';
+import type { MessageRange } from '@aeron/client/low-level';
 import {
   AdminRequestFlyweight,
   AdminRequestType,

@@ -11,14 +11,9 @@
  * The timeout counts from the last progress. A member that does not answer may only be slow, so its answer still counts
  * after another member was asked. See ADR 187.
  */
-import {
-  type Aeron,
-  ControlledAction,
-  ControlledFragmentAssembler,
-  type Image,
-  type Subscription,
-} from '@aeron/client';
+import type { Aeron, Image, Subscription } from '@aeron/client';
 import { addSubscription, RETRY_SOON } from '@aeron/client/internal';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import { AeronError, NS_PER_MS, type Task, until } from '@aeron/core/internal';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options for connecting to a cluster: the settings of cluster-client-settings.ts, and objects. */
 
-import type { ConnectConfig, ConnectDependencies } from '@aeron/client';
 import { resolveConnectOptions } from '@aeron/client/internal';
+import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';

@@ -5,8 +5,8 @@
  * @source aeron-cluster/AeronCluster.Context
  */
 
-import { clientSettings } from '@aeron/client';
 import { MAX_CLIENT_NAME_LENGTH } from '@aeron/client/internal';
+import { clientSettings } from '@aeron/client/low-level';
 import {
   boolean,
   debugTimeoutSetting,

@@ -9,7 +9,6 @@ import { EventEmitter } from 'node:events';
 import {
   Aeron,
   CLOSED,
-  ControlledAction,
   type MessageBytes,
   type MessageParts,
   NOT_CONNECTED,
@@ -17,6 +16,7 @@ import {
   type Subscription,
 } from '@aeron/client';
 import { OfferQueue, ownAeronOptions, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
+import { ControlledAction } from '@aeron/client/low-level';
 import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { AdminRequests } from './admin-requests.ts';

@@ -5,13 +5,8 @@
  *
  * @source aeron-cluster/EgressAdapter, aeron-cluster/ControlledEgressAdapter
  */
-import {
-  ControlledAction,
-  ControlledFragmentAssembler,
-  type Header,
-  type Image,
-  type Subscription,
-} from '@aeron/client';
+import type { Header, Image, Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   AdminResponseCode,
   type AdminResponseFlyweight,

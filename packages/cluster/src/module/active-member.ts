@@ -7,7 +7,8 @@
  * `MemberSchedule` decides when the parts run, `RuleRunner` steps the rules, and `Housekeeping` has the periodic work.
  */
 
-import type { Authenticator, AuthorisationService, Subscription } from '@aeron/client';
+import type { Subscription } from '@aeron/client';
+import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
 import {
   AgentTerminationError,
   announcedCounterWaitQueue,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { DirectBufferVector, type MessageBytes, type MessageParts } from '@aeron/client';
+import type { MessageBytes, MessageParts } from '@aeron/client';
+import { DirectBufferVector } from '@aeron/client/low-level';
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 
 /** A copy of a message that has to wait: its owner may change the bytes. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The header in front of every application message: to and from clients, in the log, and from services. */
-import type { MessageBytes, MessageParts, MessageRange, Publication } from '@aeron/client';
+import type { MessageBytes, MessageParts, Publication } from '@aeron/client';
+import type { MessageRange } from '@aeron/client/low-level';
 import { SessionMessageHeaderFlyweight } from '@aeron/codecs/cluster';
 import { DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';

@@ -4,7 +4,8 @@
 import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
 import { listDamage, protectRecordings, settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, RecordingPos } from '@aeron/archive/low-level';
-import { type Aeron, NULL_COUNTER_ID, ReadableCounter } from '@aeron/client';
+import type { Aeron } from '@aeron/client';
+import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client/low-level';
 import { polling, type Task, toError, until, watchProgress } from '@aeron/core/internal';
 import { restartRequest } from '../protocol/restart-request.ts';
 

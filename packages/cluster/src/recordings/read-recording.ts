@@ -3,7 +3,11 @@
 import type { Replay } from '@aeron/archive';
 import { openReplay } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { ControlledAction, type ControlledFragmentHandler, ImageControlledFragmentAssembler } from '@aeron/client';
+import {
+  ControlledAction,
+  type ControlledFragmentHandler,
+  ImageControlledFragmentAssembler,
+} from '@aeron/client/low-level';
 import { AeronError, type AtomicBuffer, type Task, toError } from '@aeron/core/internal';
 
 const FRAGMENT_LIMIT = 4096;

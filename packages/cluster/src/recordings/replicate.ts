@@ -4,7 +4,7 @@
 import type { RecordingDescriptor } from '@aeron/archive';
 import { replicationFields, settled } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
-import type { CredentialsSupplier } from '@aeron/client';
+import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, ignoring, type Task, watchProgress, within } from '@aeron/core/internal';
 import type { ClusterMember } from '../config/cluster-members.ts';

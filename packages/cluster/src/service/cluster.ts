@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
-import { type Aeron, type MessageBytes, type MessageParts, NULL_COUNTER_ID } from '@aeron/client';
+import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
+import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
 import { AeronError, AtomicCounter, type ErrorHandler } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of `ClusteredServiceContainer.launch`: the settings, and the options that are code. */
-import type { ClientDependencies } from '@aeron/client';
+import type { ClientDependencies } from '@aeron/client/low-level';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';
 import { type AppVersionValidator, withAppVersionValidator } from '../config/versions.ts';

@@ -4,7 +4,8 @@
  *
  * @source aeron-cluster/BoundedLogAdapter
  */
-import { ControlledAction, type Header, type Image, ImageControlledFragmentAssembler } from '@aeron/client';
+import type { Header, Image } from '@aeron/client';
+import { ControlledAction, ImageControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
   CloseReason,

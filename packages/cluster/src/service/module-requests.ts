@@ -4,7 +4,8 @@
  *
  * @source aeron-cluster/ServiceAdapter
  */
-import { ControlledAction, ControlledFragmentAssembler, type Subscription } from '@aeron/client';
+import type { Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, type JoinLogFlyweight } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import type { Clock } from '@aeron/core/internal';

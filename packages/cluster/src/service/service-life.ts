@@ -15,8 +15,9 @@
 
 import { openReplay } from '@aeron/archive/internal';
 import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
-import { ChannelUriStringBuilder, type Image, NULL_COUNTER_ID } from '@aeron/client';
+import type { Image } from '@aeron/client';
 import { addSubscription, CounterWatch } from '@aeron/client/internal';
+import { ChannelUriStringBuilder, NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { AcceptAdmissionFlyweight, AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
 import { AgentTerminationError, ReadableCounter } from '@aeron/core';

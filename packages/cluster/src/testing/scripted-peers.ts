@@ -4,13 +4,12 @@ import { ArchiveClient, type RecordedPublication } from '@aeron/archive';
 import type { ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import {
   type Aeron,
-  ControlledAction,
-  ControlledFragmentAssembler,
   type Counter,
   type ExclusivePublication,
   FragmentAssembler,
   type Subscription,
 } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
   ClusterAction,

@@ -4,7 +4,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 const SOURCES = dirname(__dirname);
-const PACKAGES = ['@aeron/client', '@aeron/core', '@msgpack/msgpack', 'sorted-btree', 'node:zlib', 'node:crypto'];
+const PACKAGES = [
+  '@aeron/client',
+  '@aeron/client/low-level',
+  '@aeron/core',
+  '@msgpack/msgpack',
+  'sorted-btree',
+  'node:zlib',
+  'node:crypto',
+];
 
 /** Each name that a file imports or exports again, with its package or file. */
 function borrowedBy(path: string): { readonly name: string; readonly from: string }[] {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** An operator replaces a member while the faults go on: it is removed, emptied, added under a new id, and promoted. */
-import type { AuthorisationService } from '@aeron/client';
+import type { AuthorisationService } from '@aeron/client/low-level';
 import { ClusterTool } from '@aeron/cluster';
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of an archive client: the settings of archive-client-settings.ts, and objects. */
 
-import type { ConnectConfig, ConnectDependencies } from '@aeron/client';
 import { resolveConnectOptions } from '@aeron/client/internal';
+import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { type ArchiveClientSettings, archiveClientSettings } from './archive-client-settings.ts';
 import { type ControlChannels, controlChannels, unansweredEndpoint } from './control-channels.ts';

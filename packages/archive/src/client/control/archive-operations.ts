@@ -9,7 +9,8 @@
  */
 
 import { EventEmitter } from 'node:events';
-import { NULL_VALUE, type Publication } from '@aeron/client';
+import type { Publication } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';

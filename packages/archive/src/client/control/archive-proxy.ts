@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Both directions of a control session: the requests to an archive, and the messages from it. */
-import {
-  ControlledAction,
-  ControlledFragmentAssembler,
-  type ExclusivePublication,
-  type Subscription,
-} from '@aeron/client';
+import type { ExclusivePublication, Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';

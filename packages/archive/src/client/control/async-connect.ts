@@ -7,8 +7,9 @@
  *                                                     └→ challenge ⇄ its response ─┘
  * ```
  */
-import { type Aeron, ControlledAction, type ExclusivePublication, NULL_VALUE, type Subscription } from '@aeron/client';
+import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
 import { addPublication, addSubscription, type PendingResource, RETRY_SOON } from '@aeron/client/internal';
+import { ControlledAction, NULL_VALUE } from '@aeron/client/low-level';
 import { type ChallengeFlyweight, ControlResponseCode, type ControlResponseFlyweight } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { AeronError, COMMIT, NS_PER_MS, VERSION } from '@aeron/core/internal';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Requests that older archives ignore or misread. The client settles these itself. */
-import { NULL_VALUE } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import { composeVersion, formatVersion } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core/internal';
 import type { ArchiveRequestName } from './archive-proxy.ts';

@@ -4,8 +4,9 @@
  * time out. A request that the archive can't take at the moment stays first in line. A poll does not visit the requests
  * that wait for their response.
  */
-import { errorString, isRetryable, offerAdvice } from '@aeron/client';
+import { errorString, isRetryable } from '@aeron/client';
 import { type PendingCall, PendingCalls, RETRY_SOON } from '@aeron/client/internal';
+import { offerAdvice } from '@aeron/client/low-level';
 import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveRequest } from './archive-request.ts';
 

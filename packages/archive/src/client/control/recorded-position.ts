@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Asks an archive for the position of a recording, with growing pauses until it has an answer. */
-import { NULL_VALUE } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import type { ArchiveRequest } from './archive-request.ts';
 import type { ArchiveSession } from './archive-session.ts';
 

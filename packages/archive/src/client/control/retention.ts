@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Options and results of `applyRetention`. */
-import { NULL_VALUE } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import type { RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { AeronError } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';

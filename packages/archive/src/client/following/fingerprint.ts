@@ -4,7 +4,8 @@
  * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a replay,
  * so it also works with an archive of the reference.
  */
-import { type Image, ImageFragmentAssembler, type Message } from '@aeron/client';
+import type { Image, Message } from '@aeron/client';
+import { ImageFragmentAssembler } from '@aeron/client/low-level';
 import { AtomicBuffer, type Task } from '@aeron/core/internal';
 import { crc32c } from '../../checksum/checksum.ts';
 import { ArchiveError } from '../../common/archive-error.ts';

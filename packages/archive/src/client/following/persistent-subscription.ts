@@ -6,15 +6,9 @@
  *
  * @source aeron-archive/PersistentSubscription
  */
-import {
-  Aeron,
-  ControlledAction,
-  type ControlledFragmentHandler,
-  type Counter,
-  type FragmentHandler,
-  MAX_COUNTER_LABEL_LENGTH,
-} from '@aeron/client';
+import { Aeron, type Counter, type FragmentHandler } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
+import { ControlledAction, type ControlledFragmentHandler, MAX_COUNTER_LABEL_LENGTH } from '@aeron/client/low-level';
 import {
   ARCHIVE_COUNTERS,
   type ArchiveCounterName,

@@ -3,12 +3,12 @@
  * One stream that comes from two images, a replay and the live stream. Each read continues where the last one ended, in
  * either image.
  */
+import type { Image } from '@aeron/client';
 import {
   ControlledAction,
   type ControlledFragmentHandler,
-  type Image,
   ImageControlledFragmentAssembler,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import { type Fingerprint, hashOfPayload, RunningFingerprint } from './fingerprint.ts';
 
 const SKIP_LIMIT = 100;

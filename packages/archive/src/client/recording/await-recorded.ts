@@ -3,8 +3,9 @@
  * Asks an archive whether positions are recorded, or would survive a power failure. All waits for one recording share
  * their requests. See ADR 241.
  */
-import { NULL_VALUE } from '@aeron/client';
+
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Publications that are recorded from their first message on. */
 
-import { type ExclusivePublication, NULL_VALUE } from '@aeron/client';
+import type { ExclusivePublication } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri, composeVersion } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';

@@ -4,7 +4,7 @@
  * it. It is the quickest way to follow a recording, and always up to date.
  */
 
-import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client';
+import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
 import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
 

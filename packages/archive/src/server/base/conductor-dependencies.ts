@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Services that all parts of the archive's conductor share. Created once, when the archive starts. */
 
-import type { Aeron, Authenticator, AuthorisationService } from '@aeron/client';
+import type { Aeron } from '@aeron/client';
 import type { PeerWarner } from '@aeron/client/internal';
+import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
 import type { ErrorHandler } from '@aeron/core';
 import type { AgentOutbox, MarkFile, Platform } from '@aeron/core/internal';
 import type { ArchiveEvents } from '../../common/archive-events.ts';

@@ -5,7 +5,7 @@ import {
   DENY_ALL,
   type SessionProxy,
   SimpleAuthenticator,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA, ControlResponseCode } from '@aeron/codecs/archive';
 import { AtomicBuffer } from '@aeron/core';
 import { archiveErrorCode } from '../../common/archive-error.ts';

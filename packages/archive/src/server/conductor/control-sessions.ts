@@ -5,8 +5,9 @@
  *
  * @source aeron-archive/ControlSessionAdapter
  */
-import { ALLOW_ALL, ControlledAction, type Image, type Subscription } from '@aeron/client';
+import type { Image, Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
+import { ALLOW_ALL, ControlledAction } from '@aeron/client/low-level';
 import {
   ARCHIVE_SCHEMA,
   type AuthConnectRequestFlyweight,

@@ -4,7 +4,7 @@
  * A new request does not compile until it has a row here.
  * See ADR 224.
  */
-import type { AuthorisationSubject } from '@aeron/client';
+import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import type { Catalog } from '../../storage/catalog.ts';
 import { knownRecording } from '../rules/recording-rules.ts';

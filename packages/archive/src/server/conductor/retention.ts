@@ -5,7 +5,7 @@
  * stays.
  */
 
-import { NULL_VALUE } from '@aeron/client';
+import { NULL_VALUE } from '@aeron/client/low-level';
 import { type RetentionRequestFlyweight, RetentionResultFlyweight } from '@aeron/codecs/archive';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import type { ArchiveConfig } from '../../config/archive-config.ts';

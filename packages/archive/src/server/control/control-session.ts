@@ -14,15 +14,9 @@
  *
  * @source aeron-archive/ControlSession
  */
-import {
-  type AuthorisationSubject,
-  type Counter,
-  type ExclusivePublication,
-  type Image,
-  type SessionProxy,
-  setCounterReferenceId,
-} from '@aeron/client';
+import type { Counter, ExclusivePublication, Image } from '@aeron/client';
 import { Authentication, addCounter, addPublication, type PendingResource } from '@aeron/client/internal';
+import { type AuthorisationSubject, type SessionProxy, setCounterReferenceId } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
 import { AeronError, assert, type Clock, NS_PER_MS, StateMachine, type Transitions } from '@aeron/core/internal';
 import { controlSessionCounter } from '../../common/archive-counters.ts';

@@ -3,7 +3,7 @@
  * A source that was restored or truncated has other data at the positions of its copy. So the end of a copy is compared
  * with the source before it is continued.
  */
-import { CounterState, NULL_COUNTER_ID } from '@aeron/client';
+import { CounterState, NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';

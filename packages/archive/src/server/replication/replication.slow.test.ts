@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { SimpleAuthenticator } from '@aeron/client';
+import { SimpleAuthenticator } from '@aeron/client/low-level';
 import {
   ControlResponseCode,
   type ControlResponseFields,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The steps of a replication that talk to the source archive. */
-import type { CredentialsSupplier, Subscription } from '@aeron/client';
+import type { Subscription } from '@aeron/client';
+import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
 import { AeronError, type Task, toError, until } from '@aeron/core/internal';
 import { resolveArchiveClientOptions } from '../../client/control/archive-client-options.ts';

@@ -4,7 +4,7 @@
  * and only a grant adds any.
  * See ADR 224.
  */
-import type { AuthorisationSubject } from '@aeron/client';
+import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import { type Grant, KEYLESS, parseGrant } from '../../config/grants.ts';

@@ -2,7 +2,8 @@
 /** The interface of code that runs inside the consensus module, and the calls that it may make. */
 
 import type { AeronArchive } from '@aeron/archive/low-level';
-import type { Aeron, AuthorisationService, Header } from '@aeron/client';
+import type { Aeron, Header } from '@aeron/client';
+import type { AuthorisationService } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import type { AtomicBuffer } from '@aeron/core';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';

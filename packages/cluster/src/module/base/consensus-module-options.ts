@@ -6,7 +6,7 @@ import {
   type Authenticator,
   type AuthorisationService,
   DENY_ALL,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { ConfigurationError, type ErrorHandler, type ServerDependencies } from '@aeron/core';
 import { createConfigured, nodePlatform, type Platform, type ThreadUse } from '@aeron/core/internal';

@@ -7,16 +7,9 @@
  */
 
 import { AeronArchive, type ArchiveSession } from '@aeron/archive/low-level';
-import {
-  type Aeron,
-  ControlledAction,
-  type FragmentHandler,
-  type Header,
-  type Image,
-  ImageFragmentAssembler,
-  type Subscription,
-} from '@aeron/client';
+import type { Aeron, FragmentHandler, Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
+import { ControlledAction, ImageFragmentAssembler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, CloseReason, ClusterAction } from '@aeron/codecs/cluster';
 import { SbeRouter } from '@aeron/codecs/sbe';
 import {

@@ -5,13 +5,8 @@
  * @source aeron-cluster/ServiceProxy, aeron-cluster/ConsensusModuleAdapter
  */
 
-import {
-  type Aeron,
-  ControlledAction,
-  ControlledFragmentAssembler,
-  type ExclusivePublication,
-  type Subscription,
-} from '@aeron/client';
+import type { Aeron, ExclusivePublication, Subscription } from '@aeron/client';
+import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
   type ReaderQueryFields,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The dependencies of the parts that serve clients. */
 
-import type { Authenticator, AuthorisationService } from '@aeron/client';
 import type { PeerWarner } from '@aeron/client/internal';
+import type { Authenticator, AuthorisationService } from '@aeron/client/low-level';
 import { type LedgerBounds, shareOf } from '@aeron/codecs/internal';
 import { formatIngressEndpoints } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ControlledFragmentHandler, Header, Image } from '@aeron/client';
+import type { Header, Image } from '@aeron/client';
+import type { ControlledFragmentHandler } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { DATA_HEADER_END_FLAG, UNFRAGMENTED } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';

@@ -4,13 +4,12 @@
  *
  * @source aeron-cluster/LogAdapter
  */
+import type { FragmentHandler, Image } from '@aeron/client';
 import {
   ControlledAction,
   type ControlledFragmentHandler,
-  type FragmentHandler,
-  type Image,
   ImageControlledFragmentAssembler,
-} from '@aeron/client';
+} from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, ClusterAction } from '@aeron/codecs/cluster';
 import { DATA_HEADER_END_FLAG } from '@aeron/codecs/internal';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Notices a service that has died or hangs. */
 
-import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client';
+import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';

@@ -7,7 +7,7 @@
  * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached. So a
  * request is withdrawn by no longer asking, unless a leader has begun the change or still owes an answer.
  */
-import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
+import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
 import type { Identity } from '@aeron/codecs/internal';
 import { AeronError, NS_PER_MS } from '@aeron/core/internal';

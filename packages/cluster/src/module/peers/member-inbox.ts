@@ -1,15 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The one route of all that arrives on the consensus channel: gate ─▶ decoder ─▶ checks ─▶ owner. See ADR 183. */
 
-import {
-  type Aeron,
-  ControlledAction,
-  type ControlledFragmentHandler,
-  type Header,
-  type Image,
-  type Subscription,
-} from '@aeron/client';
+import type { Aeron, Header, Image, Subscription } from '@aeron/client';
 import { PeerReader } from '@aeron/client/internal';
+import { ControlledAction, type ControlledFragmentHandler } from '@aeron/client/low-level';
 import {
   CLUSTER_SCHEMA,
   type MemberConfigurationFields,

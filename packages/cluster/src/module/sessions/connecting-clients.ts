@@ -5,8 +5,8 @@
  * @source aeron-cluster/SessionManager
  */
 
-import type { SessionProxy } from '@aeron/client';
 import { Authentication, type AuthenticationDependencies } from '@aeron/client/internal';
+import type { SessionProxy } from '@aeron/client/low-level';
 import { EventCode } from '@aeron/codecs/cluster';
 import {
   ChannelUri,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client';
 import { defaultPrincipal } from '@aeron/client/internal';
+import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
 import { AeronError } from '@aeron/core';
 import { SCHEMA_ID_OFFSET } from '@aeron/core/internal';

@@ -5,15 +5,9 @@
  * @source aeron-cluster/IngressAdapter, aeron-cluster/ConsensusModuleAgent
  */
 
-import {
-  ALLOW_ALL,
-  ALLOW_ALL_AUTHENTICATOR,
-  ControlledAction,
-  type Header,
-  type Image,
-  type Subscription,
-} from '@aeron/client';
+import type { Header, Image, Subscription } from '@aeron/client';
 import { addSubscription, defaultPrincipal, PeerReader, type PendingResource } from '@aeron/client/internal';
+import { ALLOW_ALL, ALLOW_ALL_AUTHENTICATOR, ControlledAction } from '@aeron/client/low-level';
 import {
   type AdminRequestFlyweight,
   AdminRequestType,

@@ -4,7 +4,8 @@
  * simulated process.
  */
 import { Archive } from '@aeron/archive';
-import { Aeron, NULL_COUNTER_ID, SystemCounterId } from '@aeron/client';
+import { Aeron } from '@aeron/client';
+import { NULL_COUNTER_ID, SystemCounterId } from '@aeron/client/low-level';
 import { type CncFile, cncFilePath, DATA_HEADER_BLOCK_LENGTH, mapCncFile } from '@aeron/codecs/internal';
 import {
   type AgentInvoker,

@@ -3,7 +3,7 @@
  * Tells the log that this member has the code of the next version. Only the leader's `cluster.offer` reaches the log,
  * so each member opens a client session for it. The session stays open until that version has begun.
  */
-import type { CredentialsSupplier } from '@aeron/client';
+import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
 import { AeronCluster } from '../../client/aeron-cluster.ts';
 import { AsyncConnect } from '../../client/async-connect.ts';
