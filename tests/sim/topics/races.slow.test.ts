@@ -235,3 +235,19 @@ it('dead letters that were sent back are not dropped in silence', () =>
     },
     { nodes: 1 },
   ));
+
+it('publishes are confirmed in the order of the calls, also if the first one was made when the turn of the event loop was over', () =>
+  run(
+    async ({ client }) => {
+      const topic = await client.topic('t');
+      const { turns } = client.cluster.aeron.waits;
+      const confirmed: number[] = [];
+      const publish = () => topic.publish('m').then(({ offset }) => confirmed.push(offset));
+      const due = jest.spyOn(turns, 'due').mockReturnValue(Promise.resolve());
+      const first = publish();
+      due.mockRestore();
+      await Promise.all([first, publish(), publish()]);
+      expect(confirmed).toEqual([0, 1, 2]);
+    },
+    { nodes: 1 },
+  ));

@@ -59,7 +59,12 @@ export class Producer {
     this.#topic = topic;
   }
 
+  /** @throws CallError ABORTED at once if the signal is aborted already. */
   publish(record: Buffer, options: CallOptions): Promise<Published> {
+    if (options.signal?.aborted) {
+      const cause = options.signal.reason;
+      throw new CallError('ABORTED', `publish: ${messageOf(cause)}`, { outcome: 'not-applied', cause });
+    }
     return new Promise((resolve, reject) => {
       const entry = { record, resolve, reject };
       const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
@@ -93,12 +98,6 @@ export class Producer {
 
   /** The message keeps its place when its caller stops waiting, so the outcome is unknown. */
   #limited({ record, resolve, reject }: Entry, { signal, timeoutMs }: CallOptions): Entry {
-    if (signal?.aborted) {
-      throw new CallError('ABORTED', `publish: ${messageOf(signal.reason)}`, {
-        outcome: 'not-applied',
-        cause: signal.reason,
-      });
-    }
     const ending =
       <Value>(settle: (value: Value) => void) =>
       (value: Value): void => {
@@ -154,21 +153,28 @@ export class Producer {
     batch.attemptCount++;
     const options =
       deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
-    this.#link.command('aeron.publish', { topic: this.#topic, records }, options, this.#caller).then(
-      (result) => {
-        confirm(entries, result);
-        this.#onAnswered();
-      },
-      (error) => {
-        this.#onError(batch, error);
-        this.#onAnswered();
-      },
+    this.#link.calls.command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#caller).then(
+      (result) => this.#onAnswered(() => confirm(entries, result as TopicResult<'aeron.publish'>)),
+      (error) => this.#onAnswered(() => this.#onError(batch, error)),
     );
   }
 
-  #onAnswered(): void {
-    this.#sentCount--;
-    this.#sendMore();
+  /**
+   * A batch that comes when the turn of the event loop is over waits for the next turn, and so do those behind it. If that
+   * were decided at the time of each call, a later message could be confirmed before an earlier one.
+   */
+  #onAnswered(settle: () => void): void {
+    const goOn = (): void => {
+      settle();
+      this.#sentCount--;
+      this.#sendMore();
+    };
+    const nextTurn = this.#link.turn();
+    if (nextTurn === undefined) {
+      goOn();
+    } else {
+      void nextTurn.then(goOn);
+    }
   }
 
   #onError(batch: Batch, error: CallError): void {

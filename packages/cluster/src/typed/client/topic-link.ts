@@ -15,7 +15,7 @@ import {
   type TopicQueries,
   type TopicResult,
 } from '../wire/topic-calls.ts';
-import { type AskOptions, type Caller, type CallOptions, type Calls, invalid, resultOf } from './calls.ts';
+import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from './calls.ts';
 
 /** How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and results. */
 const LINGER_MS = 5000;
@@ -110,10 +110,9 @@ export class TopicLink {
     name: Name,
     input: TopicInput<Name>,
     options: CallOptions = {},
-    caller?: Caller,
   ): Promise<TopicResult<Name>> {
     this.requireLeader(name);
-    return this.cluster.aeron.waits.turns.pass(this.calls.command(name, undefined, input, options, caller)) as Promise<
+    return this.cluster.aeron.waits.turns.pass(this.calls.command(name, undefined, input, options)) as Promise<
       TopicResult<Name>
     >;
   }

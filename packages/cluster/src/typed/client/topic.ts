@@ -267,16 +267,15 @@ class TopicHandle {
   }
 
   publish(value: unknown, options: PublishOptions = NO_OPTIONS): Promise<Published> {
-    const { turns } = this.#link.cluster.aeron.waits;
     try {
       if (options !== NO_OPTIONS) {
         refuseUnknown('publish', options, PUBLISH_NAMES);
       }
       this.#link.requireLeader('publish');
       const record = recordOf(isSchema(this.#contents) ? this.#contents : undefined, value, options);
-      return turns.pass(this.#producerOf(this.name).publish(record, options));
+      return this.#producerOf(this.name).publish(record, options);
     } catch (error) {
-      return turns.pass(Promise.reject(error));
+      return this.#link.cluster.aeron.waits.turns.pass(Promise.reject(error));
     }
   }
 
