@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Programs in containers, with directories that are removed, and with options of Node. */
 
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { servingPid } from '../support/driver-view.ts';
@@ -143,3 +144,22 @@ describe('options of Node', () => {
     });
   });
 });
+
+const hasInterfaces =
+  spawnSync('unshare', ['-rn', 'ip', 'link', 'add', 'near', 'type', 'veth', 'peer', 'name', 'far']).status === 0;
+
+(hasInterfaces ? it : it.skip).each([
+  ['auto', 'IPv4'],
+  ['auto', 'IPv6'],
+  ['dgram', 'IPv4'],
+  ['dgram', 'IPv6'],
+])('multicast comes back when its interface is made anew: %s, %s', (transport, family) =>
+  onStage(async (stage) => {
+    const args = [stage.newDirectory(), transport, family];
+    const program = stage.start(join(PROGRAMS, 'interface-again.mjs'), args, { command: ['unshare', '-rn'] });
+    expect(await program.ended).toMatchObject({
+      code: 0,
+      stdout: 'first\nafter a short absence\nafter a long absence\n',
+    });
+  }),
+);

@@ -13,7 +13,7 @@ import { MediaDriver, type MediaDriverOptions } from '@aeron/driver';
 const MS = 1_000_000;
 const STEP_NS = 100_000;
 const ANSWER_LIMIT_NS = 5000 * MS;
-const DIRECTORY = '/dev/shm/aeron-sim';
+export const DIRECTORY = '/dev/shm/aeron-sim';
 
 /** One host: a driver, and a client of it. */
 export class UdpNode {

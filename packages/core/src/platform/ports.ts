@@ -316,6 +316,14 @@ export interface DatagramSocket {
    * socket stays open, and sends to its previous address or to none. It can be reconnected again.
    */
   reconnect(target: SocketAddress): void;
+  /**
+   * Selects the interface of a multicast socket again, and joins its group if the socket is no member there. An interface that
+   * was made anew needs both. Absent if interfaces never change.
+   *
+   * @returns whether it had to join.
+   * @throws Error with `code` while the interface is missing.
+   */
+  rejoin?(): boolean;
   close(): void;
 }
 

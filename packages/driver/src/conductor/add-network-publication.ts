@@ -45,11 +45,9 @@ import type { PublicationFields } from './publication.ts';
 import type { PublicationImage } from './publication-image.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
 import { checkMtuFitsSendBuffer, checkSameSocketBuffers } from './socket-buffers.ts';
-import { type AddPublicationRequest, resultOf, type Steps, whenOpen } from './steps.ts';
+import { type AddPublicationRequest, addressesOf, hasHostName, resultOf, type Steps, whenOpen } from './steps.ts';
 
 const OWNER = /[?|]owner=([^|]+)/;
-/** A parameter with a host that is no IP address. */
-const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+\]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
 
 /** @source aeron-driver/DriverConductor (AddNetworkPublicationCommand) */
 export function* addNetworkPublication(request: AddPublicationRequest, dependencies: ConductorDependencies): Steps {
@@ -110,12 +108,12 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   }
 }
 
-/** @throws AeronError LIMIT_REACHED if the peer that has named the hosts has kept the driver waiting too often. */
+/** @throws AeronError LIMIT_REACHED if the peer that has named the hosts has occupied the name resolver too often. */
 function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER.exec(channel)?.[1];
-  const onEnd = owner !== undefined && HOST_NAME.test(channel) ? budgets.beginLookup(owner) : undefined;
+  const onEnd = owner !== undefined && hasHostName(channel) ? budgets.beginLookup(owner) : undefined;
   try {
-    return yield* resultOf(natives.resolveChannel(channel, false));
+    return yield* addressesOf(channel, natives.resolveChannel(channel, false));
   } finally {
     onEnd?.();
   }

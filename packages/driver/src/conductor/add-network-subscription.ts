@@ -17,14 +17,14 @@ import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import { addToReceiver, removeFromReceiver } from './receiver-interest.ts';
 import { checkSameSocketBuffers, checkWindowFitsReceiveBuffer } from './socket-buffers.ts';
 import type { AddSubscriptionRequest } from './steps.ts';
-import { resultOf, type Steps, whenOpen } from './steps.ts';
+import { addressesOf, type Steps, whenOpen } from './steps.ts';
 import { SubscriptionLink } from './subscription-link.ts';
 
 /** @source aeron-driver/DriverConductor (AddNetworkSubscriptionCommand) */
 export function* addNetworkSubscription(request: AddSubscriptionRequest, dependencies: ConductorDependencies): Steps {
   const { clientId, correlationId: registrationId, streamId, channel } = request;
   const { clients, clientProxy, config, events, receiveEndpoints, images, subscriptionLinks } = dependencies;
-  const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
+  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
   const uri = parseChannel(channel, 'udp');
   checkSubscriptionChannel(uri, udpChannel);
   congestionControlName(uri, config.congestionControlSupplier);

@@ -226,7 +226,11 @@ function* reResolve(request: ReResolutionRequest, dependencies: ConductorDepende
   const parameter = side === 'send' ? 'endpoint' : 'control';
   const { address } = yield* resultOf(dependencies.natives.resolveAddress(text, parameter, true));
   if (address === undefined) {
-    throw new AeronError('AERON', `could not re-resolve: ${parameter}=${text}`, { category: 'WARN' });
+    throw new AeronError(
+      'AERON',
+      `could not re-resolve the host name, so its last address stays in use: ${parameter}=${text}`,
+      { category: 'WARN' },
+    );
   }
   if (before !== undefined && isSameSocketAddress(before, address)) {
     return;

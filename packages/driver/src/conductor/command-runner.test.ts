@@ -29,6 +29,7 @@ function fixture() {
     resources: { toDriver: ring },
     clientProxy: new ClientProxy(new BroadcastTransmitter(toClients), NO_DRIVER_EVENTS),
     events: NO_DRIVER_EVENTS,
+    clock: { nanoTime: () => 0 },
     get isApplyingBackPressure() {
       return state.isBackPressured;
     },

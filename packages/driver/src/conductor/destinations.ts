@@ -9,7 +9,7 @@ import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { findMultiDestinationSubscription } from './multi-destination-subscription.ts';
 import type { ReceiveEndpointRecord } from './receive-endpoint-record.ts';
 import type { SendEndpointRecord } from './send-endpoint-record.ts';
-import { type DestinationRequest, resultOf, type Steps, whenOpen } from './steps.ts';
+import { addressesOf, type DestinationRequest, type Steps, whenOpen } from './steps.ts';
 
 // ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
 
@@ -18,7 +18,7 @@ export function* addSendDestination(request: DestinationRequest, dependencies: C
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = sendDestinationEndpoint(uri);
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { address } = yield* addressesOf(uri, dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId, channel } = findSendEndpoint(registrationId, dependencies);
   checkDestinationSecurity({ uri, address }, channel, dependencies.config);
   yield* dependencies.sendEndpoints.changeDestinations({
@@ -36,7 +36,7 @@ export function* removeSendDestination(request: DestinationRequest, dependencies
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = parseChannel(uri, 'udp').get('endpoint', '');
   findSendEndpoint(registrationId, dependencies);
-  const { address } = yield* resultOf(dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
+  const { address } = yield* addressesOf(uri, dependencies.natives.resolveAddress(endpointText, 'endpoint', false));
   const { endpointId } = findSendEndpoint(registrationId, dependencies);
   yield* dependencies.sendEndpoints.changeDestinations({ kind: 'remove-send-destination', endpointId, uri, address });
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
@@ -77,7 +77,7 @@ function findSendEndpoint(
 export function* addReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
   checkDestinationUri(parseChannel(channel, 'udp'));
-  const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, true));
+  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
   const { endpoint } = findMultiDestinationSubscription(registrationId, dependencies);
   yield* whenOpen(dependencies.receiveEndpoints.openDestination(endpoint, udpChannel, registrationId));
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
@@ -86,8 +86,9 @@ export function* addReceiveDestination(request: DestinationRequest, dependencies
 /** @source aeron-driver/DriverConductor (RemoveRcvNetworkDestinationCommand) */
 export function* removeReceiveDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel } = request;
+  findReceiveEndpoint(registrationId, dependencies);
+  const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, true));
   const endpoint = findReceiveEndpoint(registrationId, dependencies);
-  const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, true));
   yield* dependencies.receiveEndpoints.removeDestination(endpoint, udpChannel);
   dependencies.clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }

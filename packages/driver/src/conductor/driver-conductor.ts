@@ -148,7 +148,7 @@ export class DriverConductor implements Agent {
 
   #planVisit(now: CycleTime): void {
     const { job, clients, resources, logMemories, timerSlackNs, nextTickNs, isTickEarly } = this.#dependencies;
-    if (this.isBusy || logMemories.isWorking || resources.toDriver.size > 0) {
+    if (this.isBusy || this.#commands.hasDeferred || logMemories.isWorking || resources.toDriver.size > 0) {
       job.poll();
     }
     const threadCheckNs = clients.items.length > 0 ? this.#threadCheckDeadlineNs : Number.POSITIVE_INFINITY;

@@ -141,7 +141,7 @@ export class PeerBudgets {
   }
 
   /**
-   * The commands of all clients wait while a name is looked up.
+   * Node looks up only a few names at a time, so a peer's slow ones delay those of others.
    *
    * @returns a function to call when the lookup has ended.
    * @throws AeronError LIMIT_REACHED.

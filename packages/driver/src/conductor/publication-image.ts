@@ -9,8 +9,21 @@
  * When it is DONE, its subscribers are unlinked. It is removed once the receiver has released it, too.
  */
 
-import { consumedStepLength, type Identity, SETUP_SEND_RESPONSE_FLAG } from '@aeron/codecs/internal';
-import { type AtomicCounter, type CycleTime, StateMachine, type Transitions } from '@aeron/core/internal';
+import {
+  consumedStepLength,
+  FRAME_ALIGNMENT,
+  type Identity,
+  indexByPosition,
+  SETUP_SEND_RESPONSE_FLAG,
+} from '@aeron/codecs/internal';
+import {
+  type AtomicCounter,
+  type CycleTime,
+  type ErrorHandler,
+  StateMachine,
+  type Transitions,
+} from '@aeron/core/internal';
+import { longDatagramsWarning, PATH_WARNING_INTERVAL_NS, SHORT_DATAGRAM_LENGTH } from '../channels/path-problems.ts';
 import type { MappedLog } from '../resources/mapped-log.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { ImageSetup } from '../shared/agent-commands.ts';
@@ -96,6 +109,8 @@ export class PublicationImage implements TrackedStream, Subscribable {
   readonly #quota: LogQuota;
   readonly #freePlace: () => void;
   readonly #consumedStepLength: number;
+  /** Undefined if gaps are skipped. */
+  readonly #gapWatch: GapWatch | undefined;
   #timeOfLastStateChangeNs: number;
   #isRebuilding = true;
   /** Change number of the shared state when the next two fields were read. */
@@ -125,6 +140,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
     this.#state = new StateMachine<PublicationImageState>(`image-${fields.correlationId}`, ALLOWED, 'INIT');
     const { log, flow: use, isSparse, logMemory: counter, correlationId, quota } = fields;
     this.#quota = quota;
+    this.#gapWatch = fields.isReliable ? new GapWatch(fields, dependencies.onError) : undefined;
     this.#freePlace = fields.freePlace;
     const discardAhead = (start: number, end: number): boolean => {
       dependencies.receiver.send({ kind: 'discard-pages', correlationId, start, end });
@@ -208,6 +224,7 @@ export class PublicationImage implements TrackedStream, Subscribable {
       case 'INIT':
       case 'ACTIVE':
         this.#subscribers.checkUntethered(nowNs);
+        this.#gapWatch?.onTick(nowNs);
         break;
       case 'DRAINING':
         this.#onDrainingTick(nowNs, isKeyRevoked);
@@ -325,5 +342,58 @@ export class PublicationImage implements TrackedStream, Subscribable {
   #enter(state: PublicationImageState, nowNs: number): void {
     this.#state.transition(state);
     this.#timeOfLastStateChangeNs = nowNs;
+  }
+}
+
+// Notices a gap that stays open although the sender is heard. Conductor only, at each timer tick.
+
+const STUCK_GAP_NS = 3_000_000_000;
+/** A path that drops everything is another fault, which ends the image. */
+const SILENCE_NS = 1_500_000_000;
+
+class GapWatch {
+  readonly #image: PublicationImageFields;
+  readonly #onError: ErrorHandler;
+  /** Where the image ended at the last tick, and the receiver's time of the last packet before that. */
+  #position = -1;
+  #lastPacketTimeNs = 0;
+  #heardAtNs = 0;
+  #stuckAtNs = 0;
+
+  constructor(image: PublicationImageFields, onError: ErrorHandler) {
+    this.#image = image;
+    this.#onError = onError;
+  }
+
+  onTick(nowNs: number): void {
+    const { flow, state, setup, endpoint } = this.#image;
+    if (state.lastPacketTimeNs !== this.#lastPacketTimeNs) {
+      this.#lastPacketTimeNs = state.lastPacketTimeNs;
+      this.#heardAtNs = nowNs;
+    }
+    const isSilent = nowNs - this.#heardAtNs > SILENCE_NS;
+    if (isSilent || !flow.hasGap || !flow.hasSubscribers || flow.rebuildPosition !== this.#position) {
+      this.#position = flow.rebuildPosition;
+      this.#stuckAtNs = nowNs + STUCK_GAP_NS;
+    } else if (nowNs > this.#stuckAtNs) {
+      this.#stuckAtNs = nowNs + PATH_WARNING_INTERVAL_NS;
+      const length = this.#missingLength();
+      if (length > SHORT_DATAGRAM_LENGTH) {
+        this.#onError(longDatagramsWarning(setup, length, endpoint.channel.uri));
+      }
+    }
+  }
+
+  /** The length of the gap, up to that of one datagram. */
+  #missingLength(): number {
+    const { flow, log, setup } = this.#image;
+    const offset = this.#position % setup.termLength;
+    const term = log.terms[indexByPosition(this.#position, setup.termLength)];
+    const maxLength = Math.min(setup.mtuLength, flow.writtenPosition() - this.#position, setup.termLength - offset);
+    let length = 0;
+    while (length < maxLength && term?.getInt32(offset + length) === 0) {
+      length += FRAME_ALIGNMENT;
+    }
+    return length;
   }
 }

@@ -4,23 +4,39 @@
  * in the next one. `finally` blocks release what it holds, also when it is abandoned.
  *
  *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
- *       const udpChannel = yield* resultOf(dependencies.natives.resolveChannel(channel, false));
+ *       const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
  *       …
  *     }
  */
 import type { NativeRequest } from '../resources/native-resource-proxy.ts';
 
-export type Steps<Result = void> = Generator<void, Result, void>;
+/** Yielded while a command waits for a name server. It has changed nothing yet, so other commands may run meanwhile. */
+export const AWAITS_NAME = 'awaits-name';
+
+// biome-ignore lint/suspicious/noConfusingVoidType: a bare `yield` needs it
+export type Steps<Result = void> = Generator<void | typeof AWAITS_NAME, Result, void>;
+
+/** A parameter with a host that is no IP address. */
+const HOST_NAME = /[?|](endpoint|control|interface)=(?!\[[\da-f:.]+[%\]]|\d+\.\d+\.\d+\.\d+([:/|]|$))/i;
+
+export function hasHostName(channel: string): boolean {
+  return HOST_NAME.test(channel);
+}
+
+/** Waits for the addresses of a channel. It must come before the command changes anything. @throws ControlProtocolError. */
+export function addressesOf<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
+  return resultOf(request, hasHostName(channel) ? AWAITS_NAME : undefined);
+}
 
 /** Waits for the native-resource agent. @throws ControlProtocolError if the request fails. */
-export function* resultOf<Result>(request: NativeRequest<Result>): Steps<Result> {
+export function* resultOf<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_NAME): Steps<Result> {
   try {
     for (;;) {
       const result = request.poll();
       if (result !== undefined) {
         return result;
       }
-      yield;
+      yield wait;
     }
   } finally {
     request.cancel();

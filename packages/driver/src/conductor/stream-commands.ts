@@ -13,7 +13,7 @@ import { subscriptionParams } from '../rules/subscription-params.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { linkStreams, notifyUnavailable } from './link-subscriptions.ts';
 import { findMultiDestinationSubscription } from './multi-destination-subscription.ts';
-import { type AddSubscriptionRequest, type DestinationRequest, resultOf, type Steps } from './steps.ts';
+import { type AddSubscriptionRequest, addressesOf, type DestinationRequest, type Steps } from './steps.ts';
 import { SubscriptionLink, type SubscriptionLinkFields } from './subscription-link.ts';
 
 const REASON_MAX_LENGTH = 1023;
@@ -124,7 +124,7 @@ export function addIpcLink(request: Request, dependencies: ConductorDependencies
 
 /** @source aeron-driver/DriverConductor (AddSpySubscriptionCommand, AddRcvSpyDestinationCommand) */
 export function* addSpyLink(request: Request, dependencies: ConductorDependencies): Steps {
-  const spiedChannel = yield* resultOf(dependencies.natives.resolveChannel(request.channel, false));
+  const spiedChannel = yield* addressesOf(request.channel, dependencies.natives.resolveChannel(request.channel, false));
   linkStreams(
     addLink(request, { kind: 'spy', spiedChannel }, dependencies),
     dependencies.networkPublications.items,

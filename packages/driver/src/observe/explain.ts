@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating.md, as rules. */
+import { parseLongDatagramsWarning } from '../channels/path-problems.ts';
 import {
   type ArchiveState,
   type Diagnosis,
@@ -17,7 +18,7 @@ import { bytesText, clientText, countText, driverText, durationText, memberText 
 export function explain(drivers: readonly DriverState[], flows: readonly Flow[] = flowsOf(drivers)): Finding[] {
   return [
     ...flows.flatMap((flow) =>
-      [...diagnoseFlow(flow)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
+      [...diagnoseFlow(flow, drivers)].map((found) => ({ ...found, driverId: flow.driver.id, flowKey: flow.key })),
     ),
     ...drivers.flatMap((driver) => [...diagnoseDriver(driver)].map((found) => ({ ...found, driverId: driver.id }))),
   ].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -99,6 +100,9 @@ function* diagnoseRunning({ counters, agents, errors, freeBytes }: DriverState):
     };
   }
   for (const { source, text, advice } of errors.filter(({ ageMs }) => ageMs < RECENT_MS)) {
+    if (parseLongDatagramsWarning(text) !== undefined) {
+      continue; // it is reported with its stream
+    }
     const headline = text.slice(0, HEADLINE_LENGTH).split('\n')[0]?.replace(ERROR_CLASSES, '');
     yield { code: 'ERROR_LOGGED', severity: 'warning', text: `The ${source} has logged: ${headline}`, advice };
   }
@@ -152,7 +156,12 @@ const SMALL_BACKLOG_BYTES = 16 * 1024;
 const POLL_ADVICE =
   'Check that it still polls, or subscribe with tether=false. If it polls, a publisher has not committed a claim: the driver skips that after aeron.publication.unblock.timeout.';
 
-function* diagnoseFlow(flow: Flow): Generator<Diagnosis> {
+function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<Diagnosis> {
+  const dropped = longDatagramsDropped(flow, drivers);
+  if (dropped !== undefined) {
+    yield dropped; // the other symptoms follow from it
+    return;
+  }
   const { publication, source } = flow;
   const isBackPressured = (publication?.backPressuredMs ?? 0) >= LASTING_MS;
   const bottleneck = isBackPressured ? bottleneckOf(flow) : undefined;
@@ -182,6 +191,23 @@ function* diagnoseFlow(flow: Flow): Generator<Diagnosis> {
   yield* diagnoseLoss(flow);
 }
 
+/** Either driver may have found it. The stream must still be asking for lost data, because the path may be repaired by now. */
+function longDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
+  const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
+  const warning = (isStuck ? drivers : [])
+    .flatMap(({ errors }) => errors.filter(({ ageMs }) => ageMs < RECENT_MS))
+    .map(({ text }) => parseLongDatagramsWarning(text))
+    .find((found) => found?.streamId === source.streamId && found.sessionId === source.sessionId);
+  return (
+    warning && {
+      code: 'LONG_DATAGRAMS_DROPPED',
+      severity: 'critical',
+      text: `Stream ${source.streamId} has stopped, because the network seems to drop its long datagrams. Short ones arrive.`,
+      advice: `Add the publication again with mtu=${warning.mtuLength} in its channel. Or repair the path: a tunnel or a firewall is the usual cause.`,
+    }
+  );
+}
+
 function heldBySubscriber(flow: Flow, reader: FlowReader): Diagnosis {
   const { stalledMs, consumed } = reader.subscriber;
   const subject = subscriberText(flow, reader);
@@ -209,7 +235,10 @@ function heldByFlowControl(flow: Flow): Diagnosis {
       code: 'SENDER_BLOCKED',
       severity: 'critical',
       text: `Stream ${streamId} is not being sent, and its publisher is blocked with ${bytesText(backlogOf(flow))} waiting.`,
-      advice: 'Look at the receiving driver. A subscriber there may have stopped reading.',
+      advice:
+        flow.source.naks.rate > 0
+          ? 'Its receivers keep asking for lost data. Check that the mtu of the channel fits the network.'
+          : 'Look at the receiving driver. A subscriber there may have stopped reading.',
     };
   }
   return {

@@ -11,6 +11,9 @@ const ERROR_TEXT_LENGTH = 4000;
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\[SECURITY\].*aeron\.security\.\w+\.file=/, 'Correct the file. The driver reads it again every second.'],
   [/\[SECURITY\]/, 'Compare the keys and peers files of both drivers with `aeron-key list`. See the security guide.'],
+  [/name server is slow/, 'Check the name servers in /etc/resolv.conf, or use an IP address in the channel.'],
+  [/multicast interface is back/, 'No action is needed. Subscribers may have missed what was sent meanwhile.'],
+  [/multicast interface has gone/, 'Bring the interface up again, with the same address.'],
   [/EADDRINUSE|already in use/i, 'Another socket has this port. Choose another port, or end the other program.'],
   [/EADDRNOTAVAIL|assign requested address/i, 'This machine does not have the address. Subscribe on one of its own.'],
   [/UnknownHost|unresolved|not resolve|ENOTFOUND/i, 'Check the host name in the channel, and the name service.'],

@@ -124,6 +124,10 @@ export class ReceiveChannelEndpoints {
       const { isMissingStream } = dispatcher;
       for (let i = 0; i < transports.transportCount; i++) {
         const transport = transports.at(i);
+        const warning = transport?.renewMembership();
+        if (warning !== undefined) {
+          this.#dependencies.outbox.onError(warning);
+        }
         if (transport?.needsReResolution(nowNs, isMissingStream) && this.#askForResolution(endpointId, transport)) {
           transport.lastResolutionNs = nowNs; // the next request follows after another timeout
         }

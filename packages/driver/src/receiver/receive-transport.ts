@@ -10,6 +10,7 @@ import {
   type DatagramSocket,
   type SocketAddress,
 } from '@aeron/core/internal';
+import { MulticastMembership } from '../channels/path-problems.ts';
 import { DESTINATION_TIMEOUT_NS, type UdpChannel } from '../channels/udp-channel.ts';
 import { SecureSocket } from '../security/secure-socket.ts';
 import type { ReceiverCommand } from '../shared/agent-commands.ts';
@@ -51,6 +52,7 @@ export class ReceiveTransport {
   lastActivityNs = 0;
   lastResolutionNs: number;
   nextSetupRequestNs = 0;
+  readonly #membership: MulticastMembership | undefined;
 
   constructor(socket: DatagramSocket, index: number, options: TransportOptions, nowNs: number) {
     const { channel } = options;
@@ -65,6 +67,12 @@ export class ReceiveTransport {
     this.explicitControl = channel.hasExplicitControl ? channel.localControl : undefined;
     this.lastActivityNs = nowNs;
     this.lastResolutionNs = nowNs;
+    this.#membership = channel.isMulticast ? new MulticastMembership(channel.uri) : undefined;
+  }
+
+  /** See `MulticastMembership.renew`. It does nothing for unicast. */
+  renewMembership(): Error | undefined {
+    return this.isOpen ? this.#membership?.renew([this.socket]) : undefined;
   }
 
   /**

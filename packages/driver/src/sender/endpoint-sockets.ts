@@ -7,6 +7,7 @@
  *     multicast        one socket that joins the control group and receives control frames, and one that sends to the data group
  */
 import type { DatagramOptions, DatagramSocket, SocketAddress } from '@aeron/core/internal';
+import { MulticastMembership } from '../channels/path-problems.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { WildcardPortManager } from '../channels/wildcard-port-manager.ts';
 import type { SocketSource } from '../security/transport-security.ts';
@@ -33,6 +34,7 @@ export class EndpointSockets {
   readonly control: DatagramSocket;
   /** Whether the data socket is connected to the only destination. */
   readonly isConnected: boolean;
+  readonly #membership: MulticastMembership | undefined;
   /** Releases the selected port. */
   #release: () => void = () => undefined;
 
@@ -43,6 +45,7 @@ export class EndpointSockets {
       this.control = datagrams.open(controlOptions(options));
       this.data = datagrams.open(multicastDataOptions(options));
       this.isConnected = true;
+      this.#membership = new MulticastMembership(channel.uri);
     } else {
       const bind = ports.acquire(channel, channel.localControl);
       this.#release = () => ports.release(bind);
@@ -65,6 +68,11 @@ export class EndpointSockets {
   /** Address at which control frames arrive. */
   get localAddress(): SocketAddress | undefined {
     return this.control.localAddress;
+  }
+
+  /** See `MulticastMembership.renew`. It does nothing for unicast. */
+  renewMembership(): Error | undefined {
+    return this.#membership?.renew([this.control, this.data]);
   }
 
   close(): void {

@@ -4,6 +4,7 @@
  * not trusted: only data that was sent before, that has not been cleaned, and that starts with the header of the requested frame is resent.
  *
  * Some paths drop long datagrams without notice (an MTU black hole). So a range that is requested again and again is resent in short ones.
+ * A longer frame is sent alone. If that never arrives, the error log says so.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -17,8 +18,10 @@ import {
   TermScanner,
 } from '@aeron/codecs/internal';
 import { type AtomicBuffer, type AtomicCounter, type CycleTime, Int64Cell } from '@aeron/core/internal';
+import { longDatagramsWarning, PATH_WARNING_INTERVAL_NS, SHORT_DATAGRAM_LENGTH } from '../channels/path-problems.ts';
 import type { SenderConfig } from '../config/agent-configs.ts';
 import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
+import type { ConductorOutbox } from '../shared/driver-queues.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { DriverEvents } from '../status/driver-events.ts';
 import type { FlowControl } from '../strategies/flow-control.ts';
@@ -30,10 +33,12 @@ import { type NakRange, type Resend, RetransmitHandler } from './retransmit-hand
 import type { SenderCounters } from './sender-counters.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/** With its headers and encryption it stays within the 576 bytes that every IP path carries. A longer frame is sent alone. */
-const SHORT_DATAGRAM_LENGTH = 512;
 /** Ordinary loss rarely takes this many retransmissions of one range. */
 const FULL_RESEND_COUNT = 3;
+/** A receiver that hears nothing drops its image after 10 s. So one that asks for longer than this gets the heartbeats. */
+const STUCK_RANGE_NS = 11_000_000_000;
+/** A range that nobody has asked for in this time is repaired. */
+const REPAIRED_RANGE_NS = 2_000_000_000;
 
 /** Interval at which the conductor is told what no receiver needs any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
@@ -49,6 +54,7 @@ export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerP
   readonly liveness: ReceiverLiveness;
   readonly setup: ConnectionSetup;
   readonly naksReceived: AtomicCounter;
+  readonly outbox: ConductorOutbox;
 }
 
 /** Answers the NAKs of one stream, and tells the conductor from which position on the log must be kept for them. */
@@ -59,6 +65,11 @@ export class LossRepair {
   readonly #resend: Resend;
   readonly #needed = new Int64Cell();
   #resendStartDeadlineNs = Number.NEGATIVE_INFINITY;
+  /** The start of one range that receivers ask for, when they last did, and when that would prove it stuck. */
+  #watchedTermId = 0;
+  #watchedTermOffset = 0;
+  readonly #watchedAtNs = new Int64Cell();
+  readonly #stuckAtNs = new Int64Cell();
 
   constructor(options: LossRepairOptions) {
     const { spec, config, counters, events } = options;
@@ -84,6 +95,31 @@ export class LossRepair {
     const { log, flowControl, naksReceived } = this.#options;
     naksReceived.incrementRelease();
     this.#retransmits.onNak(range, log.termLength, flowControl, this.#resend, now);
+    this.#watch(range, now);
+  }
+
+  #watch({ termId, termOffset }: NakRange, now: CycleTime): void {
+    if (this.#stuckAtNs.value === 0 || now.ns - this.#watchedAtNs.value > REPAIRED_RANGE_NS) {
+      this.#watchedTermId = termId;
+      this.#watchedTermOffset = termOffset;
+      this.#stuckAtNs.value = now.ns + STUCK_RANGE_NS;
+    }
+    if (termId === this.#watchedTermId && termOffset === this.#watchedTermOffset) {
+      this.#watchedAtNs.value = now.ns;
+      if (now.ns > this.#stuckAtNs.value) {
+        this.#stuckAtNs.value = now.ns + PATH_WARNING_INTERVAL_NS;
+        this.#reportStuck();
+      }
+    }
+  }
+
+  /** @cold */
+  #reportStuck(): void {
+    const { spec, output, outbox } = this.#options;
+    const length = this.#resender.firstDatagramLength(this.#watchedTermId, this.#watchedTermOffset);
+    if (length > SHORT_DATAGRAM_LENGTH) {
+      outbox.onError(longDatagramsWarning(spec, length, output.endpoint.channel.uri));
+    }
   }
 
   /** Sends the delayed retransmissions that are due. @returns whether it must be called again in the next pass. */
@@ -159,9 +195,7 @@ class Resender {
   resend(termId: number, termOffset: number, length: number): void {
     const senderPosition = this.#senderPosition.getPlain();
     const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
-    const isInWindow =
-      position >= this.start.value && position >= senderPosition - this.#windowLength && position < senderPosition;
-    if (!isInWindow) {
+    if (position < this.start.value || position < senderPosition - this.#windowLength || position >= senderPosition) {
       return;
     }
     const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
@@ -185,6 +219,17 @@ class Resender {
       this.#counters.onRetransmit(offset - termOffset);
       this.#count(index, position | 0);
     }
+  }
+
+  /** The length of the shortest datagram that begins at this place; 0 if it can't be resent. @cold */
+  firstDatagramLength(termId: number, termOffset: number): number {
+    const position = computePosition(termId, termOffset, this.#termLength, this.#initialTermId);
+    if (position < this.start.value || position >= this.#senderPosition.getPlain()) {
+      return 0;
+    }
+    const term = this.#terms[indexByPosition(position, this.#termLength)] as AtomicBuffer;
+    const maxLength = Math.min(this.#mtuLength, this.#termLength - termOffset);
+    return isFrameOf(term, termOffset, termId) ? this.#scan(term, termOffset, maxLength, true) : 0;
   }
 
   #scan(term: AtomicBuffer, offset: number, maxLength: number, isShort: boolean): number {

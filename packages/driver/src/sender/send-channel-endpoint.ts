@@ -248,6 +248,10 @@ export class SendChannelEndpoint implements DestinationSocket {
    */
   checkReResolution(nowNs: number): void {
     const { channel, destinations } = this;
+    const warning = this.isOpen ? this.sockets.renewMembership() : undefined;
+    if (warning !== undefined) {
+      this.#outbox.onError(warning);
+    }
     if (destinations !== undefined) {
       destinations.checkReResolution((destinationId, endpoint, address) =>
         this.#askForResolution(destinationId, endpoint, address),

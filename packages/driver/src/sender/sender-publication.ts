@@ -129,7 +129,8 @@ export class SenderPublication {
     this.#setup = new ConnectionSetup({ ...stream, frames, receivers });
     this.#dataSender = new DataSender({ ...data, maxSendsPerPass: config.maxMessagesPerSend });
     this.#heartbeats = new Heartbeats({ ...stream, frames });
-    this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup: this.#setup, naksReceived });
+    const { outbox } = options;
+    this.#lossRepair = new LossRepair({ ...data, config, events, liveness, setup: this.#setup, naksReceived, outbox });
     this.#receipts = new ReceiptRequests({ ...stream, liveness, heartbeats: this.#heartbeats });
     const isWoken = options.schedule.watches?.isWoken === true;
     this.#slackNs = config.timerSlackNs;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ports of this thread, over Node and the operating system. */
 import diagnosticsChannel from 'node:diagnostics_channel';
-import { type LookupAddress, lookup } from 'node:dns';
-import { isIP } from 'node:net';
 import { clearImmediate, clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import type { DiagnosticChannel, Diagnostics, NameLookup, Names, Platform, Scheduler } from '../ports.ts';
+import type { DiagnosticChannel, Diagnostics, Platform, Scheduler } from '../ports.ts';
 import { NodeClock } from './clock.ts';
 import { BatchTransport } from './datagram/batch-transport.ts';
 import { type ChooseTransportOptions, chooseTransport } from './datagram/choose-transport.ts';
@@ -13,6 +11,7 @@ import { NodeHost } from './host.ts';
 import { type ChooseMapperOptions, chooseMapper } from './mapping/choose-mapper.ts';
 import type { FileAccess } from './native/file-access.ts';
 import { NodeCryptography } from './node-cryptography.ts';
+import { NodeNames } from './node-names.ts';
 import { nodeWakePipes } from './node-wake-pipes.ts';
 import { NodeThreads } from './threads.ts';
 
@@ -89,47 +88,5 @@ export class NodeScheduler implements Scheduler {
 
   cancel(handle: unknown): void {
     (handle as Handle | undefined)?.cancel();
-  }
-}
-
-// Name look-up by the operating system, in Node's thread pool.
-
-class NodeNameLookup implements NameLookup {
-  state: NameLookup['state'] = 'pending';
-  addresses: NameLookup['addresses'] = [];
-  error: Error | undefined = undefined;
-
-  resolve(addresses: readonly LookupAddress[]): void {
-    this.addresses = addresses.map(({ address, family }) => ({ address, family: family === 6 ? 'IPv6' : 'IPv4' }));
-    this.state = 'resolved';
-  }
-
-  fail(error: Error): void {
-    this.error = error;
-    this.state = 'failed';
-  }
-}
-
-/**
- * Addresses have the order of the operating system's resolver.
- *
- * @source aeron-driver/DefaultNameResolver
- */
-export class NodeNames implements Names {
-  lookup(host: string): NameLookup {
-    const result = new NodeNameLookup();
-    const family = isIP(host);
-    if (family !== 0) {
-      result.resolve([{ address: host, family }]);
-      return result;
-    }
-    lookup(host, { all: true, verbatim: true }, (error, addresses) => {
-      if (error === null) {
-        result.resolve(addresses);
-      } else {
-        result.fail(error);
-      }
-    });
-    return result;
   }
 }

@@ -14,6 +14,8 @@ class SimulatedLookup implements NameLookup {
 export class SimulatedNameService {
   /** Duration of a look-up. */
   latencyNs = 1_000_000;
+  /** The names whose look-up takes another time. */
+  readonly latenciesNs = new Map<string, number>();
   readonly #events: EventQueue;
   readonly #table = new Map<string, readonly string[]>([['localhost', ['127.0.0.1', '::1']]]);
   readonly #failures = new Map<string, string>();
@@ -42,7 +44,7 @@ export class SimulatedNameService {
     if (isNumeric(host)) {
       resolve(lookup, [host]);
     } else {
-      this.#events.add(this.latencyNs, () => this.#answer(host, lookup));
+      this.#events.add(this.latenciesNs.get(host) ?? this.latencyNs, () => this.#answer(host, lookup));
     }
     return lookup;
   }

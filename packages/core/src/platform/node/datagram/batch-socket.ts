@@ -61,7 +61,7 @@ export class BatchSocket implements DatagramSocket {
   readonly droppedCount = 0; // the kernel drops datagrams if the receive buffer is full
   readonly runLimit = RUN_LIMIT;
   readonly #dependencies: BatchDependencies;
-  readonly #onReadable: DatagramOptions['onReadable'];
+  readonly #options: DatagramOptions;
   #descriptor: number;
   #isConnected: boolean;
   #watch: Watch | undefined;
@@ -77,7 +77,7 @@ export class BatchSocket implements DatagramSocket {
     this.receiveBufferLength = 0;
     this.sendBufferLength = 0;
     this.#dependencies = dependencies;
-    this.#onReadable = options.onReadable;
+    this.#options = options;
     this.#descriptor = -1;
     this.#isConnected = options.connect !== undefined;
     this.#watch = undefined;
@@ -95,7 +95,7 @@ export class BatchSocket implements DatagramSocket {
       return 0;
     }
     const { readiness, receiveBatch } = this.#dependencies;
-    this.#watch ??= readiness.add(this.#descriptor, this.#onReadable);
+    this.#watch ??= readiness.add(this.#descriptor, this.#options.onReadable);
     if (!this.#hasBacklog && readiness.isEmpty(this.#watch)) {
       return 0;
     }
@@ -145,6 +145,10 @@ export class BatchSocket implements DatagramSocket {
   }
 
   /** @cold */
+  rejoin(): boolean {
+    return this.state === 'open' && this.#dependencies.opener.rejoin(this.#descriptor, this.#options);
+  }
+
   close(): void {
     if (this.#descriptor >= 0) {
       this.#dependencies.native.close(this.#descriptor);

@@ -3,6 +3,7 @@
  * A datagram socket over node:dgram, the portable transport. Datagrams arrive as events on the event loop of this thread, and wait in a bounded ring for
  * `poll`. The socket does not keep the process alive.
  */
+
 import { createSocket, type Socket } from 'node:dgram';
 import { SocketAddress as NetAddress } from 'node:net';
 import {
@@ -14,6 +15,8 @@ import {
 } from '../../ports.ts';
 import { sendEach } from '../../send-each.ts';
 import { DatagramRing } from './datagram-ring.ts';
+import { requireInterface } from './interfaces.ts';
+import { rejoinGroup } from './rejoin-group.ts';
 import { TRANSIENT_CODES } from './transient-errors.ts';
 
 /** Limits for the memory of one socket. */
@@ -123,6 +126,24 @@ export class DgramSocket implements DatagramSocket {
       this.isReconnecting = true;
       this.#connect();
     }
+  }
+
+  rejoin(): boolean {
+    const { multicast, bind } = this.#options;
+    if (multicast === undefined || this.state !== 'open') {
+      return false;
+    }
+    const socket = this.#socket;
+    const address = bind.family === 'IPv4' ? multicast.interfaceAddress : scoped(multicast);
+    const group = multicast.group?.address;
+    return rejoinGroup({
+      select: () => {
+        requireInterface(bind.family === 'IPv6' ? multicast.interfaceName : undefined);
+        socket.setMulticastInterface(address);
+      },
+      join: group === undefined ? undefined : () => socket.addMembership(group, address),
+      leave: () => socket.dropMembership(group as string, address),
+    });
   }
 
   close(): void {

@@ -12,12 +12,12 @@ export function listInterfaces(): readonly NetworkInterface[] {
   const found: NetworkInterface[] = [];
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const flags = readSysfs(name, 'flags');
-    const index = readSysfs(name, 'ifindex');
-    for (const { address, cidr, family, internal, ...rest } of addresses ?? []) {
-      const scopeId = 'scopeid' in rest && typeof rest.scopeid === 'number' ? rest.scopeid : 0;
+    // The scope of a link-local address is the index. It is also right in a network namespace that sees the sysfs of another one.
+    const index = addresses?.find(({ scopeid }) => scopeid)?.scopeid ?? readSysfs(name, 'ifindex') ?? 0;
+    for (const { address, cidr, family, internal } of addresses ?? []) {
       found.push({
         name,
-        index: index ?? scopeId,
+        index,
         family,
         address,
         prefixLength: Number(cidr?.split('/')[1] ?? (family === 'IPv4' ? 32 : 128)),
@@ -27,6 +27,13 @@ export function listInterfaces(): readonly NetworkInterface[] {
     }
   }
   return found;
+}
+
+/** Given a missing interface, IPv6 calls of Node use the default one. @throws Error ENODEV. */
+export function requireInterface(name: string | undefined): void {
+  if (name !== undefined && networkInterfaces()[name] === undefined) {
+    throw Object.assign(new Error(`ENODEV: no such interface: ${name}`), { code: 'ENODEV' });
+  }
 }
 
 function readSysfs(name: string, attribute: string): number | undefined {

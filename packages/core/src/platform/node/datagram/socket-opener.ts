@@ -4,6 +4,7 @@ import type { DatagramOptions, SocketAddress } from '../../ports.ts';
 import * as linux from '../native/native-sockets.ts';
 import { type NativeSockets, systemCallError } from '../native/native-sockets.ts';
 import { NativeBlock } from './native-block.ts';
+import { type MulticastCalls, rejoinGroup } from './rejoin-group.ts';
 import type { SocketNames } from './socket-names.ts';
 
 type Multicast = NonNullable<DatagramOptions['multicast']>;
@@ -57,6 +58,16 @@ export class SocketOpener {
     this.#withName(descriptor, 'connect', target);
   }
 
+  /** See `DatagramSocket.rejoin`. */
+  rejoin(descriptor: number, { bind, multicast }: DatagramOptions): boolean {
+    if (multicast === undefined) {
+      return false;
+    }
+    return rejoinGroup(
+      bind.family === 'IPv6' ? this.#callsForIPv6(descriptor, multicast) : this.#callsForIPv4(descriptor, multicast),
+    );
+  }
+
   /** Returns whether the kernel supports an option of UDP, by setting it. */
   trySetUdpOption(descriptor: number, option: number, value: number): boolean {
     this.#scratch.putInt32(0, value);
@@ -103,17 +114,11 @@ export class SocketOpener {
     this.#native.setsockopt(descriptor, level, option, this.#scratch.address, INT_LENGTH);
   }
 
-  #joinIPv4(descriptor: number, { group, interfaceAddress, ttl, loopback }: Multicast): void {
-    // struct ip_mreqn: group, address of the interface, index of the interface
-    const block = this.#scratch;
-    block.bytes.fill(0, 0, 3 * IPV4_LENGTH);
-    this.#names.encodeAddress(block, IPV4_LENGTH, 'IPv4', interfaceAddress);
-    this.#setFromScratch(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_IF, 3 * IPV4_LENGTH, interfaceAddress);
-    if (group !== undefined) {
-      this.#names.encodeAddress(block, 0, 'IPv4', group.address);
-      const details = `group=${group.address} interface=${interfaceAddress}`;
-      this.#setFromScratch(descriptor, linux.IPPROTO_IP, linux.IP_ADD_MEMBERSHIP, 3 * IPV4_LENGTH, details);
-    }
+  #joinIPv4(descriptor: number, multicast: Multicast): void {
+    const { ttl, loopback } = multicast;
+    const { select, join } = this.#callsForIPv4(descriptor, multicast);
+    select();
+    join?.();
     if (ttl !== undefined) {
       this.#set(descriptor, linux.IPPROTO_IP, linux.IP_MULTICAST_TTL, ttl);
     }
@@ -122,24 +127,53 @@ export class SocketOpener {
     }
   }
 
-  #joinIPv6(descriptor: number, { group, interfaceAddress, interfaceName, ttl, loopback }: Multicast): void {
-    const [address, scope] = interfaceAddress.split('%') as [string, string?];
-    const index = this.#names.indexOfInterface(interfaceName ?? scope, address);
-    this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_IF, index);
-    if (group !== undefined) {
-      // struct ipv6_mreq: group, index of the interface
-      this.#names.encodeAddress(this.#scratch, 0, 'IPv6', group.address.split('%', 1)[0] ?? '');
-      this.#scratch.putInt32(IPV6_LENGTH, index);
-      const length = IPV6_LENGTH + INT_LENGTH;
-      const details = `group=${group.address} interface=${interfaceAddress}`;
-      this.#setFromScratch(descriptor, linux.IPPROTO_IPV6, linux.IPV6_JOIN_GROUP, length, details);
-    }
+  #joinIPv6(descriptor: number, multicast: Multicast): void {
+    const { ttl, loopback } = multicast;
+    const { select, join } = this.#callsForIPv6(descriptor, multicast);
+    select();
+    join?.();
     if (ttl !== undefined) {
       this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_HOPS, ttl);
     }
     if (loopback !== undefined) {
       this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_LOOP, loopback ? 1 : 0);
     }
+  }
+
+  #callsForIPv4(descriptor: number, { group, interfaceAddress }: Multicast): MulticastCalls {
+    // struct ip_mreqn: group, address of the interface, index of the interface
+    const call = (option: number, groupAddress: string) => (): void => {
+      this.#scratch.bytes.fill(0, 0, 3 * IPV4_LENGTH);
+      this.#names.encodeAddress(this.#scratch, 0, 'IPv4', groupAddress);
+      this.#names.encodeAddress(this.#scratch, IPV4_LENGTH, 'IPv4', interfaceAddress);
+      const details = `${group === undefined ? '' : `group=${group.address} `}interface=${interfaceAddress}`;
+      this.#setFromScratch(descriptor, linux.IPPROTO_IP, option, 3 * IPV4_LENGTH, details);
+    };
+    return {
+      select: call(linux.IP_MULTICAST_IF, '0.0.0.0'),
+      join: group && call(linux.IP_ADD_MEMBERSHIP, group.address),
+      leave: call(linux.IP_DROP_MEMBERSHIP, group?.address ?? '0.0.0.0'),
+    };
+  }
+
+  #callsForIPv6(descriptor: number, { group, interfaceAddress, interfaceName }: Multicast): MulticastCalls {
+    const [address, scope] = interfaceAddress.split('%') as [string, string?];
+    let index = 0;
+    // struct ipv6_mreq: group, index of the interface
+    const call = (option: number) => (): void => {
+      this.#names.encodeAddress(this.#scratch, 0, 'IPv6', group?.address.split('%', 1)[0] ?? '');
+      this.#scratch.putInt32(IPV6_LENGTH, index);
+      const details = `group=${group?.address} interface=${interfaceAddress}`;
+      this.#setFromScratch(descriptor, linux.IPPROTO_IPV6, option, IPV6_LENGTH + INT_LENGTH, details);
+    };
+    return {
+      select: () => {
+        index = this.#names.indexOfInterface(interfaceName ?? scope, address);
+        this.#set(descriptor, linux.IPPROTO_IPV6, linux.IPV6_MULTICAST_IF, index);
+      },
+      join: group && call(linux.IPV6_JOIN_GROUP),
+      leave: call(linux.IPV6_LEAVE_GROUP),
+    };
   }
 
   #withName(descriptor: number, call: 'bind' | 'connect', address: SocketAddress): void {

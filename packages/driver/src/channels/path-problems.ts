@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Faults of the network that the operating system does not report. Sender and receiver name them in the same words. See ADR 251. */
+import { AeronError, type DatagramSocket } from '@aeron/core/internal';
+
+// A path that drops long datagrams without notice, which is called an MTU black hole.
+
+/** With its headers and encryption it stays within the 576 bytes that every IP path carries. */
+export const SHORT_DATAGRAM_LENGTH = 512;
+/** With headers and encryption, these fit Ethernet, and the 1280 bytes that IPv6 demands of every tunnel. */
+const USUAL_MTU_LENGTHS = [1408, 1184];
+/** A warning is repeated while it is true, so that tools can tell a present fault from a past one. */
+export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
+
+const LONG_DATAGRAMS = 'the network seems to drop long datagrams';
+const LONG_DATAGRAMS_PATTERN = new RegExp(`${LONG_DATAGRAMS}.*? mtu=(\\d+).*? streamId=(-?\\d+) sessionId=(-?\\d+)`);
+
+export interface DroppedStream {
+  readonly streamId: number;
+  readonly sessionId: number;
+}
+
+/** @param lostLength of the datagram that does not arrive, or an upper bound. */
+export function longDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
+  const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
+  const text =
+    `${LONG_DATAGRAMS}: short ones arrive, but lost data is never repaired, so the stream has stopped. ` +
+    `Add the publication again with mtu=${mtuLength} in its channel, or repair the path: ` +
+    `streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`;
+  return new AeronError('AERON', text, { category: 'WARN' });
+}
+
+/** Reads such a warning back from an error log. @returns undefined for any other text. */
+export function parseLongDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
+  const [mtuLength, streamId, sessionId] = LONG_DATAGRAMS_PATTERN.exec(text)?.slice(1).map(Number) ?? [];
+  return mtuLength === undefined ? undefined : { mtuLength, streamId: Number(streamId), sessionId: Number(sessionId) };
+}
+
+// When an interface is deleted and made anew, as by a VPN or a container runtime, its multicast sockets stay open and mute.
+
+/** Keeps the sockets of one multicast channel on their interface. */
+export class MulticastMembership {
+  readonly #channel: string;
+  #isMissing = false;
+
+  constructor(channel: string) {
+    this.#channel = channel;
+  }
+
+  /** Call it about once a second. @returns a warning when the interface has gone, and when it is back. */
+  renew(sockets: readonly DatagramSocket[]): AeronError | undefined {
+    const wasMissing = this.#isMissing;
+    try {
+      const hasJoined = sockets.map((socket) => socket.rejoin?.()).includes(true);
+      this.#isMissing = false;
+      return hasJoined || wasMissing
+        ? this.#warning('the multicast interface is back, and the driver has joined its group again')
+        : undefined;
+    } catch (error) {
+      this.#isMissing = true;
+      const problem =
+        'the multicast interface has gone. The driver joins its group again when it is back with its address';
+      return wasMissing ? undefined : this.#warning(`${problem}: ${(error as Error).message}`);
+    }
+  }
+
+  #warning(text: string): AeronError {
+    return new AeronError('AERON', `${text}: channel=${this.#channel}`, { category: 'WARN' });
+  }
+}
