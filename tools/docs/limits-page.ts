@@ -29,8 +29,8 @@ Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID
 
 const TYPED = `## Typed services
 
-These limits are the same on all members, so they are [part of the service's definition](../guides/cluster-typed.md#exactly-once). One caller may use a limit on keys, answers or names,
-less half of what the others use. Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`.`;
+These limits are the same on all members, so they are [part of the service's definition](SERVICES.md#limits). The callers share the limits on keys, answers and names:
+one caller may use such a limit, minus half of what all other callers use together. With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB. Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`.`;
 
 const { maxWork, keyMemoryLength, answerMemoryLength, eventDiskLength } = NO_RULES.limits;
 const usage = (name: string): string => `\`aeron_service_used{name="${name}"}\``;

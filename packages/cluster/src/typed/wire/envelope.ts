@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
- * `docs/guides/cluster-envelope.md` describes them for other languages.
+ * `docs/reference/SERVICES.md` describes them for other languages.
  *
  * Only this file knows the positions of the fields, apart from that of a call's name in `protocol/typed-calls.ts`.
  * All other code has objects with named fields, and converts them here:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The commands and queries about topics. They are ordinary calls of the envelope with reserved names, so they run once,
- * take turns and are traced as all others are. `docs/guides/cluster-envelope.md` describes them for other languages.
+ * take turns and are traced as all others are. `docs/reference/SERVICES.md` describes them for other languages.
  */
 import { isCount, isName, MAX_FILTER_COUNT } from './envelope.ts';
 
