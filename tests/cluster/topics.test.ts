@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { nodePlatform } from '@aeron/core/internal';
 import { MachineObserver } from '@aeron/driver/observe';
 import { connect, type Topic, type TopicClient } from '@aeron/topics';
+import { usedMetrics } from '../monitoring/shipped.ts';
 import { Child } from '../support/child.ts';
 import { freeAddress } from '../support/ports.ts';
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
@@ -108,6 +109,14 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     return lines.every((line) => line.test(text));
   };
   await until(hasLines, () => text, LIMIT_MS / 2);
+  // The first belongs to aeron-archive, the second to the cron job of the guide. The third appears with the first failed call.
+  const elsewhere = ['aeron_archive_up', 'aeron_backup_success_timestamp_seconds', 'aeron_service_errors_total'];
+  const isMissing = (name: string): boolean => !elsewhere.includes(name) && !new RegExp(`^${name}[ {]`, 'm').test(text);
+  await until(
+    async () => (await hasLines()) && !usedMetrics().some(isMissing),
+    () => `the metrics of the alert rules and the dashboard: missing=${usedMetrics().filter(isMissing)}`,
+    LIMIT_MS / 2,
+  );
   const observer = new MachineObserver(nodePlatform(), [join(root, 'first-driver')]);
   expect(observer.sample()[0]?.members[0]?.consumers).toContainEqual(
     expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),

@@ -45,7 +45,9 @@ describe.each(PACKAGES.map(({ folder, manifest }) => [manifest.name, folder]))('
       expect.arrayContaining(['package.json', 'README.md', 'LICENSE', 'dist/index.js', 'dist/index.cjs']),
     );
     expect(files).toEqual(expect.arrayContaining(['dist/index.d.ts', 'dist/index.d.cts']));
-    expect(files.filter((file) => !/^(dist\/|presets\/|package\.json$|README\.md$|LICENSE$)/.test(file))).toEqual([]);
+    expect(
+      files.filter((file) => !/^(dist\/|presets\/|monitoring\/|package\.json$|README\.md$|LICENSE$)/.test(file)),
+    ).toEqual([]);
     const presets = files.filter((file) => file.startsWith('presets/'));
     expect(presets.map((file) => basename(file, '.properties'))).toEqual(PRESETS[folder] ?? []);
     expect(files.filter((file) => /\.test\./.test(file))).toEqual([]);

@@ -78,6 +78,7 @@ const NIGHTLY_STEPS = [
   ['search-moves', 'npm run script -- tests/sim/consensus/search/main.ts pairs,3,1,vvv,moves'],
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
+  ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],

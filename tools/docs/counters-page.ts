@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page docs/reference/COUNTERS.md, generated from the tables of counters and of the layouts of their keys. */
 
-import { SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
+import { MEMBER_METRICS, SERVICE_PREFIX } from '../../packages/cluster/src/launcher/node-health.ts';
 import { CLUSTER_COUNTERS } from '../../packages/cluster/src/status/cluster-counters.ts';
 import { SERVICE_METRIC_TYPE_ID, SERVICE_METRICS } from '../../packages/cluster/src/typed/service/observer.ts';
 import { type CounterFamily, findFamily } from '../../packages/codecs/src/metrics/counter-families.ts';
@@ -73,7 +73,8 @@ except that of the recovery counter. The int32 service id or the int64 session i
 const TYPED = `## Typed services
 
 A typed service has a counter with the type id ${SERVICE_METRIC_TYPE_ID} for each sample of these metrics. [\`/metrics\`](../guides/cluster-inspecting.md#metrics) has them, the system counters,
-the counters of [limits](LIMITS.md), and \`aeron_cluster_up\`, \`_ready\`, \`_role\`, \`_leadership_term_id\` and \`_commit_position_bytes\`.`;
+the counters of [limits](LIMITS.md), and \`aeron_cluster_up\`, \`_ready\`, \`_role\`, \`_leadership_term_id\`, \`_commit_position_bytes\`, ${MEMBER_METRICS.map(({ name }) => `\`_${name}\``).join(', ')}.
+Every \`/metrics\` endpoint also has \`aeron_shared_memory_free_bytes\` and \`process_resident_memory_bytes\`. That of a member or an archive has \`aeron_disk_free_bytes\`.`;
 
 /** Fields that all keys have. */
 const ARCHIVE_KEYS: Readonly<Record<ArchiveCounterKeyKind, string>> = {

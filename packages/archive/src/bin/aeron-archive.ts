@@ -48,12 +48,13 @@ void runProgram({
     }
     const { archiveDirectoryName, aeronDirectoryName, controlChannelEnabled, controlChannel } = launched.archive.config;
     const { archiveId } = launched.archive;
-    const health = await answerDriverProbes(call.resolve().health, aeronDirectoryName, archiveId).catch(
-      async (error) => {
-        await launched.close();
-        throw error;
-      },
-    );
+    const health = await answerDriverProbes(call.resolve().health, aeronDirectoryName, {
+      archiveId,
+      archiveDirectoryName,
+    }).catch(async (error) => {
+      await launched.close();
+      throw error;
+    });
     const channel = controlChannelEnabled ? ` controlChannel=${controlChannel}` : '';
     console.log(`Archive is ready: directory=${archiveDirectoryName} aeronDirectory=${aeronDirectoryName}${channel}`);
     await Promise.race([launched.closed, aborted(call.signal)]);

@@ -10,7 +10,7 @@ it('a member is ready only with a quorum, and healthy as long as it runs', () =>
   simulate({ service: () => ({ onSessionMessage: () => undefined }), nodes: 2 }, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const aeronDirectoryName = leader.properties['aeron.dir'] ?? '';
-    const target = [aeronDirectoryName, memberSubject(0)] as const;
+    const target = [aeronDirectoryName, memberSubject({ clusterId: 0, directories: [] })] as const;
     const platform = cluster.world.platform(leader.host.name);
     const aeron = await Aeron.connect({ platform, aeronDirectoryName });
     const details = serviceCounter('PROBLEMS', 0, 1);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads the liveness, the readiness and the metrics of a node from the counters of its media driver. */
 
+import { archiveSettings } from '@aeron/archive/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
 import { nodePlatform, resolveSettings, threadModule } from '@aeron/core/internal';
@@ -44,20 +45,28 @@ export async function answerNodeProbes(endpoint: string | undefined, sources: No
   if (endpoint === undefined) {
     return { closed, close: async () => undefined };
   }
-  const { aeronDirectoryName = defaultAeronDirectory(nodePlatform().host), clusterId } = resolveSettings(
-    directorySettings,
-    sources,
-  );
+  const settings = resolveSettings(directorySettings, sources);
+  const { aeronDirectoryName = defaultAeronDirectory(nodePlatform().host), clusterId } = settings;
+  const { clusterDirectoryName, servicesDirectoryName, storageDirectoryName } = settings;
+  const { archiveDirectoryName } = resolveSettings(archiveSettings, sources);
+  const directories = [clusterDirectoryName, servicesDirectoryName, storageDirectoryName ?? archiveDirectoryName];
+  const facts = { clusterId, directories: directories.filter((path) => path !== undefined) };
   const module = threadModule('health-thread', '../bin', import.meta.url);
-  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, facts: clusterId }, module, memberSubject)) };
+  return { closed, ...(await answerProbes({ endpoint, aeronDirectoryName, facts }, module, memberSubject)) };
 }
 
-export function memberSubject(clusterId: number): HealthSubject<NodeHealth> {
+interface MemberFacts {
+  readonly clusterId: number;
+  readonly directories: readonly string[];
+}
+
+export function memberSubject({ clusterId, directories }: MemberFacts): HealthSubject<NodeHealth> {
   return {
+    directories,
     healthOf: (counters) => healthOf(counters, clusterId),
     metricLines: (health, counters) => [
       ...memberLines(health),
-      ...(counters ? [...admissionLines(counters, clusterId), ...serviceLines(counters)] : []),
+      ...(counters ? [...counterLines(counters, clusterId), ...serviceLines(counters)] : []),
     ],
   };
 }
@@ -102,15 +111,22 @@ function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPositio
   ].flat();
 }
 
-/** The names of the callers are left out, because anybody may read the metrics. */
-const ADMISSION_METRICS = [
+/** The names of the callers are left out, because anybody may read the metrics. Of several services, the newest is shown. */
+export const MEMBER_METRICS = [
+  { name: 'elections_total', counter: 'ELECTION_COUNT', type: 'counter', divisor: 1 },
+  { name: 'snapshots_total', counter: 'SNAPSHOT_COUNT', type: 'counter', divisor: 1 },
+  { name: 'errors_total', counter: 'CONSENSUS_MODULE_ERRORS', type: 'counter', divisor: 1 },
+  { name: 'service_errors_total', counter: 'CONTAINER_ERRORS', type: 'counter', divisor: 1 },
+  { name: 'pauses_total', counter: 'PAUSES', type: 'counter', divisor: 1 },
+  { name: 'service_pauses_total', counter: 'CONTAINER_PAUSES', type: 'counter', divisor: 1 },
+  { name: 'open_sessions', counter: 'OPEN_SESSIONS', type: 'gauge', divisor: 1 },
   { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },
   { name: 'work_ahead_seconds', counter: 'WORK_AHEAD', type: 'gauge', divisor: 1e9 },
   { name: 'screened_out_messages_total', counter: 'SCREENED_OUT_MESSAGES', type: 'counter', divisor: 1 },
 ] as const;
 
-function admissionLines(counters: CountersReader, clusterId: number): string[] {
-  return ADMISSION_METRICS.flatMap(({ name, counter, type, divisor }) => {
+function counterLines(counters: CountersReader, clusterId: number): string[] {
+  return MEMBER_METRICS.flatMap(({ name, counter, type, divisor }) => {
     const id = findClusterCounter(counters, counter, clusterId);
     const samples = id === NULL_COUNTER_ID ? [] : [`${MEMBER_PREFIX}${name} ${counters.getCounterValue(id) / divisor}`];
     return familyLines(MEMBER_PREFIX + name, type, CLUSTER_COUNTERS[counter].doc.replace(/\. .*/, '.'), samples);

@@ -8,21 +8,27 @@ import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
 
 const HEALTHY = { isHealthy: true, isReady: true } as const;
 
-/** Does nothing without an endpoint. @param archiveId left out for a driver alone. @throws as `answerProbes`. */
+interface ArchiveFacts {
+  readonly archiveId: bigint;
+  readonly archiveDirectoryName: string;
+}
+
+/** Does nothing without an endpoint. @param archive left out for a driver alone. @throws as `answerProbes`. */
 export async function answerDriverProbes(
   endpoint: string | undefined,
   aeronDirectoryName: string,
-  archiveId?: bigint,
+  archive?: ArchiveFacts,
 ): Promise<HealthEndpoint | undefined> {
   const module = threadModule('health-thread', '../bin', import.meta.url);
   return endpoint === undefined
     ? undefined
-    : answerProbes({ endpoint, aeronDirectoryName, facts: archiveId }, module, driverSubject);
+    : answerProbes({ endpoint, aeronDirectoryName, facts: archive }, module, driverSubject);
 }
 
-export function driverSubject(archiveId: bigint | undefined): HealthSubject {
-  if (archiveId === undefined) {
+export function driverSubject(archive: ArchiveFacts | undefined): HealthSubject {
+  if (archive === undefined) {
     return {
+      directories: [],
       healthOf: () => HEALTHY,
       // The metrics of a running driver have this one.
       metricLines: ({ isHealthy }) =>
@@ -30,7 +36,8 @@ export function driverSubject(archiveId: bigint | undefined): HealthSubject {
     };
   }
   return {
-    healthOf: (counters) => (hasArchive(counters, archiveId) ? HEALTHY : unhealthy('the archive does not run')),
+    directories: [archive.archiveDirectoryName],
+    healthOf: (counters) => (hasArchive(counters, archive.archiveId) ? HEALTHY : unhealthy('the archive does not run')),
     metricLines: ({ isHealthy }) => gaugeLines('aeron_archive_up', '1 if the archive runs.', isHealthy),
   };
 }

@@ -25,6 +25,8 @@ export function unhealthy(problem: string): Health {
 
 /** What runs on the driver: an archive, a member of a cluster, or nothing. */
 export interface HealthSubject<State extends Health = Health> {
+  /** Where it stores data. Those that do not exist are ignored. */
+  readonly directories: readonly string[];
   /** Called only while the driver runs. */
   healthOf(counters: CountersReader): State | Health;
   /** Its own lines of the metrics. @param counters undefined if it is not healthy. */
@@ -67,7 +69,7 @@ export class HealthReader<State extends Health = Health> {
     const lines = collected.flatMap(({ name, type, help, values }) =>
       familyLines(name, type, help, samples(name, values)),
     );
-    return `${[...own, ...lines].join('\n')}\n`;
+    return `${[...own, ...this.#resourceLines(), ...lines].join('\n')}\n`;
   }
 
   /** The next `read` maps the file again. */
@@ -76,6 +78,28 @@ export class HealthReader<State extends Health = Health> {
     this.#file?.close();
     this.#cnc = undefined;
     this.#file = undefined;
+  }
+
+  /** What runs out, so that alerts need no second exporter. */
+  #resourceLines(): string[] {
+    const { files } = this.#platform;
+    const leastFree = (paths: readonly string[]): number | undefined => {
+      const lengths = paths.filter((path) => files.kind(path) === 'directory').map((path) => files.usableSpace(path));
+      return lengths.length === 0 ? undefined : Math.min(...lengths);
+    };
+    return [
+      gaugeLines(
+        'aeron_disk_free_bytes',
+        'Free space on the fullest disk that holds its data.',
+        leastFree(this.#subject.directories),
+      ),
+      gaugeLines(
+        'aeron_shared_memory_free_bytes',
+        'Free space in the directory of the driver.',
+        leastFree([this.#aeronDirectoryName]),
+      ),
+      gaugeLines('process_resident_memory_bytes', 'Resident memory of the process.', process.memoryUsage.rss()),
+    ].flat();
   }
 
   #currentCnc(): CncFile {

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+# Alert rules for Prometheus. They expect one scrape job for each cluster, whose name begins with "aeron".
+# The guide "Going to production" explains how to load them.
+groups:
+  - name: aeron-members
+    rules:
+      - alert: AeronNoLeader
+        expr: 'sum by (job) (aeron_cluster_role{role="LEADER"}) == 0'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster {{ $labels.job }} has no leader, so it answers no calls.'
+          description: 'Start the members that are down. Do not restart the members that run.'
+      - alert: AeronMemberDown
+        expr: 'up{job=~"aeron.*"} == 0 or aeron_cluster_up == 0 or aeron_archive_up == 0 or aeron_up == 0'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is down, or Prometheus cannot reach it.'
+          description: 'Read the output of the process, and start it again. A cluster of three stops if a second member fails.'
+      - alert: AeronMemberNotReady
+        expr: 'aeron_cluster_ready == 0 and aeron_cluster_up == 1'
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The member {{ $labels.instance }} runs, but is not ready.'
+          description: 'GET /ready on that member names the reason. Do not take another member down meanwhile.'
+      - alert: AeronFrequentElections
+        expr: 'max by (job) (changes(aeron_cluster_leadership_term_id[15m])) > 3'
+        labels: { severity: warning }
+        annotations:
+          summary: 'The cluster {{ $labels.job }} has changed its leader more than 3 times in 15 minutes.'
+          description: 'Look for lines with "has paused" in the output of the members, and check the network between them.'
+      - alert: AeronFrequentPauses
+        expr: 'rate(aeron_cluster_pauses_total[5m]) + rate(aeron_cluster_service_pauses_total[5m]) > 0.1'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The member {{ $labels.instance }} pauses more often than every 10 seconds, so some calls are slow.'
+          description: 'The lines with "has paused" in its output name the cause.'
+      - alert: AeronErrors
+        expr: 'increase(aeron_cluster_errors_total[5m]) > 0 or increase(aeron_cluster_service_errors_total[5m]) > 0 or increase(aeron_archive_errors_total[5m]) > 0'
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has logged an error in the last 5 minutes.'
+          description: 'Read the output of the process.'
+  - name: aeron-resources
+    rules:
+      - alert: AeronDiskLow
+        expr: 'aeron_disk_free_bytes < 2 * 1024 ^ 3'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free. At 640 MiB, a cluster refuses commands.'
+          description: 'Enlarge the disk, or lower the retention of a topic.'
+      - alert: AeronDiskFillsUp
+        expr: 'predict_linear(aeron_disk_free_bytes[6h], 24 * 3600) < 0'
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: 'At its present rate, the disk of {{ $labels.instance }} is full within a day.'
+          description: 'Enlarge the disk, or give each topic a limit on its age or size.'
+      - alert: AeronSharedMemoryLow
+        expr: 'aeron_shared_memory_free_bytes < 32 * 1024 ^ 2'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has only {{ $value | humanize1024 }}B of shared memory left, so new clients may be refused.'
+          description: 'Enlarge /dev/shm, for example with the option --shm-size of Docker.'
+      - alert: AeronServiceLimitNear
+        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryLength|topicNames|consumerNames"} / aeron_service_limit) > 0.8'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The service in {{ $labels.job }} uses more than 80 % of its limit {{ $labels.name }}.'
+          description: 'Delete data that is no longer needed, or raise the limit with setLimit.'
+      - alert: AeronBackupOld
+        expr: 'time() - aeron_backup_success_timestamp_seconds > 3600'
+        labels: { severity: critical }
+        annotations:
+          summary: 'The last successful backup on {{ $labels.instance }} is more than an hour old.'
+          description: 'Run the backup command by hand, and read its error.'
+  - name: aeron-topics
+    rules:
+      - alert: AeronConsumerBehind
+        expr: 'max by (job, topic, consumer) (aeron_service_consumer_lag_seconds) > 300'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The consumer {{ $labels.consumer }} of the topic {{ $labels.topic }} is more than 5 minutes behind.'
+          description: 'Check that its program runs. `aeron-topics lag` shows all consumers.'
+      - alert: AeronDeadLetters
+        expr: 'max by (job, topic, consumer) (aeron_service_consumer_dead_letters) > 0'
+        labels: { severity: warning }
+        annotations:
+          summary: 'The consumer {{ $labels.consumer }} has given up on messages of the topic {{ $labels.topic }}.'
+          description: '`aeron-topics dead` shows the messages, and `aeron-topics redeliver` sends them back.'

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Checks the shipped alert rules and the queries of the dashboard with promtool. Each alert must fire for its fault, and only then. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import { ALERTS_FILE, alertRules, dashboardQueries } from './shipped.ts';
+
+const WORK = join(import.meta.dirname, '..', '..', '.build', 'monitoring');
+const GIB = 1024 ** 3;
+const MINUTES = 60;
+
+/** The samples of one healthy member, in the notation of promtool: `first+stepxcount`. */
+const HEALTHY: Readonly<Record<string, string>> = {
+  up: '1+0',
+  aeron_cluster_up: '1+0',
+  aeron_cluster_ready: '1+0',
+  'aeron_cluster_role role="LEADER"': '1+0',
+  aeron_cluster_leadership_term_id: '2+0',
+  aeron_cluster_pauses_total: '0+1',
+  aeron_cluster_service_pauses_total: '0+1',
+  aeron_cluster_errors_total: '5+0',
+  aeron_disk_free_bytes: `${50 * GIB}-1000`,
+  aeron_shared_memory_free_bytes: `${GIB}+0`,
+  'aeron_service_used name="tableMemoryLength"': '50+0',
+  'aeron_service_limit name="tableMemoryLength"': '100+0',
+  'aeron_service_used name="eventDiskLength"': '100+0',
+  'aeron_service_limit name="eventDiskLength"': '100+0',
+  aeron_backup_success_timestamp_seconds: '0+60',
+  'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+0',
+  'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '0+0',
+};
+
+const FAULTS: Readonly<Record<string, Record<string, string>>> = {
+  AeronNoLeader: { 'aeron_cluster_role role="LEADER"': '0+0' },
+  AeronMemberDown: { up: '0+0' },
+  AeronMemberNotReady: { aeron_cluster_ready: '0+0' },
+  AeronFrequentElections: { aeron_cluster_leadership_term_id: '2+1' },
+  AeronFrequentPauses: { aeron_cluster_pauses_total: '0+10' },
+  AeronErrors: { aeron_cluster_errors_total: '5+1' },
+  AeronDiskLow: { aeron_disk_free_bytes: `${GIB}+0` },
+  AeronDiskFillsUp: { aeron_disk_free_bytes: `${50 * GIB}-100000000` },
+  AeronSharedMemoryLow: { aeron_shared_memory_free_bytes: '1000000+0' },
+  AeronServiceLimitNear: { 'aeron_service_used name="tableMemoryLength"': '90+0' },
+  AeronBackupOld: { aeron_backup_success_timestamp_seconds: '-100+0' },
+  AeronConsumerBehind: { 'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+60' },
+  AeronDeadLetters: { 'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '1+0' },
+};
+
+function testOf(name: string, fault: Record<string, string>, firing: readonly string[]) {
+  const inputSeries = Object.entries({ ...HEALTHY, ...fault }).map(([key, values]) => {
+    const [metric, labels = ''] = key.split(' ');
+    return { series: `${metric}{job="aeron",instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
+  });
+  const query = {
+    expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+    eval_time: `${MINUTES}m`,
+    exp_samples: firing.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+  };
+  return { name, interval: '1m', input_series: inputSeries, promql_expr_test: [query] };
+}
+
+/** Debian's package is only unpacked, which needs no root. */
+function findPromtool(): string {
+  if (spawnSync('promtool', ['--version']).status === 0) {
+    return 'promtool';
+  }
+  const unpacked = join(WORK, 'usr', 'bin', 'promtool');
+  if (!existsSync(unpacked)) {
+    // Newer releases of Debian have promtool in a package of its own.
+    for (const name of ['promtool', 'prometheus']) {
+      spawnSync('apt-get', ['download', name], { cwd: WORK });
+    }
+    for (const file of readdirSync(WORK).filter((name) => name.endsWith('.deb'))) {
+      execFileSync('dpkg', ['-x', file, '.'], { cwd: WORK });
+    }
+  }
+  assert(existsSync(unpacked), 'this check needs promtool on the PATH, or apt-get');
+  return unpacked;
+}
+
+mkdirSync(WORK, { recursive: true });
+const promtool = findPromtool();
+const run = (...args: string[]) => execFileSync(promtool, args, { cwd: WORK, stdio: 'inherit' });
+const write = (name: string, content: object): string => {
+  writeFileSync(join(WORK, name), stringify(content));
+  return name;
+};
+
+assert.deepEqual(
+  Object.keys(FAULTS),
+  alertRules().map(({ alert }) => alert),
+);
+run('check', 'rules', ALERTS_FILE);
+const tests = [
+  testOf('healthy', {}, []),
+  ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),
+];
+run('test', 'rules', write('tests.yaml', { rule_files: [ALERTS_FILE], evaluation_interval: '1m', tests }));
+const rules = dashboardQueries().map((expr, index) => ({ record: `query_${index}`, expr }));
+run('check', 'rules', write('dashboard.yaml', { groups: [{ name: 'dashboard', rules }] }));
