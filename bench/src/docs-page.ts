@@ -9,6 +9,7 @@ import {
   writeOverloadChart,
   writeSweepChart,
   writeTailCharts,
+  writeTopicsAndTailChart,
 } from './report/chart.ts';
 import { comparisonsPart } from './report/comparisons.ts';
 import {
@@ -52,11 +53,13 @@ export async function writeDocs(root: string): Promise<string[]> {
   }
   const runs = runsOf(root);
   const everyday = everydayRun(runs);
+  const topics = runs.filter(({ samples }) => samples.summary('NATS', 'topics.publish') !== undefined).at(-1);
   const { curves } = latest<SweepResults>(root, 'sweeps');
   const { points } = latest<OverloadResults>(root, 'overloads');
   return [
     ...pages.map(([path]) => path),
     ...(everyday === undefined ? [] : [await writeEverydayChart(root, everyday.samples)]),
+    ...(topics === undefined ? [] : [await writeTopicsAndTailChart(root, topics.samples, latestTail(root))]),
     await writeHeadlinesChart(root, headlineRows(runs)),
     await writeSweepChart(root, 'length', curves),
     await writeSweepChart(root, 'streams', curves),

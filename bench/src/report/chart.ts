@@ -8,6 +8,7 @@ import type { OverloadPoint } from '../overload.ts';
 import { PERCENTILES, SLICE_MS } from '../programs/tail/tail-figures.ts';
 import { AXES, type Axis, type Curve } from '../sweep.ts';
 import { EVERYDAY_JOBS, EVERYDAY_MEASURES, FLOOR_JOB } from '../workloads/everyday.ts';
+import { TOPIC_MEASURES } from '../workloads/topics.ts';
 import type { Row } from './rows.ts';
 import { median, type Samples } from './samples.ts';
 import { measuredRows, type TailResults } from './tail-part.ts';
@@ -31,6 +32,32 @@ export function writeEverydayChart(root: string, samples: Samples): Promise<stri
     marginLeft: 160,
     x: { type: 'log', domain: [1 / 30, 200], clamp: true, axis: null },
     fx: { domain: MEASURES.map(({ name }) => name), label: null, axis: 'top' },
+  });
+}
+
+/** The rows of the tail that the README shows, each with its row of NATS. */
+const TAIL_PAIRS = [
+  ['request over UDP', 'transport.ours', 'transport.nats'],
+  ['publish until recorded', 'archive.ours', 'archive.nats'],
+  ['cluster request', 'cluster.raw', 'cluster.nats'],
+  ['typed command', 'cluster.typed', 'cluster.nats'],
+] as const;
+
+/** Topics, and the p99 under a heavy load, as ratios to NATS. @returns the path of the picture. */
+export function writeTopicsAndTailChart(root: string, topics: Samples, tail: TailResults): Promise<string> {
+  const p99Of = (id: string): number => median(tail[id]?.rounds.map(({ values }) => values['p99'] as number) ?? []);
+  const bars = [
+    ...TOPIC_MEASURES.map(({ key, name, isMoreBetter }) => {
+      const ratio = medianOf(topics, OURS, `topics.${key}`) / medianOf(topics, 'NATS', `topics.${key}`);
+      return { job: `topics: ${name}`, ratio: isMoreBetter ? ratio : 1 / ratio };
+    }),
+    ...TAIL_PAIRS.map(([name, ours, nats]) => ({ job: `p99 at 10 MB/s: ${name}`, ratio: p99Of(nats) / p99Of(ours) })),
+  ];
+  return writeBars(join(root, 'docs', 'images', 'topics-and-tail.svg'), bars, {
+    width: 860,
+    height: (bars.length + 1) * BAR_HEIGHT,
+    marginLeft: 350,
+    x: { type: 'log', domain: [1 / 50, 50], clamp: true, axis: null },
   });
 }
 
@@ -192,21 +219,23 @@ async function writeBars(path: string, bars: readonly Bar[], layout: PlotOptions
   });
 }
 
+function medianOf(samples: Samples, column: string, id: string): number {
+  const summary = samples.summary(column, id);
+  if (summary === undefined) {
+    throw new Error(`the results lack a value: contender=${column} id=${id}`);
+  }
+  return summary.median;
+}
+
 function everydayBars(samples: Samples): Bar[] {
-  const medianOf = (column: string, id: string): number => {
-    const summary = samples.summary(column, id);
-    if (summary === undefined) {
-      throw new Error(`the results lack a value: contender=${column} id=${id}`);
-    }
-    return summary.median;
-  };
   const rows = [
     ...EVERYDAY_JOBS.map(({ job, name }) => ({ job, name, column: OURS })),
     { job: FLOOR_JOB, name: 'cluster floor, bare Node', column: 'floor' },
   ];
   return rows.flatMap(({ job, name, column }) =>
     MEASURES.map(({ key, name: measure, isMoreBetter }) => {
-      const ratio = medianOf(column, `everyday.${job}.${key}`) / medianOf('NATS', `everyday.${job}.${key}`);
+      const ratio =
+        medianOf(samples, column, `everyday.${job}.${key}`) / medianOf(samples, 'NATS', `everyday.${job}.${key}`);
       return { job: name, measure, ratio: isMoreBetter ? ratio : 1 / ratio };
     }),
   );
