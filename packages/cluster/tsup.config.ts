@@ -5,6 +5,7 @@ import { packageBuild } from '../../tools/build/tsup-preset.ts';
 export default defineConfig(
   packageBuild({
     index: 'src/index.ts',
+    internal: 'src/internal.ts',
     'low-level': 'src/low-level.ts',
     typed: 'src/typed.ts',
     testing: 'src/testing.ts',

@@ -13,7 +13,7 @@ it('reconfigure changes term length and MTU of the log, and keeps the state', as
   expect(await nodes.untilLeader().then(() => tool('snapshot'))).toMatch(/^0 /);
   await ask('7');
   await nodes.stop(0);
-  expect(await tool('reconfigure')).toMatch(/^255 nothing was changed/);
+  expect(await tool('reconfigure')).toMatch(/^1 nothing was changed/);
   await nodes.startNode(0);
   await nodes.untilLeader();
   expect(await tool('snapshot')).toMatch(/^0 /);
@@ -27,5 +27,5 @@ it('reconfigure changes term length and MTU of the log, and keeps the state', as
   await nodes.runProgram(0, { 'aeron.cluster.log.channel': 'aeron:udp?term-length=128k|mtu=1024' });
   expect(await ask('8')).toBe('8@2');
   expect(await tool('recovery-plan', '1')).toContain('termBufferLength=131072, mtuLength=1024');
-  expect(await tool('no-such-command')).toMatch(/^255 Unknown command/);
+  expect(await tool('no-such-command')).toMatch(/^2 cluster-tool: .*unknown command/);
 }, 180_000);

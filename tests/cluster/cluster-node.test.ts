@@ -6,7 +6,6 @@ import type { ClusterClient } from '@aeron/cluster';
 import { ClusterNodes } from '../support/cluster-nodes.ts';
 
 const service = join(__dirname, 'programs', 'trial-service.mjs');
-const ENDED_BY_SIGTERM = 143;
 const PAUSE_THRESHOLD_MS = 100;
 const OPTIONS = { count: 1, service };
 
@@ -38,7 +37,7 @@ it('goes on committing while its service blocks, and serves on after errors of i
   const stderr = expect.stringMatching(
     /service 0 has failed in onSessionMessage: out of stock.*trial-service\.mjs:\d+.*in a promise: too late.*event loop: too late/s,
   );
-  expect(await nodes.stop(0)).toMatchObject({ code: ENDED_BY_SIGTERM, stderr });
+  expect(await nodes.stop(0)).toMatchObject({ code: 0, stderr });
 });
 
 it('runs several services, gives the archive its own thread on request, and ends in order', async () => {
@@ -48,7 +47,7 @@ it('runs several services, gives the archive its own thread on request, and ends
   await ask(client, 'describe', 'serviceId=0');
   await ask(client, 'describe', 'serviceId=1');
   expect(await nodes.stop(0)).toMatchObject({
-    code: ENDED_BY_SIGTERM,
+    code: 0,
     stderr: expect.not.stringContaining('the service has ended'),
   });
 });

@@ -71,17 +71,18 @@ it('creates, publishes and tails, as text and as JSON', async () => {
 
 it('refuses bad input with one clear line', async () => {
   const cases = {
-    'tail typo': /there is no such topic: topic=typo/,
-    'create trips --max-age 7': /maxAge=7/,
-    'publish trips x --max-age 1s': /publish has no such option: option=--max-age/,
-    'reset trips': /expected: aeron-topics reset <topic> <consumer> <place>/,
-    'reset trips nobody yesterday': /place=yesterday/,
+    'tail typo': /^1 .*there is no such topic: topic=typo/,
+    'create trips --max-age 7': /^2 .*'7' is invalid/,
+    'create trips --max-bytes lots': /^2 .*maxBytes=lots/,
+    'publish trips x --max-age 1s': /^2 .*publish has no such option: option=--max-age/,
+    'reset trips': /^2 .*Expected: reset <topic> <consumer> <place>/,
+    'reset trips nobody yesterday': /^2 .*place=yesterday/,
   };
   for (const [words, problem] of Object.entries(cases)) {
     const output = await tool(words);
     expect([output, output]).toEqual([
       expect.stringMatching(problem),
-      expect.stringMatching(/^1 [^\n]+\n(--help.*\n)?$/),
+      expect.stringMatching(/^\d [^\n]+\n(--help.*\n)?$/),
     ]);
   }
 });

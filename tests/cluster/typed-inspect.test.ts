@@ -133,7 +133,7 @@ it('inspect shows the calls of a running member, and its tables at any position'
     { table: 'tickets', key: 'tea', row },
   ]);
   expect(await tool(directory, 'inspect', changed, 'tables', '--to', String(calls[3]?.logPosition))).toEqual([
-    255,
+    1,
     expect.stringContaining('not the code'),
   ]);
 });
@@ -154,7 +154,7 @@ it('the logs of handlers go to standard error, and a reader that leaves ends the
 });
 
 it('compare fails if there is nothing to compare', async () => {
-  expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([255, expect.stringContaining('no calls')]);
+  expect(await tool(directory, 'compare', deployed, '--to', '0')).toEqual([1, expect.stringContaining('no calls')]);
 });
 
 it('a replay records no spans if the module of the service sets up tracing', async () => {
@@ -168,31 +168,31 @@ it('compare names the first difference in a backup, and tries new migrations', a
   const [host, port] = self.split(':');
   expect((await tool(backup, 'backup', `${host}:${Number(port) + 3}`))[0]).toBe(0);
   expect(await tool(backup, 'compare', changed, deployed)).toEqual([
-    255,
+    1,
     expect.stringMatching(/deployed: .*"count":3\} error=SOLD_OUT 2\n.*result=11\n.*table=sold key="tea"/),
   ]);
-  expect(await tool(backup, 'compare', changed)).toEqual([255, expect.stringContaining('do not say which results')]);
-  expect(await tool(directory, 'compare', changed)).toEqual([255, expect.stringContaining('another result')]);
+  expect(await tool(backup, 'compare', changed)).toEqual([1, expect.stringContaining('do not say which results')]);
+  expect(await tool(directory, 'compare', changed)).toEqual([1, expect.stringContaining('another result')]);
   const upgrades = moduleOf(
     'upgrades',
     `shopWith(10).upgrade({ version: 2 }).upgrade({ version: 3, migrate: ({ previous }) => previous.sold.get('gin').x })`,
   );
   expect(await tool(backup, 'compare', upgrades, deployed)).toEqual([
-    255,
+    1,
     expect.stringMatching(
-      /^no difference: calls=7 .*\nthe migration works: version=2 .*\nthe migration fails.*version=3/,
+      /^no difference: calls=7 .*\nthe migration works: version=2 .*\ncluster-tool: CLUSTER: the migration fails.*version=3/,
     ),
   ]);
   // The module also exports the link before the permission, under a name that comes first.
   const whole = `shop.allow('consumers', () => false).allow('admin', () => false)`;
   const closed = moduleOf('closed', `shopWith(10, false);\nexport const whole = ${whole}`);
   expect(await tool(backup, 'compare', closed, deployed)).toEqual([
-    255,
+    1,
     expect.stringMatching(/new: .*aeron.acquire .*error=FORBIDDEN/),
   ]);
   expect(await tool(directory, 'compare', deployed)).toEqual([0, expect.stringMatching(/^no difference: calls=7 /)]);
 
-  expect(await tool(root, 'compare', deployed)).toEqual([255, expect.stringContaining('expected the directory')]);
+  expect(await tool(root, 'compare', deployed)).toEqual([2, expect.stringContaining('expected the directory')]);
 
   const damaged = join(root, 'damaged');
   cpSync(backup, damaged, { recursive: true });
@@ -204,8 +204,5 @@ it('compare names the first difference in a backup, and tries new migrations', a
       writeFileSync(path, bytes.fill('y', index, index + 1));
     }
   }
-  expect(await tool(damaged, 'inspect', deployed, 'calls')).toEqual([
-    255,
-    expect.stringContaining('checksum is wrong'),
-  ]);
+  expect(await tool(damaged, 'inspect', deployed, 'calls')).toEqual([1, expect.stringContaining('checksum is wrong')]);
 });

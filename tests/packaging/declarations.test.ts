@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The built declarations: what an editor shows for options, and that no package can be packed without them. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { MINUTE_MS, PACKAGES, root, temporaryFolder } from './support/packages.ts';
@@ -25,6 +25,15 @@ it('the settings of client and driver have documentation for editors', () => {
     .map((option) => [option.name, ts.displayPartsToString(option.getDocumentationComment(checker))]);
   expect(options).toContainEqual(['keepAliveIntervalNs', expect.stringContaining('Default: `500ms`.')]);
   expect(options).toContainEqual(['timerIntervalNs', expect.stringContaining('Property: `aeron.timer.interval`.')]);
+});
+
+it('no declaration offers an internal member', () => {
+  const texts = PACKAGES.flatMap(({ folder: name }) => {
+    const dist = join(root, 'packages', name, 'dist');
+    return readdirSync(dist).flatMap((file) => (file.endsWith('.d.cts') ? readFileSync(join(dist, file), 'utf8') : []));
+  });
+  expect(texts.join().match(/.*(@internal|useEnvelope).*/g)).toBeNull();
+  expect(texts.join()).toMatch(/class Subscription \{(?:(?!\n\}).)*protected constructor\(\);/s);
 });
 
 it('a package without declarations is not packed', () => {

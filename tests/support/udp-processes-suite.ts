@@ -113,7 +113,7 @@ function testCell(cell: Cell): void {
       expect(await client.call('status')).toMatchObject({ isClosed: false, errors: [] });
       await client.exit();
       await stopDriver(driver);
-      expect(await driver.ended).toMatchObject({ code: 15, stderr: '' });
+      expect(await driver.ended).toMatchObject({ code: 0, stderr: '' });
     }
   });
 }

@@ -131,11 +131,11 @@ describe('aeron-archive', () => {
   );
 
   it.each([
-    [['--help'], 0, /--existing-driver[\s\S]*aeron\.archive\.segment\.file\.length=128m/],
-    [['-Daeron.archive.dri=/x', '-Daeron.archive.threading.mode=FAST'], 1, /aeron\.archive\.dir\?[\s\S]*mode=FAST/],
-    [['-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon'], 1, /aeron\.threading\.mode\?[\s\S]*length=soon/],
-    [['-Daeron.archive.threading.mode=INVOKER'], 1, /needs an application that calls the invoker/],
-    [['-Daeron.threading.mode=INVOKER'], 1, /aeron\.threading\.mode=INVOKER needs an application/],
+    [['--help-all'], 0, /--existing-driver[\s\S]*aeron\.archive\.segment\.file\.length=128m/],
+    [['-Daeron.archive.dri=/x', '-Daeron.archive.threading.mode=FAST'], 2, /aeron\.archive\.dir\?[\s\S]*mode=FAST/],
+    [['-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon'], 2, /aeron\.threading\.mode\?[\s\S]*length=soon/],
+    [['-Daeron.archive.threading.mode=INVOKER'], 2, /needs an application that calls the invoker/],
+    [['-Daeron.threading.mode=INVOKER'], 2, /aeron\.threading\.mode=INVOKER needs an application/],
     [['--existing-driver', '-Daeron.dir=/nonexistent', '-Daeron.driver.timeout=100'], 1, /DRIVER_TIMEOUT/],
   ] as const)('answers %j', (args, code, answer) =>
     onStage(async (stage) => {
@@ -151,5 +151,5 @@ it('archive-tool refuses --dry-run for a command that would ignore it', () =>
   onStage(async (stage) => {
     const tool = join(ARCHIVE_PACKAGE, 'dist', 'bin', 'archive-tool.js');
     const ended = await stage.start(tool, [stage.newFolder(), 'compact', '--dry-run', '--yes']).ended;
-    expect(ended).toMatchObject({ code: 255, stderr: expect.stringContaining('compact has no dry run') });
+    expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('compact has no dry run') });
   }));

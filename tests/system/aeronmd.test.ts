@@ -89,15 +89,12 @@ function servingPid(directory: string): number | undefined {
 }
 
 describe('aeronmd', () => {
-  it.each([
-    ['SIGINT', 2],
-    ['SIGTERM', 15],
-  ] as const)('shuts down on %s, with the number of the signal as exit status', async (signal, status) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('shuts down on %s, with the exit status 0', async (signal) => {
     const directory = newDirectory();
     const { child, ended } = await startDriver(directory);
     const ring = new ManyToOneRingBuffer(mapCncFile(platform, cncFilePath(directory)).toDriver);
     child.kill(signal);
-    expect(await ended).toMatchObject({ code: status, stderr: '', stdout: 'Shutting down driver...\n' });
+    expect(await ended).toMatchObject({ code: 0, stderr: '', stdout: 'Shutting down driver...\n' });
     expect(ring.consumerHeartbeatTimeMs).toBe(-1);
     expect(existsSync(directory)).toBe(true);
   });
@@ -142,7 +139,7 @@ describe('aeronmd', () => {
     await new Promise((resolve) => setTimeout(resolve, 200)); // until the last heartbeat is too old
     const next = await startDriver(directory, '-Daeron.driver.timeout=100');
     next.child.kill('SIGTERM');
-    expect(await next.ended).toMatchObject({ code: 15 });
+    expect(await next.ended).toMatchObject({ code: 0 });
   });
 
   it('takes settings from files, later ones over earlier ones and over -D', async () => {
@@ -153,7 +150,7 @@ describe('aeronmd', () => {
     await until(() => servingPid(directory) === child.pid, 'the CnC file of the new driver');
     expect(mapCncFile(platform, cncFilePath(directory)).clientLivenessTimeoutNs).toBe(11e9);
     child.kill('SIGTERM');
-    expect(await ended).toMatchObject({ code: 15, stderr: '' });
+    expect(await ended).toMatchObject({ code: 0, stderr: '' });
   });
 
   it.each(readdirSync(PRESETS))('starts with the preset %s', async (name) => {
@@ -161,7 +158,7 @@ describe('aeronmd', () => {
     const { child, ended } = await startDriver(directory, '-Daeron.print.configuration=true', join(PRESETS, name));
     child.kill('SIGTERM');
     const { code, stdout, stderr } = await ended;
-    expect({ code, stderr }).toEqual({ code: 15, stderr: '' });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     const [[property = '', value = '']] = Object.entries(
       parseProperties(readFileSync(join(PRESETS, name), 'utf8')),
     ) as [[string, string]];
@@ -175,7 +172,7 @@ describe('aeronmd', () => {
 
   it('reports all invalid settings', async () => {
     const { code, stderr } = await start('-Daeron.timer.interval=soon', '-Daeron.ipc.mtu.length=31').ended;
-    expect(code).toBe(1);
+    expect(code).toBe(2);
     expect(stderr).toContain('aeron.timer.interval=soon');
     expect(stderr).toContain('aeron.ipc.mtu.length=31');
   });
@@ -197,23 +194,24 @@ describe('aeronmd', () => {
 
   it.each([
     ['-v', /^aeronmd <\d+\.\d+\.\d+> major \d+ minor \d+ patch \d+ git \w+\n$/],
-    ['-h', /aeron\.timer\.interval=1s/],
+    ['-h', /aeron\.mtu\.length=1408/],
+    ['--help-all', /aeron\.timer\.interval=1s/],
   ])('prints the output of %s and exits', async (option, answer) => {
     expect(await start(option).ended).toMatchObject({ code: 0, stdout: expect.stringMatching(answer), stderr: '' });
   });
 
   it.each([['-Dnonsense'], ['--nonsense'], ['/nonexistent.properties']])(
-    'exits with status 1 for %s',
+    'exits with status 2 for %s',
     async (argument) => {
       const { code, stderr } = await start(argument).ended;
-      expect(code).toBe(1);
+      expect(code).toBe(2);
       expect(stderr).toMatch(/^aeronmd: .*non/);
     },
   );
 
   it('warns about a property with a mistyped name', async () => {
     const { code, stderr } = await start('-Daeron.theading.mode=SHARED', '-Daeron.mtu.length=soon').ended;
-    expect(code).toBe(1);
+    expect(code).toBe(2);
     expect(stderr).toMatch(
       /^aeronmd: unknown setting aeron\.theading\.mode is ignored, did you mean aeron\.threading\.mode\?\n/,
     );

@@ -153,7 +153,7 @@ describe('the log of a driver', () => {
 
       writeFileSync(file, 'aeron.event.buffer.length=1000\n');
       const refused = await stage.start(AERONMD, args, { execArgv: REGISTER }).ended;
-      expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('aeron.event.buffer.length=1000') });
+      expect(refused).toMatchObject({ code: 2, stderr: expect.stringContaining('aeron.event.buffer.length=1000') });
     });
   });
 
@@ -196,11 +196,14 @@ describe('the log of a driver', () => {
       expect(readFileSync(path).length).toBe(length);
 
       const unknown = agent(directory, 'on', 'RESEND,NOPE');
-      expect([unknown.status, unknown.stderr]).toEqual([1, 'aeron-agent: unknown event code: NOPE\n']);
+      expect([unknown.status, unknown.stderr]).toEqual([
+        2,
+        'aeron-agent: INVALID_ARGUMENT: unknown event code: NOPE\n--help shows what is expected.\n',
+      ]);
       await stopDriver(driver);
       const gone = agent(directory, 'status');
       expect(gone.status).toBe(1);
-      expect(gone.stderr).toMatch(/^aeron-agent: no process with event logging found: aeron\.dir=/);
+      expect(gone.stderr).toMatch(/^aeron-agent: AERON: no process with event logging found: aeron\.dir=/);
     });
   });
 
@@ -312,7 +315,7 @@ describe('a program with an embedded driver', () => {
       const env = { ...process.env, AERON_EVENT_BUFFER_LENGTH: '1000' };
       const child = stage.start(join(PROGRAMS, 'events-embedded.cjs'), ['SHARED'], { execArgv: REGISTER, env });
       const { code, stderr } = await child.ended;
-      expect(code).toBe(1);
+      expect(code).toBe(2);
       expect(stderr).toContain('event log: invalid setting: aeron.event.buffer.length=1000: less than 64k');
     });
   });

@@ -95,7 +95,7 @@ describe('a tool', () => {
     const [help, refused] = await Promise.all([output(tool, '--help'), run(tool, '--nonsense')]);
     expect(help).toMatch(new RegExp(`^Usage: ${tool} [\\s\\S]*--json`));
     const stderr = `${tool}: unknown option '--nonsense'\n--help shows what is expected.\n`;
-    expect(refused).toMatchObject({ code: 1, stdout: '', stderr });
+    expect(refused).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
   it.each([
@@ -103,10 +103,13 @@ describe('a tool', () => {
     [['driver-tool', 'pid', 'nonsense'], "unexpected argument 'nonsense'"],
     [['stream-stat', '-d'], "option '-d, --directory <path>' argument missing"],
     [['log-inspector'], "missing required argument 'file'"],
-    [['aeron-stat', '-u', 'soon'], 'INVALID_ARGUMENT: expected a number above 0: update=soon'],
+    [
+      ['aeron-stat', '-u', 'soon'],
+      'CONFIGURATION: invalid setting: --update=soon: expected a duration such as 500ms or 7d (ns, us, ms, s, m, h, d), or a number of ms',
+    ],
   ])('reports the error in %j', async ([tool = '', ...args], problem) => {
     const stderr = `${tool}: ${problem}\n--help shows what is expected.\n`;
-    expect(await run(tool, ...args)).toMatchObject({ code: 1, stdout: '', stderr });
+    expect(await run(tool, ...args)).toMatchObject({ code: 2, stdout: '', stderr });
   });
 
   it("accepts the reference's options for help, and prints its version", async () => {
@@ -233,16 +236,16 @@ describe('aeron-stat', () => {
       ['type=(', 'invalid regular expression: type=('],
       ['-u0', 'update=0'],
       ['-wmaybe', 'watch=maybe'],
-      ['-tsoon', '--timeout=soon: expected a whole number'],
+      ['-tsoon', '--timeout=soon: expected a duration'],
     ] as const) {
       const { code, stdout, stderr } = await run('aeron-stat', argument);
-      expect([code, stdout]).toEqual([1, '']);
+      expect([code, stdout]).toEqual([2, '']);
       expect(stderr).toContain(message);
     }
   });
 
   it.each([
-    ['SIGINT', 0],
+    ['SIGINT', 130],
     ['SIGTERM', 143],
   ] as const)('repeats its output as plain text in a pipe, until %s', async (signal, status) => {
     const stat = start('aeron-stat', ['-u', '50', 'type=^1$']);
@@ -276,7 +279,7 @@ describe('aeron-stat', () => {
     await (await startDriver()).kill();
     const second = await startDriver();
     stat.signal('SIGINT');
-    expect(await stat.ended).toMatchObject({ code: 0, stderr: '' });
+    expect(await stat.ended).toMatchObject({ code: 130, stderr: '' });
     await second.kill();
   });
 });
@@ -346,7 +349,7 @@ onTerminal('aeron-stat on a terminal', () => {
   it.each<[string, (look: Look) => void, number]>([
     ['q', ({ press }) => press('q'), 0],
     ['Ctrl-C', ({ press }) => press('\u0003'), 0],
-    ['SIGINT', ({ signal }) => signal('SIGINT'), 0],
+    ['SIGINT', ({ signal }) => signal('SIGINT'), 130],
     ['SIGTERM', ({ signal }) => signal('SIGTERM'), 143],
   ])('restores the terminal after %s', async (_name, end, expected) => {
     const { status, screen } = await onScreen(async (look) => {
@@ -408,7 +411,7 @@ describe('error-stat', () => {
       `Error file ${file}\n\n0 distinct errors observed.\n`,
     );
     expect(await output('error-stat', `-Daeron.samples.error.file.name=${file}`)).toContain(`Error file ${file}`);
-    expect(await run('error-stat', '-f', file, '-o', '5000')).toMatchObject({ code: 1 });
+    expect(await run('error-stat', '-f', file, '-o', '5000')).toMatchObject({ code: 2 });
   });
 });
 
@@ -451,8 +454,8 @@ describe('tools that control a driver', () => {
       expect(await status()).toBe(3);
       expect(await set('park')).toMatchObject({ code: 0, stdout: expect.stringContaining('status to 4') });
       expect(await status()).toBe(4);
-      expect(await set()).toMatchObject({ code: 1 });
-      expect(await set('sometimes')).toMatchObject({ code: 1 });
+      expect(await set()).toMatchObject({ code: 2 });
+      expect(await set('sometimes')).toMatchObject({ code: 2 });
     }));
 
   it('show its state, and terminate it', async () => {

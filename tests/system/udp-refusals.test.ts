@@ -187,7 +187,7 @@ describe.each(variants(TRANSPORTS, (transport) => transport === TRANSPORTS.at(-1
         ...settings,
         'aeron.driver.datagram.transport': transport,
       }).ended;
-      expect([code, stderr]).toEqual([1, expect.stringContaining(words)]);
+      expect([code, stderr]).toEqual([2, expect.stringContaining(words)]);
     }
   });
 });

@@ -3,12 +3,14 @@
  * The script `declarations` of each package, which runs in its folder. It adds the type declarations to `dist`, documents the settings in
  * them (setting-comments.ts), and leaves one copy for both module formats (ADR 173).
  */
+
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { SettingRows, SettingsTable } from '@aeron/core/internal';
 import { build, type Options } from 'tsup';
+import { withoutInternals } from './hide-internals.ts';
 import { tableNamesIn, withSettingComments } from './setting-comments.ts';
 import { withoutPrograms } from './tsup-preset.ts';
 
@@ -18,6 +20,9 @@ const config = (await import(pathToFileURL('tsup.config.ts').href)).default as O
 const entries = Object.entries(withoutPrograms(config.entry as Record<string, string>));
 
 emitForEachFile();
+for (const path of filesIn(work, /\.d\.ts$/)) {
+  writeFileSync(path, withoutInternals(readFileSync(path, 'utf8')));
+}
 await bundle();
 await documentSettings();
 // The .d.cts files are the copy that stays. A .d.ts file can always import them, but the reverse needs TypeScript 5.8.
@@ -25,13 +30,20 @@ for (const [name] of entries) {
   writeFileSync(join('dist', `${name}.d.ts`), `export * from './${name}.cjs';\n`);
 }
 
-/** The native compiler does this ten times as fast as the one that tsup would use. It checks the types against the built sister packages. */
+/** The native compiler does this ten times as fast as the one that tsup would use. `npm run check` checks the types: the built sister packages lack their internal members. */
 function emitForEachFile(): void {
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
   const project = {
     extends: resolve('tsconfig.json'),
-    compilerOptions: { noEmit: false, declaration: true, emitDeclarationOnly: true, rootDir: resolve(), outDir: work },
+    compilerOptions: {
+      noEmit: false,
+      noCheck: true,
+      declaration: true,
+      emitDeclarationOnly: true,
+      rootDir: resolve(),
+      outDir: work,
+    },
     files: entries.map(([, source]) => resolve(source)),
     include: [],
   };

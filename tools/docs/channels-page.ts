@@ -12,7 +12,7 @@ A channel is a URI: \`aeron:ipc\` or \`aeron:udp\`, a question mark, and paramet
 \`ChannelUriStringBuilder\` write one from the names of the second column, and check it. A parameter that is not in this table is ignored, as by the
 reference; when a channel is refused the message names those too.
 
-**For**: P publications, S subscriptions, D destinations, C clients. Sizes take \`k\`, \`m\`, \`g\` of 1024; durations \`ns\`, \`us\`, \`ms\`, \`s\`. What holds
+**For**: P publications, S subscriptions, D destinations, C clients. [Durations and sizes](CONFIG.md#durations-and-sizes) are written as everywhere else. What holds
 where a channel says nothing is a setting of the driver: [CONFIG](CONFIG.md) names the parameter beside it.`;
 
 export function channelsPage(): string {

@@ -9,13 +9,23 @@ import { clusterBackupSettings } from '../../packages/cluster/src/backup/backup-
 import { clusterClientSettings } from '../../packages/cluster/src/client/cluster-client-settings.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
+import type { SettingRows, SettingsGroup, SettingsTable } from '../../packages/core/src/config/settings.ts';
 import { settingsMarkdown } from '../../packages/core/src/config/settings-text.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
+import { healthSettings } from '../../packages/driver/src/health/health-endpoint.ts';
+import { toolSettings } from '../../packages/topics/src/tool/tool-settings.ts';
 import { GENERATED } from './markdown.ts';
 
 const INTRODUCTION = `# Settings
 
 ${GENERATED}
+
+Most programs run with the defaults. The basic settings are those that a team should know for production: directories, addresses, keys, health, memory, disks, retention and timeouts.
+\`--help\` of a server shows its basic settings, and \`--help-all\` shows all. On this page, the others are folded, [further down](#client).
+
+## Basic settings`;
+
+const RULES = `## Which source wins
 
 In code, an option overrides the environment, and the environment overrides \`properties\`. For a program such as \`aeronmd\`, a properties file
 overrides \`-D\`, and \`-D\` overrides the environment. Names are those of the reference. \`@null\` or an empty value unsets a setting: then the
@@ -24,59 +34,115 @@ default holds, whatever a lower source says.
 Launchers such as \`aeron-cluster dev\`, \`serve\` and \`connect\` have some defaults of their own. Every source above overrides those. The exception is what a launcher plans
 so that the nodes of one machine do not collide: the directories, the members and their ids, and the archive's control channel, which is the member's archive endpoint.
 
-Durations are written as \`500ms\` (\`ns\`, \`us\`, \`ms\`, \`s\`; ns where there is no unit), sizes as \`64k\` (\`k\`, \`m\`, \`g\` of 1024). In code a
-plain number is ns where the name ends in \`Ns\`, ms where it ends in \`Ms\`, and bytes for lengths. Booleans are \`true\` or \`false\`,
-also \`1\`/\`on\` and \`0\`/\`off\`.`;
+## Durations and sizes
+
+Options in code, properties, environment variables, command lines and channel URIs take the same texts: a whole number and a unit, in upper or lower case.
+
+| | units | examples |
+| --- | --- | --- |
+| duration | \`ns\`, \`us\`, \`ms\`, \`s\`, \`m\` (minutes), \`h\`, \`d\` | \`{ timeoutMs: '30s' }\`, \`--max-age 7d\`, \`aeron:ipc?linger=1m\` |
+| size | \`k\`, \`m\`, \`g\`, in steps of 1024 | \`{ maxBytes: '10g' }\`, \`AERON_MTU_LENGTH=8k\`, \`aeron:ipc?term-length=64k\` |
+
+A size without a unit is bytes. A duration without a unit depends on its place, so always write the unit:
+
+| place | \`5\` means |
+| --- | --- |
+| an option in code whose name ends in \`Ns\`, a property, an environment variable, a channel URI | 5 ns, as in the reference |
+| any other option in code, \`aeron.driver.timeout\`, an option of a program that \`--help\` shows with \`<ms>\` | 5 ms |
+| an option of a program that \`--help\` shows with \`<duration>\` | nothing: it is refused |
+
+Java does not know the units \`m\`, \`h\` and \`d\`. Our clients therefore write them as seconds when they pass a channel to a driver, an archive or a cluster: \`linger=1m\` arrives as \`linger=60s\`.
+Use seconds in a properties file that a Java process reads too.
+
+Booleans are \`true\` or \`false\`, also \`1\`/\`on\` and \`0\`/\`off\`.`;
+
+interface Part {
+  readonly title: string;
+  readonly text: string;
+  readonly tables: readonly SettingsTable[];
+}
+
+const PARTS: readonly Part[] = [
+  { title: 'Client', text: 'Options of `Aeron.connect`.', tables: [clientSettings] },
+  {
+    title: 'Media driver',
+    text: 'Options of `MediaDriver.launch`, and settings of `aeronmd`.',
+    tables: [driverSettings],
+  },
+  {
+    title: 'Archive',
+    text: 'Options of `Archive.launch`, and settings of `aeron-archive`.',
+    tables: [archiveSettings, launcherSettings],
+  },
+  {
+    title: 'Archive client',
+    text: 'Options of `ArchiveClient.connect` and `AeronArchive.connect`.',
+    tables: [archiveClientSettings],
+  },
+  {
+    title: 'Consensus module',
+    text: 'Options of `ConsensusModule.launch`, and settings of `aeron-cluster`.',
+    tables: [consensusModuleSettings],
+  },
+  {
+    title: 'Clustered service',
+    text: 'Options of `ClusteredServiceContainer.launch`, and settings of `aeron-cluster`.',
+    tables: [containerSettings],
+  },
+  {
+    title: 'Cluster client',
+    text: 'Options of `ClusterClient.connect` and `AeronCluster.connect`.',
+    tables: [clusterClientSettings],
+  },
+  {
+    title: 'Cluster backup',
+    text: 'Options of `ClusterBackup.launch`, and settings of `cluster-tool backup`.',
+    tables: [clusterBackupSettings],
+  },
+  {
+    title: 'Event logging',
+    text: 'Of a process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
+    tables: [agentSettings],
+  },
+];
+
+/** The basic settings by their owner. One that several parts read, such as `aeron.dir`, is listed with the first. */
+export function basicSettings(): Record<string, SettingRows> {
+  const owners = {
+    'Drivers and keys': [driverSettings, healthSettings],
+    Archives: [archiveSettings],
+    'Members of a cluster': [consensusModuleSettings, containerSettings],
+    'Topic servers': [toolSettings],
+    Clients: [clientSettings, clusterClientSettings],
+  };
+  const listed = new Set<string>();
+  const isNew = (name: string): boolean => !listed.has(name) && Boolean(listed.add(name));
+  return Object.fromEntries(
+    Object.entries(owners).map(([title, tables]) => {
+      const rows = tables.flatMap(({ rows: each }: SettingsTable) => Object.entries(each));
+      return [
+        title,
+        Object.fromEntries(rows.filter(([key, { isBasic, property }]) => isBasic && isNew(property ?? key))),
+      ];
+    }),
+  );
+}
 
 export function settingsPage(): string {
   return [
     INTRODUCTION,
-    '',
-    '## Client',
-    '',
-    'Options of `Aeron.connect`.',
-    '',
-    settingsMarkdown(clientSettings, 3),
-    '## Media driver',
-    '',
-    'Options of `MediaDriver.launch`, and settings of `aeronmd`.',
-    '',
-    settingsMarkdown(driverSettings, 3),
-    '## Archive',
-    '',
-    'Options of `Archive.launch`, and settings of `aeron-archive`.',
-    '',
-    settingsMarkdown(archiveSettings, 3),
-    settingsMarkdown(launcherSettings, 3),
-    '## Archive client',
-    '',
-    'Options of `ArchiveClient.connect` and `AeronArchive.connect`.',
-    '',
-    settingsMarkdown(archiveClientSettings, 3),
-    '## Consensus module',
-    '',
-    'Options of `ConsensusModule.launch`, and settings of `aeron-cluster`.',
-    '',
-    settingsMarkdown(consensusModuleSettings, 3),
-    '## Clustered service',
-    '',
-    'Options of `ClusteredServiceContainer.launch`, and settings of `aeron-cluster`.',
-    '',
-    settingsMarkdown(containerSettings, 3),
-    '## Cluster client',
-    '',
-    'Options of `ClusterClient.connect` and `AeronCluster.connect`.',
-    '',
-    settingsMarkdown(clusterClientSettings, 3),
-    '## Cluster backup',
-    '',
-    'Options of `ClusterBackup.launch`, and settings of `cluster-tool backup`.',
-    '',
-    settingsMarkdown(clusterBackupSettings, 3),
-    '## Event logging',
-    '',
-    'Of a process that was started with `--import @aeron/agent/register`, and options of `installEventLog`.',
-    '',
-    settingsMarkdown(agentSettings, 3),
-  ].join('\n');
+    ...Object.entries(basicSettings()).flatMap(([title, rows]) => [`### ${title}`, settingsMarkdown(rows)]),
+    RULES,
+    ...PARTS.flatMap(({ title, text, tables }) => [
+      `## ${title}`,
+      text,
+      ...tables.flatMap(({ groups }) => groups.map(folded)),
+    ]),
+  ]
+    .join('\n\n')
+    .concat('\n');
+}
+
+function folded({ title, rows }: SettingsGroup): string {
+  return `### ${title}\n\n<details><summary>All settings of this group (${Object.keys(rows).length})</summary>\n\n${settingsMarkdown(rows)}\n\n</details>`;
 }

@@ -12,8 +12,10 @@ export {
   type AeronErrorCode,
   AtomicBuffer,
   ConfigurationError,
+  type Duration,
   type ErrorHandler,
   isAeronError,
+  type Size,
 } from '@aeron/core';
 export type { AeronProgram } from './api/aeron.ts';
 export { Aeron, type CounterDetails } from './api/aeron.ts';

@@ -30,7 +30,7 @@ export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from 
 export type { ClusterAdminResponse, ClusterSessionEvent, NewLeader } from './client/egress-stream.ts';
 export { ClusterMessage } from './client/egress-stream.ts';
 export type { IngressEndpoints } from './client/ingress-endpoints.ts';
-export type { Envelope, RequestKey, RequestLimits } from './client/pending-requests.ts';
+export type { RequestKey } from './client/pending-requests.ts';
 export type { ClusterMember } from './config/cluster-members.ts';
 export {
   type ConsensusModuleConfig,
@@ -69,7 +69,6 @@ export type {
   DerivedContainerSettings,
 } from './service/container-settings.ts';
 export { type ContainerSettings, containerSettings } from './service/container-settings.ts';
-export { type Membership, membershipOf } from './service/membership.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
 export { ServiceFiles } from './service/service-files.ts';
 export type { ClusterTimeUnitName, SessionCloseReason } from './state/service-log-state.ts';

@@ -11,4 +11,3 @@ export { AeronCluster, type AeronClusterState } from './client/aeron-cluster.ts'
 export { AsyncConnect, CONNECT_STEPS, type ConnectStep, type OpenedSession } from './client/async-connect.ts';
 export { resolveClusterClientOptions } from './client/cluster-client-options.ts';
 export type { EgressListener } from './client/egress-stream.ts';
-export { skipPackedValues } from './protocol/typed-calls.ts';

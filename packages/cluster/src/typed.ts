@@ -5,6 +5,8 @@
  *
  * @packageDocumentation
  */
+
+export type { Duration, Size } from '@aeron/core';
 export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';
@@ -39,7 +41,7 @@ export type {
   WorkHandler,
   WorkOptions,
 } from './typed/client/topic.ts';
-export type { Duration, Position, Size } from './typed/client/topic-link.ts';
+export type { Position } from './typed/client/topic-link.ts';
 export type { Delivered, FailedDelivery } from './typed/client/worker.ts';
 export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './typed/definition/shape.ts';
 export {

@@ -67,3 +67,4 @@ export * from './status/local-socket-address.ts';
 export * from './status/system-counters.ts';
 export * from './uri/channel-uri-builder.ts';
 export * from './uri/parameter-kinds.ts';
+export { channelsWithReferenceUnits } from './uri/reference-units.ts';

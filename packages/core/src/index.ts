@@ -13,7 +13,17 @@ export {
   type ErrorCategory,
   isAeronError,
 } from './base/aeron-error.ts';
-export { parseDurationNs, parseSize } from './base/quantities.ts';
+export {
+  bytesOf,
+  DURATION_FORMS,
+  type Duration,
+  millisecondsOf,
+  parseDurationMs,
+  parseDurationNs,
+  parseSize,
+  SIZE_FORMS,
+  type Size,
+} from './base/quantities.ts';
 export * from './buffer/atomic-buffer.ts';
 export {
   createIdleStrategy,

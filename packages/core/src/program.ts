@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Entry for command-line programs. Separate from the others, because it loads the command-line library. */
 export * from './program/command-line.ts';
-export { EXIT_FAILURE, type ProgramText, USAGE_ADVICE } from './program/program-process.ts';
+export type { ProgramText } from './program/program-process.ts';
 export type { ProgramSettings } from './program/program-settings.ts';
-export { explainError, type Program, type ProgramCall, runProgram } from './program/run-program.ts';
+export { type Program, type ProgramCall, runProgram } from './program/run-program.ts';

@@ -22,6 +22,8 @@ const SHORT_ID = 1;
 /** The file of this recording ends in its first frame, in a copy of the directory. */
 const CUT_ID = 2;
 const MARK_FILE_VERSION_OFFSET = 8;
+/** Our programs have one table of exit statuses instead (ADR 250). */
+const REFERENCE_FAILURE = 255;
 const CRC32 = 'org.agrona.checksum.Crc32';
 const CRC32C = 'org.agrona.checksum.Crc32c';
 
@@ -100,13 +102,14 @@ describe.each<ArchiveKind>(['node', 'reference'])('on the directory of an archiv
   it('finds the same damage', async () => {
     const own = await outcomeOf(nodeTool, cut, ['verify']);
     expect(own.lines.join()).toContain(`(recordingId=${CUT_ID}, file=<directory>/${CUT_ID}-0.rec) ERR`);
-    expect(own).toEqual(await outcomeOf(referenceToolAlone, cut, ['verify']));
+    const theirs = await outcomeOf(referenceToolAlone, cut, ['verify']);
+    expect([own, theirs.status]).toEqual([{ ...theirs, status: 1 }, REFERENCE_FAILURE]);
   });
 
   it('refuses the same: an unknown command', async () => {
     const own = await outcomeOf(nodeTool, intact, ['no-such-command']);
     const theirs = await outcomeOf(referenceToolAlone, intact, ['no-such-command']);
-    expect([own.status, own.files]).toEqual([theirs.status, theirs.files]);
+    expect([own.status, theirs.status, own.files]).toEqual([2, REFERENCE_FAILURE, theirs.files]);
   });
 
   it.each([

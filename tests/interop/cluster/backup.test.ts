@@ -97,8 +97,8 @@ it(
     };
     const fails = "onSessionMessage() { throw new Error('cannot apply'); }";
     const loads = 'async onStart(cluster, snapshot) { for await (const message of snapshot); }';
-    expect(await verify(fails)).toMatch(/^255 .*not verified.*has not read the whole snapshot/s);
-    expect(await verify(`${loads}, ${fails}`)).toMatch(/^255 .*not verified.*cannot apply/s);
+    expect(await verify(fails)).toMatch(/^1 .*not verified.*has not read the whole snapshot/s);
+    expect(await verify(`${loads}, ${fails}`)).toMatch(/^1 .*not verified.*cannot apply/s);
   },
   LIMIT_MS,
 );

@@ -245,7 +245,6 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         cluster.request('x', () => true),
   ),
-  'ClusterClient.addRequest': none('it is the call below request and query, and leaves fairness to its caller'),
   'ClusterClient.query': call(
     ({ cluster }) =>
       () =>
@@ -339,7 +338,6 @@ export const CALLS: Readonly<Record<string, Row>> = {
   ...closing('MediaDriver', PROCESSES),
   ...closing('ArchivingMediaDriver', PROCESSES),
   'ServedMember.close': closes('a server only confirms what it has stored'),
-  'MediaDriver.fail': none('it ends a driver at once, because of an error'),
   ...each(
     'ClusterTool.isLeader ClusterTool.members ClusterTool.run ConsensusModule.purge ConsensusModule.transferLeadership',
     OPERATOR,

@@ -34,7 +34,7 @@ it('a removal that waits for a leader is withdrawn by Ctrl-C', () =>
     others.map((node) => node.pause());
     await cluster.until(() => !asked.isReady);
     expect(await interrupted(cluster, asked, ['remove-member', '2'], 2000)).toEqual([
-      255,
+      1,
       expect.stringContaining('interrupted. The change was withdrawn, and the members are unchanged'),
     ]);
     await cluster.recover();
@@ -56,7 +56,7 @@ it('at whatever time a change is interrupted, the tool tells the truth', () =>
       expect([round, status, text]).toEqual(
         isMade
           ? [round, 0, expect.stringContaining('is a standby')]
-          : [round, 255, expect.stringMatching(/withdrawn|nothing has changed/)],
+          : [round, 1, expect.stringMatching(/withdrawn|nothing has changed/)],
       );
       outcomes.add(`${isMade} ${asked === leader}`);
     }
@@ -67,7 +67,7 @@ it('a change may still happen if the leader has the request and stands still, or
   simulate(options, async (cluster) => {
     const leader = await cluster.awaitLeader();
     const follower = cluster.nodes.find((node) => node !== leader) as SimulatedNode;
-    const mayHappen = [255, expect.stringContaining('interrupted, but the change may still happen')];
+    const mayHappen = [1, expect.stringContaining('interrupted, but the change may still happen')];
     cluster.cut(leader, follower);
     expect(await interrupted(cluster, follower, ['add-member', 'node9:9000'], 500)).toEqual(mayHappen);
     await cluster.recover();

@@ -184,10 +184,10 @@ it('refuses a change that would cost the quorum, and replaces a dead member', ()
     await expect(client.moveMember(alive.id, endpoints.join())).rejects.toThrow('keeps its consensus endpoint');
     await expect(client.promoteMember(7)).rejects.toThrow('no such member');
     expect(await tool(cluster, alive, 'remove-member', 'node9:9000')).toEqual([
-      255,
+      1,
       expect.stringContaining('no such member'),
     ]);
-    expect(await tool(cluster, alive, 'remove-member', 'nonsense')).toEqual([255, expect.stringContaining('nonsense')]);
+    expect(await tool(cluster, alive, 'remove-member', 'nonsense')).toEqual([1, expect.stringContaining('nonsense')]);
     expect(await tool(cluster, alive, 'remove-member', dead.address)).toEqual([
       0,
       `member ${dead.id} was removed: address=${dead.address}`,
@@ -216,7 +216,7 @@ it('a member without a majority names the silent voters, also to a tool that wou
     const problem = 'no majority of the voters: voterIds=0,1,2 silentIds=1,2';
     lost.map((node) => node.kill());
     expect(await tool(cluster, survivor, 'remove-member', '1')).toEqual([
-      255,
+      1,
       expect.stringMatching(`${problem}.*force-new-cluster`),
     ]);
     expect(lines.filter((line) => line.includes('no majority'))).toEqual([expect.stringContaining(problem)]);

@@ -90,9 +90,9 @@ it('transfers leadership within 500 ms and without a warning, and says why it do
   onSite({}, async (site) => {
     const { cluster, followers, leader } = site;
     expect(await site.tool(followers[0], 'transfer-leadership')).toBe(
-      '255 no leadership transfer: this member does not lead',
+      '1 no leadership transfer: this member does not lead',
     );
-    expect(await site.tool(leader, 'transfer-leadership 7')).toMatch(/^255 .*not an active follower/);
+    expect(await site.tool(leader, 'transfer-leadership 7')).toMatch(/^1 .*not an active follower/);
     await site.ask();
     for (const node of [...followers, leader]) {
       const startMs = cluster.nowMs;
@@ -109,7 +109,7 @@ it('purges what a dry run has listed, and a stopped member returns by a snapshot
     await site.fill(1);
     await followers[0].stop();
     await site.fill(2);
-    expect(await site.tool(leader, 'purge')).toMatch(/^255 .*1 or more/);
+    expect(await site.tool(leader, 'purge')).toMatch(/^1 .*1 or more/);
     expect(await site.tool(leader, 'purge 2')).toMatch(new RegExp(`deleted log: length=${2 * SEGMENT_LENGTH} `));
     await site.expectEqualServices();
     await site.fill(1);

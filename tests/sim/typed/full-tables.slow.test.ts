@@ -57,8 +57,8 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
       platform: cluster.world.platform(host.name),
       print: (line) => lines.push(line),
     });
-    expect(await tool.run('set-limit', 'tableMemoryLength', 'much')).toBe(255);
-    expect(await tool.run('set-limit', 'maxWork', '1m')).toBe(255);
+    expect(await tool.run('set-limit', 'tableMemoryLength', 'much')).toBe(1);
+    expect(await tool.run('set-limit', 'maxWork', '1m')).toBe(1);
     expect(await tool.run('set-limit', 'tableMemoryLength', '200k')).toBe(0);
     expect(lines).toEqual([
       expect.stringContaining('expected a size'),

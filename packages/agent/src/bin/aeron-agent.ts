@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Enables and disables event logging in a running process, identified by the Aeron directory of one of its drivers. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { boolean, integer, isAeronError, nodePlatform, settingsTable, text } from '@aeron/core/internal';
+import { durationInMs, nodePlatform, settingsTable, text } from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
 import { callControl } from '../control/control-client.ts';
 import { CONTROL_ACTIONS, type ControlAction, type ControlAnswer } from '../control/control-messages.ts';
@@ -16,8 +16,10 @@ const settings = settingsTable({
     default: 'driver',
     doc: 'Component whose events to switch: driver, archive, cluster, or your own.',
   }),
-  timeoutMs: integer({ default: 5000, min: 0, doc: 'How long to wait for the reply of the process, in ms.' }),
-  json: boolean({ default: false, doc: 'Print JSON.' }),
+  timeoutMs: durationInMs({
+    default: '5s',
+    doc: 'How long to wait for the reply of the process, in ms or with a unit.',
+  }),
 });
 
 void runProgram({
@@ -36,7 +38,6 @@ void runProgram({
     aeronDirectoryName: '-d, --directory <path>',
     component: '-c, --component <name>',
     timeoutMs: '-t, --timeout <ms>',
-    json: '--json',
   },
   examples: [
     'aeron-agent -d /dev/shm/aeron-me status',
@@ -44,15 +45,14 @@ void runProgram({
     'aeron-agent -d /dev/shm/aeron-me set admin',
     'aeron-agent -d /dev/shm/aeron-me off            all events of the driver',
   ],
-  explain: (error) => (isAeronError(error) ? [error.message] : undefined),
   run: async (call) => {
     const [action = 'status', events = 'all'] = call.arguments;
-    const { aeronDirectoryName, component, timeoutMs, json } = call.resolve();
+    const { aeronDirectoryName, component, timeoutMs } = call.resolve();
     const platform = nodePlatform();
     const aeronDirectory = platform.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(platform.host));
     const request = { action: action as ControlAction, component, events };
     const answer = await callControl({ platform, aeronDirectory, timeoutMs }, request);
-    console.log(json ? JSON.stringify(answer) : statusText(answer));
+    call.print(statusText(answer), answer);
     return undefined;
   },
 });

@@ -4,16 +4,14 @@
  * module, too, and use what the main thread has installed.
  */
 import { isMainThread } from 'node:worker_threads';
-import { isAeronError } from '@aeron/core/internal';
+import { EXIT_FAILURE, EXIT_USAGE, isAeronError } from '@aeron/core/internal';
 import { installForProgram } from './install-here.ts';
-
-const EXIT_FAILURE = 1;
 
 if (isMainThread) {
   try {
     installForProgram();
   } catch (error) {
     console.error(`event log: ${isAeronError(error) ? error.message : String((error as Error)?.stack ?? error)}`);
-    process.exit(EXIT_FAILURE);
+    process.exit(isAeronError(error, 'CONFIGURATION') ? EXIT_USAGE : EXIT_FAILURE);
   }
 }

@@ -27,6 +27,7 @@ export class EventLog {
   #isReaderRunning = true;
   #lastId = 0;
 
+  /** @internal */
   constructor(memory: EventMemory, { platform, thread, warn }: EventLogDependencies) {
     this.memory = memory;
     this.#platform = platform;

@@ -30,17 +30,16 @@ void runProgram({
     'one that is running.',
   settings,
   options: { existingDriver: '-e, --existing-driver', ...HEALTH_OPTION },
-  otherSettings: driverSettings,
+  otherSettings: [driverSettings],
   listsProperties: true,
   presets: new URL('../../presets/', import.meta.url),
   examples: [
     'aeron-archive -Daeron.archive.dir=/data/archive',
     'aeron-archive -Daeron.archive.control.channel=aeron:udp?endpoint=archive-host:8010',
     'aeron-archive --existing-driver -Daeron.dir=/dev/shm/aeron',
-    'aeronmd --help     the properties of the media driver, which this program takes as well',
   ],
-  signalStatus: () => 0,
   isServer: true,
+  onlyLogs: true,
   run: async (call) => {
     const launched = await launch(call);
     if (launched === undefined) {

@@ -2,21 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The program archive-tool. Its commands are in tools/archive-tool.ts. */
 import { createInterface, type Interface } from 'node:readline';
-import { boolean, duration, integer, NS_PER_MS, nodePlatform, settingsTable, size, text } from '@aeron/core/internal';
+import {
+  AeronError,
+  boolean,
+  ConfigurationError,
+  duration,
+  EXIT_FAILURE,
+  findCommand,
+  integer,
+  NS_PER_MS,
+  nodePlatform,
+  settingsTable,
+  size,
+  text,
+} from '@aeron/core/internal';
 import { runProgram } from '@aeron/core/program';
-import { COMMANDS, findCommand, parseChecksumName } from '../tools/archive-tool.ts';
+import { COMMANDS, parseChecksumName } from '../tools/archive-tool.ts';
 import type { ArchiveToolCall } from '../tools/tool-call.ts';
-
-/** The reference exits with -1 too. */
-const EXIT_USAGE = 255;
-
-const USAGE = [
-  'Usage: archive-tool <directory> <command>',
-  '',
-  ...Object.values(COMMANDS).map(({ usage, doc }) => `  ${usage}: ${doc}`),
-  '',
-  'Options: archive-tool --help',
-].join('\n');
 
 const settings = settingsTable({
   all: boolean({ default: false, doc: 'All segment files, not only the last one of each recording.' }),
@@ -24,7 +26,7 @@ const settings = settingsTable({
   yes: boolean({ default: false, doc: 'Answer yes to all questions.' }),
   force: boolean({ default: false, doc: 'Change files even if an archive is running. This may damage recordings.' }),
   dryRun: boolean({ default: false, doc: 'Only print what retain or migrate would do.' }),
-  maxAgeNs: duration({ doc: 'Longest time to keep data, such as 86400s.' }),
+  maxAgeNs: duration({ doc: 'Longest time to keep data, such as 7d.' }),
   maxBytes: size({ doc: 'Most recorded bytes to keep, such as 10g.' }),
   maxCount: integer({ min: 0, doc: 'Most recordings to keep.' }),
 });
@@ -36,10 +38,11 @@ let answers: AsyncIterator<string> | undefined;
 void runProgram(
   {
     name: 'archive-tool',
-    description: `Inspects and repairs archive directories\n\n${USAGE.split('\n').slice(2, -2).join('\n')}`,
+    description: 'Inspects and repairs archive directories',
+    commands: COMMANDS,
     arguments: [
-      { usage: '[directory]', doc: 'the archive directory' },
-      { usage: '[command]', doc: 'what to do' },
+      { usage: '<directory>', doc: 'the archive directory' },
+      { usage: '<command>', doc: 'what to do' },
       { usage: '[arguments...]', doc: 'arguments of the command' },
     ],
     settings,
@@ -49,60 +52,55 @@ void runProgram(
       yes: '-y, --yes',
       force: '--force',
       dryRun: '--dry-run',
-      maxAgeNs: '--max-age <time>',
+      maxAgeNs: '--max-age <duration>',
       maxBytes: '--max-bytes <size>',
       maxCount: '--max-count <n>',
     },
     examples: ['archive-tool /data/archive verify 7 -a', 'archive-tool /data/archive retain --max-bytes 10g --dry-run'],
     run: async (call) => {
-      const [directory, name = '', ...args] = call.arguments;
+      const [directory = '', name = '', ...args] = call.arguments;
       const options = call.resolve();
       const ports = nodePlatform();
-      if (directory === undefined) {
-        console.log(USAGE);
-        return EXIT_USAGE;
-      }
       const path = ports.files.canonical(directory);
-      const command = findCommand(name, args.length);
-      const isDirectory = ports.files.kind(path) === 'directory';
-      if (!isDirectory || command === undefined) {
-        console.error(isDirectory ? 'ERR: Invalid command' : `ERR: Archive folder not found: ${path}`);
-        console.log(USAGE);
-        return EXIT_USAGE;
-      }
+      const command = findCommand(COMMANDS, name, args);
       if (options.dryRun && !command.hasDryRun) {
-        console.error(`ERR: ${name} has no dry run. Nothing was changed.`);
-        return EXIT_USAGE;
+        throw new ConfigurationError(`${name} has no dry run. Nothing was changed.`);
       }
+      if (ports.files.kind(path) !== 'directory') {
+        throw new AeronError('FILE_ACCESS', `there is no such archive directory: path=${path}`);
+      }
+      // With --json, standard output has nothing but the results.
+      const ask = (question: string) =>
+        answer(question, call.has('--json') ? process.stderr : process.stdout, call.signal);
       const toolCall: ArchiveToolCall = {
         ports,
         directory: path,
-        print: (line) => console.log(line),
-        confirm: async (question) => options.yes || (await answer(`${question} (type yes)`)) === 'yes',
-        askForMore: async (question) =>
-          options.yes || ['', 'y', 'yes'].includes((await answer(question)).toLowerCase()),
+        print: call.print,
+        confirm: async (question) => options.yes || (await ask(`${question} (type yes)`)) === 'yes',
+        askForMore: async (question) => options.yes || ['', 'y', 'yes'].includes((await ask(question)).toLowerCase()),
         isForced: options.force,
       };
-      const isFine = await command.run(toolCall, args, {
-        isComplete: options.all,
-        checksum: options.checksum === undefined ? undefined : parseChecksumName(options.checksum),
-        isDryRun: options.dryRun,
-        maxAgeMs: options.maxAgeNs === undefined ? undefined : options.maxAgeNs / NS_PER_MS,
-        maxBytes: options.maxBytes,
-        maxCount: options.maxCount,
-      });
-      terminal?.close(); // it would keep the process alive
-      return isFine === false ? EXIT_USAGE : undefined;
+      const isFine = await Promise.resolve(
+        command.run(toolCall, args, {
+          isComplete: options.all,
+          checksum: options.checksum === undefined ? undefined : parseChecksumName(options.checksum),
+          isDryRun: options.dryRun,
+          maxAgeMs: options.maxAgeNs === undefined ? undefined : options.maxAgeNs / NS_PER_MS,
+          maxBytes: options.maxBytes,
+          maxCount: options.maxCount,
+        }),
+      ).finally(() => terminal?.close()); // it would keep the process alive
+      return isFine === false ? EXIT_FAILURE : undefined;
     },
   },
   // The reference's spelling.
   process.argv.slice(2).map((argument) => (argument === '-checksum' ? '--checksum' : argument)),
 );
 
-/** Reads one answer from standard input. At the end of the input the answer is no. */
-async function answer(question: string): Promise<string> {
-  process.stdout.write(`\n${question}: `);
-  terminal ??= createInterface({ input: process.stdin });
+/** Reads one answer from standard input. At the end of the input, and after a signal, the answer is no. */
+async function answer(question: string, output: NodeJS.WriteStream, signal: AbortSignal): Promise<string> {
+  output.write(`\n${question}: `);
+  terminal ??= createInterface({ input: process.stdin, signal });
   answers ??= terminal[Symbol.asyncIterator]();
   const { done, value } = await answers.next();
   return done ? 'no' : value;

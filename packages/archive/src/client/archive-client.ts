@@ -6,7 +6,7 @@
 
 import { Aeron, type Message, type Subscription } from '@aeron/client';
 import { ownAeronOptions, SessionRunner, type WaitLimits } from '@aeron/client/internal';
-import { AeronError, isAeronError, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
+import { AeronError, isAeronError, millisecondsOf, NS_PER_MS, NULL_COUNTER_ID } from '@aeron/core/internal';
 import type { ArchiveError } from '../common/archive-error.ts';
 import type { StorageSpace } from '../common/storage-space.ts';
 import type { RecordingFilter } from './control/archive-access.ts';
@@ -391,7 +391,10 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
 
   #deadlineNs({ timeoutMs }: ArchiveWaitOptions): number {
     const { platform, settings } = this.config;
-    return platform.clock.nanoTime() + (timeoutMs === undefined ? settings.messageTimeoutNs : timeoutMs * NS_PER_MS);
+    return (
+      platform.clock.nanoTime() +
+      (timeoutMs === undefined ? settings.messageTimeoutNs : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS)
+    );
   }
 
   #onConnected(session: ArchiveSession): void {

@@ -20,6 +20,7 @@ export const controlSettings = settingsTable(
     }),
     controlChannel: text({
       property: 'aeron.archive.control.channel',
+      isBasic: true,
       default: 'aeron:udp?endpoint=localhost:8010',
       doc: 'UDP channel on which the archive accepts clients.',
     }),
@@ -110,6 +111,7 @@ export const controlSettings = settingsTable(
     }),
     grants: list({
       property: 'aeron.archive.grants',
+      isBasic: true,
       default: '',
       doc:
         'Rights of client keys to the recordings of others, if the driver has keys. Each is KEY:read:SCOPE or KEY:change:SCOPE, ' +

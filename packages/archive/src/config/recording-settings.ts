@@ -4,6 +4,7 @@ import {
   boolean,
   choice,
   duration,
+  durationInMs,
   fileAccessSetting,
   INT32_MAX,
   int64,
@@ -40,12 +41,14 @@ export const recordingSettings = settingsTable(
     }),
     fileSyncLevel: integer({
       property: 'aeron.archive.file.sync.level',
+      isBasic: true,
       min: 0,
       max: 2,
       doc: 'When data counts as recorded. 0: when it is written. 1: when it is on the disk. 2: with file metadata. Unset: 1 for protected recordings, else 0.',
     }),
     protectRecordings: boolean({
       property: 'aeron.archive.protect.recordings',
+      isBasic: true,
       default: false,
       doc: 'Store a checksum with each frame and catalog entry, verify all that is read, and sync at level 1. The recordings of our cluster are always protected.',
     }),
@@ -72,6 +75,7 @@ export const recordingSettings = settingsTable(
     }),
     lowStorageSpaceThreshold: size({
       property: 'aeron.archive.low.storage.space.threshold',
+      isBasic: true,
       default: '128m',
       doc: 'No recording starts while the disk has this much space left or less, and running recordings warn.',
     }),
@@ -147,10 +151,12 @@ export const retentionSettings = settingsTable(
   {
     retentionMaxAgeNs: duration({
       property: 'aeron.archive.retention.max.age',
-      doc: 'Delete segment files that were last written longer ago, such as 604800s for a week. Unset: keep them.',
+      isBasic: true,
+      doc: 'Delete segment files that were last written longer ago, such as 7d. Unset: keep them.',
     }),
     retentionMaxBytes: size({
       property: 'aeron.archive.retention.max.bytes',
+      isBasic: true,
       doc: 'Delete the oldest segment files while all recordings together have more bytes. Unset: any number.',
     }),
     retentionMaxCount: integer({
@@ -185,6 +191,7 @@ export const directorySettings = settingsTable(
   {
     archiveDirectoryName: text({
       property: 'aeron.archive.dir',
+      isBasic: true,
       default: 'aeron-archive',
       doc: 'Directory with the catalog and the recordings. It is created if it does not exist.',
     }),
@@ -205,13 +212,14 @@ export const directorySettings = settingsTable(
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
+      isBasic: true,
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
-    driverTimeoutMs: integer({
+    driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
-      default: 10_000,
-      min: 1,
-      doc: 'How long to wait for the media driver: for its start, for its answers, and for its next heartbeat. Unit: ms.',
+      default: '10s',
+      min: '1ms',
+      doc: 'How long to wait for the media driver: for its start, for its answers, and for its next heartbeat. A number without a unit is ms.',
     }),
     archiveId: int64({
       property: 'aeron.archive.id',

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { MarkFileHeaderFlyweight, RecordingState } from '@aeron/codecs/archive';
-import { AtomicBuffer, MarkFileHeader } from '@aeron/core/internal';
+import { AtomicBuffer, findCommand, MarkFileHeader } from '@aeron/core/internal';
 import { SeededRandom, type SimulatedPlatform, SimulatedWorld } from '@aeron/core/testing';
 import { MARK_FILE_LAYOUT } from '../server/base/archive-mark-file.ts';
 import { Catalog } from '../storage/catalog.ts';
 import { StorageStage } from '../testing/storage-stage.ts';
 import { TEST_TERM_LENGTH } from '../testing/test-stream.ts';
-import { type ArchiveToolOptions, findCommand } from './archive-tool.ts';
+import { type ArchiveToolOptions, COMMANDS } from './archive-tool.ts';
 import type { ArchiveToolCall } from './tool-call.ts';
 
 const DIRECTORY = '/var/archive';
@@ -80,7 +80,7 @@ async function run(command: string, options: Partial<ArchiveToolOptions> = {}): 
   const call: ArchiveToolCall = {
     ports: platform,
     directory: DIRECTORY,
-    print: (line) => void output.push(line),
+    print: (line) => void output.push(...line.split('\n')),
     confirm: async () => {
       onQuestion();
       return answer;
@@ -88,7 +88,7 @@ async function run(command: string, options: Partial<ArchiveToolOptions> = {}): 
     askForMore: async () => answer,
     isForced,
   };
-  return await findCommand(name, args.length)?.run(call, args, { ...NO_OPTIONS, ...options });
+  return await findCommand(COMMANDS, name, args).run(call, args, { ...NO_OPTIONS, ...options });
 }
 
 /** State and stop position of a recording. */

@@ -5,7 +5,7 @@
  * @source aeron-archive/ArchiveTool
  */
 import { RecordingState } from '@aeron/codecs/archive';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, bytesOf, type CommandFacts } from '@aeron/core/internal';
 import { CHECKSUM_ALIASES, type ChecksumName } from '../checksum/checksum.ts';
 import type { RetentionLimits } from '../storage/retention-plan.ts';
 import { addChecksums } from './add-checksums.ts';
@@ -27,11 +27,7 @@ export interface ArchiveToolOptions extends RetentionLimits {
   readonly isDryRun: boolean;
 }
 
-interface CommandRow {
-  readonly usage: string;
-  readonly doc: string;
-  /** Numbers of arguments that it takes, least and most. */
-  readonly argumentCounts: readonly [number, number];
+interface CommandRow extends CommandFacts {
   /**
    * Whether it honours `--dry-run`. The others refuse that option, or they would change files against the user's will.
    */
@@ -49,117 +45,108 @@ const CHECKSUM_NAMES: Readonly<Record<string, ChecksumName>> = {
 const MAX_ENTRIES_NOTICE = 'max-entries is deprecated please use capacity.';
 
 export const COMMANDS: Readonly<Record<string, CommandRow>> = {
-  capacity: {
-    usage: 'capacity [bytes]',
-    doc: 'prints the length of the catalog file, or increases it',
-    argumentCounts: [0, 1],
-    run: changeCapacity,
-  },
-  checksum: {
-    usage: 'checksum <name> [recordingId] [-a]',
-    doc: 'stores checksums in the last segment of each recording, with -a in all segments; CRC-32 or CRC-32C',
-    argumentCounts: [1, 2],
-    run: (call, [name = '', id], { isComplete }) =>
-      addChecksums(call, { checksum: parseChecksumName(name), recordingId: parseOptionalId(id), isComplete }),
-  },
-  compact: {
-    usage: 'compact',
-    doc: 'deletes recordings that are not VALID, with their files',
-    argumentCounts: [0, 0],
-    run: (call) => compact(call),
-  },
-  'count-entries': {
-    usage: 'count-entries',
-    doc: 'prints the number of VALID recordings',
-    argumentCounts: [0, 0],
-    run: (call) => {
-      const valid = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.VALID);
-      call.print(String(valid.length));
-    },
-  },
-  'delete-orphaned-segments': {
-    usage: 'delete-orphaned-segments [recordingId]',
-    doc: 'deletes segment files before the start or after the end of their recording',
-    argumentCounts: [0, 1],
-    run: (call, [id]) => deleteOrphanedSegments(call, parseOptionalId(id)),
-  },
   describe: {
-    usage: 'describe [recordingId]',
-    doc: 'describes the archive and its VALID recordings, or one recording',
-    argumentCounts: [0, 1],
+    group: 'Inspect',
+    usage: '[recordingId]',
+    doc: 'Describes the archive and its VALID recordings, or one recording.',
     run: (call, [id]) => (id === undefined ? describe(call) : describeRecording(call, parseId(id))),
   },
   'describe-all': {
-    usage: 'describe-all',
-    doc: 'as describe, with the recordings that are not VALID',
-    argumentCounts: [0, 0],
+    group: 'Inspect',
+    doc: 'Does the same, and adds the recordings that are not VALID.',
     run: (call) => describeAll(call),
   },
+  'count-entries': {
+    group: 'Inspect',
+    doc: 'Prints the number of VALID recordings.',
+    run: (call) => {
+      const valid = readCatalog(call).recordings.filter(({ state }) => state === RecordingState.VALID);
+      call.print(String(valid.length), { count: valid.length });
+    },
+  },
   dump: {
-    usage: 'dump [limit]',
-    doc: 'prints recordings with their data; asks whether to continue after the given number of fragments',
-    argumentCounts: [0, 1],
+    group: 'Inspect',
+    usage: '[limit]',
+    doc: 'Prints recordings with their data; asks whether to continue after the given number of fragments.',
     run: (call, [limit]) => dump(call, limit === undefined ? undefined : parseId(limit)),
   },
   errors: {
-    usage: 'errors',
-    doc: 'prints the errors of the archive and its media driver',
-    argumentCounts: [0, 0],
+    group: 'Inspect',
+    doc: 'Prints the errors of the archive and its media driver.',
     run: (call) => printErrors(call),
   },
-  'mark-invalid': {
-    usage: 'mark-invalid <recordingId>',
-    doc: 'hides a recording from clients',
-    argumentCounts: [1, 1],
-    run: (call, [id = '']) => changeState(call, parseId(id), 'INVALID'),
-  },
-  'mark-valid': {
-    usage: 'mark-valid <recordingId>',
-    doc: 'shows it again',
-    argumentCounts: [1, 1],
-    run: (call, [id = '']) => changeState(call, parseId(id), 'VALID'),
-  },
-  'max-entries': {
-    usage: 'max-entries [count]',
-    doc: 'deprecated: use capacity',
-    argumentCounts: [0, 1],
-    run: (call) => call.print(MAX_ENTRIES_NOTICE),
-  },
-  migrate: {
-    usage: 'migrate [--dry-run]',
-    doc: 'converts a directory of an older version',
-    argumentCounts: [0, 0],
-    hasDryRun: true,
-    run: (call, _args, options) => migrate(call, options),
-  },
   pid: {
-    usage: 'pid',
-    doc: 'prints the process id of the archive',
-    argumentCounts: [0, 0],
-    run: (call) => call.print(String(readOwner(call).header.pid)),
-  },
-  retain: {
-    usage: 'retain [--max-age <time>] [--max-bytes <size>] [--max-count <n>] [--dry-run]',
-    doc: 'deletes the oldest data beyond these limits',
-    argumentCounts: [0, 0],
-    hasDryRun: true,
-    run: (call, _args, options) => retain(call, options),
+    group: 'Inspect',
+    doc: 'Prints the process id of the archive.',
+    run: (call) => {
+      const { pid } = readOwner(call).header;
+      call.print(String(pid), { pid });
+    },
   },
   verify: {
-    usage: 'verify [recordingId] [-a] [--checksum <name>]',
-    doc: 'checks the last segment of each recording, with -a all segments; faulty recordings become INVALID',
-    argumentCounts: [0, 1],
+    group: 'Check and repair',
+    usage: '[recordingId] [-a] [--checksum <name>]',
+    doc: 'Checks the last segment of each recording, with -a all segments; faulty recordings become INVALID.',
     run: (call, [id], { isComplete, checksum }) =>
       verify(call, { recordingId: parseOptionalId(id), isComplete, checksum }),
   },
+  checksum: {
+    group: 'Check and repair',
+    usage: '<name> [recordingId] [-a]',
+    doc: 'Stores checksums in the last segment of each recording, with -a in all segments; CRC-32 or CRC-32C.',
+    run: (call, [name = '', id], { isComplete }) =>
+      addChecksums(call, { checksum: parseChecksumName(name), recordingId: parseOptionalId(id), isComplete }),
+  },
+  'mark-invalid': {
+    group: 'Check and repair',
+    usage: '<recordingId>',
+    doc: 'Hides a recording from clients.',
+    run: (call, [id = '']) => changeState(call, parseId(id), 'INVALID'),
+  },
+  'mark-valid': {
+    group: 'Check and repair',
+    usage: '<recordingId>',
+    doc: 'Shows a hidden recording again.',
+    run: (call, [id = '']) => changeState(call, parseId(id), 'VALID'),
+  },
+  retain: {
+    group: 'Free disk space',
+    usage: '[--max-age <duration>] [--max-bytes <size>] [--max-count <n>] [--dry-run]',
+    doc: 'Deletes the oldest data beyond the limits.',
+    hasDryRun: true,
+    run: (call, _args, options) => retain(call, options),
+  },
+  compact: {
+    group: 'Free disk space',
+    doc: 'Deletes recordings that are not VALID, with their files.',
+    run: (call) => compact(call),
+  },
+  'delete-orphaned-segments': {
+    group: 'Free disk space',
+    usage: '[recordingId]',
+    doc: 'Deletes segment files before the start or after the end of their recording.',
+    run: (call, [id]) => deleteOrphanedSegments(call, parseOptionalId(id)),
+  },
+  capacity: {
+    group: 'Change the catalog',
+    usage: '[size]',
+    doc: 'Prints the length of the catalog file, or increases it.',
+    run: changeCapacity,
+  },
+  migrate: {
+    group: 'Change the catalog',
+    usage: '[--dry-run]',
+    doc: 'Converts a directory of an older version.',
+    hasDryRun: true,
+    run: (call, _args, options) => migrate(call, options),
+  },
+  'max-entries': {
+    group: 'Change the catalog',
+    usage: '[count]',
+    doc: 'Deprecated: use capacity.',
+    run: (call) => call.print(MAX_ENTRIES_NOTICE),
+  },
 };
-
-/** The command, if there is one of this name that takes so many arguments. */
-export function findCommand(name: string, argumentCount: number): CommandRow | undefined {
-  const row = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
-  const [least, most] = row?.argumentCounts ?? [0, -1];
-  return argumentCount >= least && argumentCount <= most ? row : undefined;
-}
 
 /** Names of classes of the reference mean the same. @throws AeronError INVALID_ARGUMENT */
 export function parseChecksumName(name: string): ChecksumName {
@@ -184,8 +171,9 @@ function parseId(text: string): number {
 
 async function changeCapacity(call: ArchiveToolCall, [text]: readonly string[]): Promise<void> {
   if (text !== undefined) {
-    const catalogCapacity = parseId(text);
+    const catalogCapacity = bytesOf('capacity', text);
     await whileStopped(call, () => changeCatalog(call, () => undefined, { catalogCapacity }));
   }
-  call.print(String(readCatalog(call).capacity));
+  const { capacity } = readCatalog(call);
+  call.print(String(capacity), { capacity });
 }

@@ -20,7 +20,7 @@ export function changeState(call: ArchiveToolCall, recordingId: number, target: 
       }
       if (state !== RecordingState[target]) {
         catalog.update(recordingId, { state: RecordingState[target] });
-        call.print(`(recordingId=${recordingId}) changed state to ${target}`);
+        call.print(`(recordingId=${recordingId}) changed state to ${target}`, { recordingId, state: target });
       }
     }),
   );

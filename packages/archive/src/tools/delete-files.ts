@@ -28,7 +28,10 @@ export async function compact(call: ArchiveToolCall): Promise<void> {
       }
       catalog.compact();
       const length = removed.reduce((sum, entry) => sum + entry.length, 0);
-      call.print(`Compaction result: deleted ${removed.length} records and reclaimed ${length} bytes`);
+      call.print(`Compaction result: deleted ${removed.length} records and reclaimed ${length} bytes`, {
+        deletedCount: removed.length,
+        reclaimedBytes: length,
+      });
     });
   });
 }
@@ -76,6 +79,6 @@ function isFileOf(recordingId: number, name: string): boolean {
 function deleteFiles({ ports, directory, print }: ArchiveToolCall, names: readonly string[]): void {
   for (const name of names) {
     ports.files.deleteFile(`${directory}/${name}`);
-    print(`deleted ${name}`);
+    print(`deleted ${name}`, { deletedFile: name });
   }
 }

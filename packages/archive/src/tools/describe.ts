@@ -2,7 +2,7 @@
 /** Prints what an archive directory holds. Changes nothing, so it also works on a running archive. */
 import { ARCHIVE_MARK_SCHEMA, ARCHIVE_SCHEMA, RecordingState } from '@aeron/codecs/archive';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
-import { formatErrorLog } from '@aeron/core/internal';
+import { distinctErrors, formatErrorLog } from '@aeron/core/internal';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { findStopPosition } from '../storage/recording-end.ts';
 import { findRecording, readCatalog } from './catalog-view.ts';
@@ -33,14 +33,22 @@ export function descriptorText(recording: RecordingDescriptor): string {
   return sbeText(DESCRIPTOR, fields);
 }
 
+export function descriptorFacts(recording: RecordingDescriptor): object {
+  return { ...recording, state: stateName(recording.state) };
+}
+
 /** Prints who owns the directory, and the length of the catalog. */
 export function printArchive(call: ArchiveToolCall): void {
   const { markFile, header } = readOwner(call);
   const now = localTime(call.ports.clock.epochMs()).slice(11);
-  call.print(`INFO: mark file exists: ${markFile}`);
-  call.print(`${now} (start: ${localTime(header.startTimestamp)}, activity: ${localTime(header.activityTimestamp)})`);
-  call.print(sbeText(MARK_FILE_HEADER, header));
-  call.print(`Catalog capacity in bytes: ${readCatalog(call).capacity}`);
+  const { capacity } = readCatalog(call);
+  const lines = [
+    `INFO: mark file exists: ${markFile}`,
+    `${now} (start: ${localTime(header.startTimestamp)}, activity: ${localTime(header.activityTimestamp)})`,
+    sbeText(MARK_FILE_HEADER, header),
+    `Catalog capacity in bytes: ${capacity}`,
+  ];
+  call.print(lines.join('\n'), { markFile, ...header, capacity });
 }
 
 /** `describe`: all VALID recordings. */
@@ -49,7 +57,7 @@ export function describe(call: ArchiveToolCall): void {
   const { recordings } = readCatalog(call);
   const valid = recordings.filter(({ state }) => state === RecordingState.VALID);
   for (const recording of valid) {
-    call.print(descriptorText(recording));
+    call.print(descriptorText(recording), descriptorFacts(recording));
   }
   printAbandoned(call, valid);
 }
@@ -59,7 +67,7 @@ export function describeAll(call: ArchiveToolCall): void {
   printArchive(call);
   const { recordings, problems } = readCatalog(call);
   for (const recording of recordings) {
-    call.print(`${descriptorText(recording)}|${stateName(recording.state)}`);
+    call.print(`${descriptorText(recording)}|${stateName(recording.state)}`, descriptorFacts(recording));
   }
   for (const { recordingId, offset, reason } of problems) {
     call.print(`damaged entry in the catalog: recordingId=${recordingId ?? 'unknown'} offset=${offset}: ${reason}`);
@@ -70,7 +78,7 @@ export function describeAll(call: ArchiveToolCall): void {
 /** `describe <id>`: one recording of any state. */
 export function describeRecording(call: ArchiveToolCall, recordingId: number): void {
   const recording = findRecording(readCatalog(call).recordings, recordingId);
-  call.print(descriptorText(recording));
+  call.print(descriptorText(recording), descriptorFacts(recording));
   printAbandoned(call, [recording]);
 }
 
@@ -129,12 +137,17 @@ export function sbeText(row: SbeTextRow, fields: object): string {
 /** @throws AeronError if the media driver has left no file. The archive's errors are printed nevertheless. */
 export function printErrors(call: ArchiveToolCall): void {
   const { header, errorLog } = readOwner(call);
-  call.print('Archive error log:');
-  call.print(formatErrorLog(errorLog).text);
-  call.print(`Aeron driver error log (directory: ${header.aeronDirectory}):`);
+  call.print(`Archive error log:\n${formatErrorLog(errorLog).text}`, {
+    component: 'ARCHIVE',
+    errors: distinctErrors(errorLog),
+  });
   const file = call.ports.mapper.map(cncFilePath(header.aeronDirectory), { access: 'read-only' });
   try {
-    call.print(formatErrorLog(new CncFile(file).errorLog).text);
+    const driverLog = new CncFile(file).errorLog;
+    call.print(`Aeron driver error log (directory: ${header.aeronDirectory}):\n${formatErrorLog(driverLog).text}`, {
+      component: 'DRIVER',
+      errors: distinctErrors(driverLog),
+    });
   } finally {
     file.unmap();
   }

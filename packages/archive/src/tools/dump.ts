@@ -12,10 +12,8 @@ import { AeronError, hexDump } from '@aeron/core/internal';
 import { FrameCursor } from '../storage/frame-cursor.ts';
 import { NULL_POSITION, type RecordingDescriptor } from '../storage/recording-descriptor.ts';
 import { type EntryFacts, readCatalog } from './catalog-view.ts';
-import { descriptorText, printArchive, stateName } from './describe.ts';
+import { descriptorFacts, descriptorText, printArchive, stateName } from './describe.ts';
 import { type ArchiveToolCall, segmentsOf } from './tool-call.ts';
-
-const UNFRAGMENTED = DATA_HEADER_BEGIN_FLAG | DATA_HEADER_END_FLAG;
 
 /** The largest int64, as the reference prints it. */
 const NO_LIMIT_TEXT = '9223372036854775807';
@@ -30,8 +28,7 @@ export async function dump(call: ArchiveToolCall, limit?: number): Promise<void>
     throw new AeronError('INVALID_ARGUMENT', `limit of fragments must be at least 1: limit=${frameLimit}`);
   }
   printArchive(call);
-  call.print('');
-  call.print(`Dumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`);
+  call.print(`\nDumping up to ${limit ?? NO_LIMIT_TEXT} fragments per recording`, { limit: limit ?? null });
   const { recordings, entries } = readCatalog(call);
   for (const recording of recordings) {
     printHeading(call, recording, entries.get(recording.recordingId) as EntryFacts);
@@ -50,7 +47,7 @@ async function dumpRecording(call: ArchiveToolCall, recording: RecordingDescript
   const frame = new FrameCursor(segmentsOf(call), recording, startPosition);
   let count = 0;
   while (frame.endPosition < end && frame.next()) {
-    printFrame(call, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
+    printFrame(call, recordingId, frame, computeTermOffsetFromPosition(frame.position, recording.termBufferLength));
     count++;
     if (count % frameLimit === 0) {
       if (streamLength !== NULL_POSITION) {
@@ -76,7 +73,7 @@ function streamLengthOf({ startPosition, stopPosition }: RecordingDescriptor): n
 function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, entry: EntryFacts): void {
   const state = stateName(recording.state);
   const ids = `sbeTemplateId=21|sbeSchemaId=${ARCHIVE_SCHEMA.id}|sbeSchemaVersion=${ARCHIVE_SCHEMA.version}|sbeBlockLength=32`;
-  for (const line of [
+  const lines = [
     '',
     '',
     `Recording ${recording.recordingId}`,
@@ -85,31 +82,29 @@ function printHeading(call: ArchiveToolCall, recording: RecordingDescriptor, ent
     `  stream length: ${streamLengthOf(recording)}`,
     `[RecordingDescriptorHeader](${ids}):length=${entry.length}|state=${state}|checksum=${entry.checksum}|reserved=0`,
     descriptorText(recording),
-  ]) {
-    call.print(line);
-  }
+  ];
+  call.print(lines.join('\n'), descriptorFacts(recording));
 }
 
-function printFrame({ print }: ArchiveToolCall, frame: FrameCursor, termOffset: number): void {
+function printFrame({ print }: ArchiveToolCall, recordingId: number, frame: FrameCursor, termOffset: number): void {
   const { buffer, offset, frameLength, isPadding, position } = frame;
-  const dataLength = frameLength - DATA_HEADER_BLOCK_LENGTH;
-  print('');
-  print(
-    `Frame at position [${position}] data at offset [${termOffset + DATA_HEADER_BLOCK_LENGTH}] with length = ${dataLength}`,
-  );
-  if (isPadding) {
-    print('PADDING FRAME');
+  const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
+  const head = `\nFrame at position [${position}] data at offset [${termOffset + DATA_HEADER_BLOCK_LENGTH}] with length = ${length}\n`;
+  const facts = { recordingId, position, length, isPadding };
+  if (isPadding || frame.isWritten === false) {
+    print(`${head}${isPadding ? 'PADDING FRAME' : 'The data is missing.'}`, { ...facts, base64: null });
     return;
   }
-  if (frame.isWritten === false) {
-    print('The data is missing.');
-    return;
-  }
-  const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET) & UNFRAGMENTED;
-  if (flags !== UNFRAGMENTED) {
-    const begin = (flags & DATA_HEADER_BEGIN_FLAG) === 0 ? '' : 'BEGIN_FRAGMENT';
-    const end = (flags & DATA_HEADER_END_FLAG) === 0 ? '' : 'END_FRAGMENT';
-    print(`Fragmented frame. ${begin}${end}`);
-  }
-  print(hexDump(buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, dataLength)));
+  const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET);
+  const isBegin = (flags & DATA_HEADER_BEGIN_FLAG) !== 0;
+  const isEnd = (flags & DATA_HEADER_END_FLAG) !== 0;
+  const fragment =
+    isBegin && isEnd ? '' : `Fragmented frame. ${isBegin ? 'BEGIN_FRAGMENT' : ''}${isEnd ? 'END_FRAGMENT' : ''}\n`;
+  const data = buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length);
+  print(`${head}${fragment}${hexDump(data)}`, {
+    ...facts,
+    isBegin,
+    isEnd,
+    base64: Buffer.from(data).toString('base64'),
+  });
 }

@@ -66,7 +66,7 @@ function writeDirectory(majorVersion: number, files: readonly (readonly [id: num
 function run(isDryRun = false): Promise<void> {
   const ports = platform;
   const confirm = async () => true;
-  const print = (line: string) => void output.push(line);
+  const print = (line: string) => void output.push(...line.split('\n'));
   return migrate({ ports, directory: DIRECTORY, print, confirm, askForMore: confirm, isForced: false }, { isDryRun });
 }
 

@@ -29,7 +29,11 @@ export async function retain(call: ArchiveToolCall, options: RetainOptions): Pro
   const cuts = plan(call, recordings, options);
   for (const { recordingId, newStartPosition, deletedBytes } of cuts) {
     const remains = newStartPosition === undefined ? 'all of it' : `up to position ${newStartPosition}`;
-    call.print(`(recordingId=${recordingId}) ${remains} goes: ${deletedBytes} bytes`);
+    call.print(`(recordingId=${recordingId}) ${remains} goes: ${deletedBytes} bytes`, {
+      recordingId,
+      newStartPosition: newStartPosition ?? null,
+      deletedBytes,
+    });
   }
   if (cuts.length === 0) {
     call.print('nothing to delete');

@@ -13,8 +13,8 @@ export interface ArchiveToolCall {
   readonly ports: Pick<Platform, 'clock' | 'files' | 'host' | 'mapper'>;
   /** The archive directory. */
   readonly directory: string;
-  /** Takes the output, line by line. */
-  readonly print: (line: string) => void;
+  /** Takes each result: as a text for people, and as facts for programs unless it is a mere remark. */
+  readonly print: (text: string, facts?: object) => void;
   /** Asks before something is lost for good. */
   readonly confirm: (question: string) => Promise<boolean>;
   /** Asks whether to print more. */

@@ -69,7 +69,7 @@ class Verifier {
     }
     const problem = this.#problemOf(recording);
     if (problem !== undefined) {
-      this.#call.print(problem);
+      this.#call.print(problem, { recordingId, isValid: false, problem });
       this.#change(recordingId, { state: RecordingState.INVALID });
       return false;
     }
@@ -80,7 +80,7 @@ class Verifier {
     if (state === RecordingState.INVALID && this.#segments.has(recordingId)) {
       this.#change(recordingId, { state: RecordingState.VALID });
     }
-    this.#call.print(`(recordingId=${recordingId}) OK`);
+    this.#call.print(`(recordingId=${recordingId}) OK`, { recordingId, isValid: true });
     return true;
   }
 

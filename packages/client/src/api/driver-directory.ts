@@ -18,9 +18,11 @@ import {
 } from '@aeron/codecs/internal';
 import { CountersReader } from '@aeron/core';
 import {
+  type Duration,
   type ErrorLogReport,
   formatErrorLog,
   ManyToOneRingBuffer,
+  millisecondsOf,
   nodePlatform,
   type Platform,
   saveErrorText,
@@ -35,7 +37,7 @@ export interface DriverDirectoryOptions {
 /** Options of `isDriverActive`. */
 export interface DriverActivityOptions {
   /** Maximum age of the driver's heartbeat, and how long to wait for a driver that is starting. Default 10 000. */
-  readonly driverTimeoutMs?: number;
+  readonly driverTimeoutMs?: Duration;
   /** Receives messages about what was found. */
   readonly log?: (text: string) => void;
   /** Ends the wait. The promise rejects with the signal's reason. */
@@ -87,9 +89,9 @@ export class DriverDirectory {
    * @throws AeronError DRIVER_TIMEOUT when a driver has started and does not become ready; CNC_VERSION; CNC_CORRUPT; the signal's
    * reason.
    */
-  isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
+  async isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
     const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...look } = options;
-    return isDriverActive(this.#platform, this.path, driverTimeoutMs, look);
+    return await isDriverActive(this.#platform, this.path, millisecondsOf('driverTimeoutMs', driverTimeoutMs), look);
   }
 
   /**

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Subscriptions and publications as Node streams and as web streams. */
+
 import { Readable, Writable } from 'node:stream';
 import { ReadableStream, WritableStream } from 'node:stream/web';
 import { AeronError } from '@aeron/core';
+import { type Duration, millisecondsOf } from '@aeron/core/internal';
 import type { Message } from '../subscription/message.ts';
 import type { MessageIterator, MessagesOptions } from '../subscription/message-iterator.ts';
 import type { Subscription } from '../subscription/subscription.ts';
@@ -125,7 +127,7 @@ export interface WritablePublication {
 /** Options of a writable stream. */
 export interface WritableOptions {
   /** How long a write may wait for a subscriber and for flow control. By default without limit. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: Duration;
   /** Ends the stream with the signal's reason, even while a write is pending. */
   readonly signal?: AbortSignal;
   /** Bytes that the stream may buffer besides the current chunk. By default as Node defines it. */
@@ -200,7 +202,8 @@ class ChunkWriter {
   readonly #waitOptions: { signal: AbortSignal; timeoutMs?: number };
 
   constructor(publication: WritablePublication, options: WritableOptions) {
-    const { timeoutMs, autoClose = false } = options;
+    const { autoClose = false } = options;
+    const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);
     this.#publication = publication;
     this.#closesPublication = autoClose;
     this.#waitOptions = { signal: this.#abort.signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };

@@ -13,7 +13,7 @@ import type { Message } from '../subscription/message.ts';
 import { copyMessage } from '../subscription/message.ts';
 import type { Polling } from '../subscription/polling.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { checkTimeout } from '../waiting/arguments.ts';
+import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import { type PendingCall, PendingCalls } from '../waiting/pending-calls.ts';
 import type { WaitOptions } from '../waiting/ports.ts';
@@ -115,8 +115,8 @@ export class Requester {
    */
   request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
     const response = new Promise<Message>((resolve, reject) => {
-      checkTimeout(options);
-      const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
+      const timeoutMs = timeoutOf(options) ?? DEFAULT_TIMEOUT_MS;
+      const { signal } = options;
       signal?.throwIfAborted();
       const key = ++this.#lastId;
       const isSent = offerNow(this.#publication, message, BigInt(key));

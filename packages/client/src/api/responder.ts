@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The server side of requests and responses: see request-channels.ts for how both are connected. */
 import { AeronError, isAeronError } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { type Duration, millisecondsOf, toError } from '@aeron/core/internal';
 import type { ClientConductor } from '../conductor/client-conductor.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
@@ -37,7 +37,7 @@ export interface ResponderOptions extends WaitOptions {
   /** Maximum number of requests that are handled at the same time. Further requests wait in the log. Default 1000. */
   readonly maxConcurrentRequests?: number;
   /** How long a response may wait for a slow requester before it is dropped. Default 5000. */
-  readonly sendTimeoutMs?: number;
+  readonly sendTimeoutMs?: Duration;
 }
 
 /** Receives requests and sends the responses. */
@@ -94,6 +94,7 @@ export class Responder {
     handler: RequestHandler,
     options: ResponderOptions,
   ): Promise<Responder> {
+    millisecondsOf('sendTimeoutMs', options.sendTimeoutMs); // the first slow response must not be the one that finds a typing error
     checkRequestChannels(channels);
     const created: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {

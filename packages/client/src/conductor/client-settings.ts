@@ -10,8 +10,8 @@ import {
   choice,
   debugTimeoutSetting,
   duration,
+  durationInMs,
   ignored,
-  integer,
   type SettingsConfig,
   settingsTable,
   text,
@@ -24,18 +24,21 @@ export const clientSettings = settingsTable(
   {
     aeronDirectoryName: text({
       property: 'aeron.dir',
+      isBasic: true,
       doc: 'Directory of the media driver. By default /dev/shm/aeron-<user> on Linux, and aeron-<user> in the temporary directory elsewhere.',
     }),
-    driverTimeoutMs: integer({
+    driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
+      isBasic: true,
       debugFactor: 1e-6,
-      default: 10_000,
-      min: 1,
-      doc: 'How long to wait for the driver: for its start, for its answers, and for its next heartbeat. A plain number of milliseconds.',
+      default: '10s',
+      min: '1ms',
+      doc: 'How long to wait for the driver: for its start, for its answers, and for its next heartbeat. A number without a unit is ms.',
     }),
     debugTimeoutNs: debugTimeoutSetting('the driver timeout'),
     clientName: text({
       property: 'aeron.client.name',
+      isBasic: true,
       default: '',
       maxLength: MAX_CLIENT_NAME_LENGTH,
       doc: 'Name of this client. It appears in the label of the heartbeat counter.',

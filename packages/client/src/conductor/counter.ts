@@ -34,14 +34,14 @@ export class Counter {
   readonly registrationId: number;
   /** Registration id with all 64 bits. */
   readonly registrationIdBigInt: bigint;
-  /** Whether closing the counter frees it. False for static counters, and for counters from `Counter.of`. */
+  /** Whether closing the counter frees it. False for static counters, and for counters from `Counter.of`. @internal */
   readonly isClientOwned: boolean;
   readonly #counters: CountersReader;
   readonly #value: AtomicCounter;
   readonly #conductor: CounterPort | undefined;
   #isClosed = false;
 
-  /** For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for a counter that exists already. */
+  /** For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for a counter that exists already. @internal */
   constructor(counters: CountersReader, counterId: number, ownership?: CounterOwnership) {
     this.id = counterId;
     this.correlationId = ownership?.correlationId ?? NULL_VALUE;
@@ -187,7 +187,7 @@ export class Counter {
     }
   }
 
-  /** For the conductor. */
+  /** For the conductor. @internal */
   closeLocally(): void {
     this.#isClosed = true;
   }

@@ -7,7 +7,7 @@ import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } f
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
 import type { Publication } from '../publication/publication.ts';
-import { checkTimeout } from '../waiting/arguments.ts';
+import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import type { WaitOptions } from '../waiting/ports.ts';
 import { Waiter, waitUntil } from '../waiting/waiter.ts';
@@ -52,9 +52,9 @@ export class Deliveries {
 
   /** See `Publication.flush`. */
   async flush(publication: Publication, options: WaitOptions): Promise<void> {
-    checkTimeout(options);
     const { config, callbacks } = this.#conductor;
-    const { signal, timeoutMs = config.settings.driverTimeoutMs } = options;
+    const { signal } = options;
+    const timeoutMs = timeoutOf(options) ?? config.settings.driverTimeoutMs;
     const arePublished = publication.markPendingOffers();
     let deadlineNs = this.#nowNs + timeoutMs * NS_PER_MS;
     let limit = publication.positionLimit;

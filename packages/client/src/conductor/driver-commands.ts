@@ -13,7 +13,7 @@ import { NS_PER_MS } from '@aeron/core/internal';
 import type { ConcurrentPublication } from '../publication/concurrent-publication.ts';
 import type { ExclusivePublication } from '../publication/exclusive-publication.ts';
 import type { Subscription } from '../subscription/subscription.ts';
-import { checkTimeout } from '../waiting/arguments.ts';
+import { timeoutOf } from '../waiting/arguments.ts';
 import { DriverTimeoutError, RegistrationError } from '../waiting/client-errors.ts';
 import { delay } from '../waiting/delay.ts';
 import { onAbort } from '../waiting/on-abort.ts';
@@ -140,8 +140,7 @@ export class DriverCommands {
   ): Promise<CommandResult<Name>> {
     const { signal } = options;
     const { clock, scheduler } = this.#conductor.config.platform;
-    checkTimeout(options);
-    const timeoutMs = options.timeoutMs ?? this.#conductor.config.settings.driverTimeoutMs;
+    const timeoutMs = timeoutOf(options) ?? this.#conductor.config.settings.driverTimeoutMs;
     const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
     const patienceNs = options.timeoutMs === undefined ? timeoutMs * NS_PER_MS : 0;
     for (;;) {

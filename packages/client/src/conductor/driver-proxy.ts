@@ -5,7 +5,14 @@
  *
  * @source aeron-client/DriverProxy
  */
-import { COMMANDS, type CommandName, type Flyweight, type MessageLayout, NULL_VALUE } from '@aeron/codecs/internal';
+import {
+  COMMANDS,
+  type CommandName,
+  channelsWithReferenceUnits,
+  type Flyweight,
+  type MessageLayout,
+  NULL_VALUE,
+} from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer } from '@aeron/core';
 import { type ManyToOneRingBuffer, namedWaitQueue, type WaitQueue, type WakeFile } from '@aeron/core/internal';
 
@@ -75,7 +82,7 @@ export class DriverProxy {
    */
   send<Name extends ClientCommandName>(name: Name, fields: CommandFields<Name>): number {
     const row = COMMANDS.find((each) => each.name === name) as (typeof COMMANDS)[number];
-    const values = fields as Readonly<Record<string, unknown>>;
+    const values = channelsWithReferenceUnits(fields) as Readonly<Record<string, unknown>>;
     const length = row.layout.minLength + SPARE_LENGTH + variableLength(values);
     const command = new row.layout.Flyweight().wrap(AtomicBuffer.allocate(length), 0);
     const correlationId = row.reply === 'none' ? NULL_VALUE : this.#ring.nextCorrelationId();

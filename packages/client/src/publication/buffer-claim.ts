@@ -36,7 +36,7 @@ export class BufferClaim {
   /** @internal Wakes the consumers of the publication. */
   waitQueue: WaitQueue = NO_WAIT_QUEUE;
 
-  /** Points the claim to a frame. Called by publications. */
+  /** Points the claim to a frame. Called by publications. @internal */
   wrap(buffer: AtomicBuffer, frameOffset: number, frameLength: number): void {
     this.buffer = buffer;
     this.offset = frameOffset + HEADER_LENGTH;

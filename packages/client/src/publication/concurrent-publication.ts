@@ -54,14 +54,17 @@ export class ConcurrentPublication extends Publication {
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
+  /** @internal */
   protected override offerShort(source: AtomicBuffer, offset: unknown, length: number): number {
     return tryAppendShort(this.log, source, offset as number, length);
   }
 
+  /** @internal */
   protected override offerArray(source: Uint8Array): number {
     return tryAppendArray(this.log, source);
   }
 
+  /** @internal */
   protected override offerRange(
     source: AtomicBuffer | Uint8Array,
     offset: number,
@@ -77,6 +80,7 @@ export class ConcurrentPublication extends Publication {
     return refusal < 0 ? refusal : tryAppendMessage(log, source, offset, length, supplier);
   }
 
+  /** @internal */
   protected override offerVectors(
     vectors: readonly DirectBufferVector[],
     length: number,
@@ -91,10 +95,12 @@ export class ConcurrentPublication extends Publication {
     return refusal < 0 ? refusal : tryAppendParts(log, vectors, length, supplier);
   }
 
+  /** @internal */
   protected override appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number {
     return tryAppendPacked(this.log, source, offset, length, count);
   }
 
+  /** @internal */
   protected override appendBatch(messages: readonly unknown[], from: number): number {
     return tryAppendBatch(this.log, messages, from);
   }

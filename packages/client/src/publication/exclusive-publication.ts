@@ -42,7 +42,7 @@ import { Publication, type PublicationParameters } from './publication.ts';
  * @source aeron-client/ExclusivePublication
  */
 export class ExclusivePublication extends Publication {
-  /** For the conductor: applications call `Aeron.addExclusivePublication`. */
+  /** For the conductor: applications call `Aeron.addExclusivePublication`. @internal */
   constructor(parameters: PublicationParameters) {
     super(parameters);
     openExclusive(this.log);
@@ -125,14 +125,17 @@ export class ExclusivePublication extends Publication {
     return refusal < 0 ? refusal : this.signalled(appendBlockExclusive(log, buffer, offset, length));
   }
 
+  /** @internal */
   protected override offerShort(source: AtomicBuffer, offset: unknown, length: number): number {
     return tryAppendShortExclusive(this.log, source, offset as number, length);
   }
 
+  /** @internal */
   protected override offerArray(source: Uint8Array): number {
     return tryAppendArrayExclusive(this.log, source);
   }
 
+  /** @internal */
   protected override offerRange(
     source: AtomicBuffer | Uint8Array,
     offset: number,
@@ -148,6 +151,7 @@ export class ExclusivePublication extends Publication {
     return refusal < 0 ? refusal : tryAppendMessageExclusive(log, source, offset, length, supplier);
   }
 
+  /** @internal */
   protected override offerVectors(
     vectors: readonly DirectBufferVector[],
     length: number,
@@ -162,10 +166,12 @@ export class ExclusivePublication extends Publication {
     return refusal < 0 ? refusal : tryAppendPartsExclusive(log, vectors, length, supplier);
   }
 
+  /** @internal */
   protected override appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number {
     return tryAppendPackedExclusive(this.log, source, offset, length, count);
   }
 
+  /** @internal */
   protected override appendBatch(messages: readonly unknown[], from: number): number {
     return tryAppendBatchExclusive(this.log, messages, from);
   }

@@ -8,7 +8,7 @@
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
 import { AeronError } from '@aeron/core';
 import { NS_PER_MS } from '@aeron/core/internal';
-import { checkTimeout } from '../waiting/arguments.ts';
+import { timeoutOf } from '../waiting/arguments.ts';
 import { closedError } from '../waiting/client-guard.ts';
 import { DeadlineTimer } from '../waiting/deadline-timer.ts';
 import { onAbort } from '../waiting/on-abort.ts';
@@ -88,7 +88,7 @@ export class OfferQueue {
 
   async offer(message: AwaitableMessage, options: OfferOptions): Promise<number> {
     options.signal?.throwIfAborted();
-    checkTimeout(options);
+    timeoutOf(options);
     if (this.#entries.length > 0) {
       return this.#enqueue(message, options);
     }
@@ -121,7 +121,8 @@ export class OfferQueue {
 
   #enqueue(message: AwaitableMessage, options: OfferOptions): Promise<number> {
     const { clock } = this.#conductor;
-    const { signal, timeoutMs, reservedValueSupplier: supplier } = options;
+    const { signal, reservedValueSupplier: supplier } = options;
+    const timeoutMs = timeoutOf(options);
     return new Promise((resolve, reject) => {
       const entry: Entry = {
         sequence: this.#nextSequence++,

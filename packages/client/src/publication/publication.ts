@@ -94,7 +94,7 @@ export abstract class Publication {
   readonly channelStatusId: number;
   /** Id of the counter with the flow-control limit. */
   readonly positionLimitId: number;
-  /** For the conductor. */
+  /** For the conductor. @internal */
   readonly logBuffers: LogBuffers;
 
   /** @internal The position at which it was closed. */
@@ -102,16 +102,23 @@ export abstract class Publication {
   /** @internal */
   readonly turns: Turns;
 
+  /** @internal */
   protected readonly conductor: PublicationPort;
+  /** @internal */
   protected readonly log: PublicationLog;
+  /** @internal */
   protected readonly counterValues: AtomicBuffer;
+  /** @internal */
   protected readonly positionLimitOffset: number;
-  /** Receives the limit. As the result of a call it would be allocated on the heap. */
+  /** Receives the limit. As the result of a call it would be allocated on the heap. @internal */
   protected readonly limit: Float64Array = new Float64Array(1);
+  /** @internal */
   protected readonly dataWaitQueue: WaitQueue = NO_WAIT_QUEUE;
-  /** Wanted after each refusal, so that the driver wakes this client when the limit moves. */
+  /** Wanted after each refusal, so that the driver wakes this client when the limit moves. @internal */
   protected readonly windowWatch: Watch;
+  /** @internal */
   protected closed = false;
+  /** @internal */
   protected revokes = false;
 
   readonly #text = new MessageText();
@@ -123,7 +130,7 @@ export abstract class Publication {
   readonly #queue: OfferQueue;
   readonly #window: WakeSource;
 
-  /** For the conductor. Applications call `Aeron.addPublication`. */
+  /** For the conductor. Applications call `Aeron.addPublication`. @internal */
   constructor(parameters: PublicationParameters) {
     const log = new PublicationLog(parameters.logBuffers);
     this.channel = parameters.channel;
@@ -179,13 +186,14 @@ export abstract class Publication {
    *
    * @param offset as given by the caller; it may not be a number.
    * @returns as `offerRange`, or TRY_OTHERWISE if the message needs the slow path. Then nothing has changed.
+   * @internal
    */
   protected abstract offerShort(source: AtomicBuffer, offset: unknown, length: number): number;
 
-  /** As `offerShort`, for a whole array. */
+  /** As `offerShort`, for a whole array. @internal */
   protected abstract offerArray(source: Uint8Array): number;
 
-  /** @returns APPENDED, with the position in the log's registers, or a negative code. */
+  /** @returns APPENDED, with the position in the log's registers, or a negative code. @internal */
   protected abstract offerRange(
     source: AtomicBuffer | Uint8Array,
     offset: number,
@@ -193,17 +201,17 @@ export abstract class Publication {
     supplier: ReservedValueSupplier | undefined,
   ): number;
 
-  /** @returns APPENDED, with the position in the log's registers, or a negative code. */
+  /** @returns APPENDED, with the position in the log's registers, or a negative code. @internal */
   protected abstract offerVectors(
     vectors: readonly DirectBufferVector[],
     length: number,
     supplier: ReservedValueSupplier | undefined,
   ): number;
 
-  /** @returns the number of appended messages, TRY_OTHERWISE, or a negative code. */
+  /** @returns the number of appended messages, TRY_OTHERWISE, or a negative code. @internal */
   protected abstract appendBatch(messages: readonly unknown[], from: number): number;
 
-  /** @returns as `appendBatch`. */
+  /** @returns as `appendBatch`. @internal */
   protected abstract appendPacked(source: AtomicBuffer, offset: number, length: number, count: number): number;
 
   /** Whether the publication was closed, by the application or together with the client. */
@@ -236,7 +244,7 @@ export abstract class Publication {
     return this.closed ? [] : this.conductor.localSocketAddresses(this.channelStatusId);
   }
 
-  /** For the conductor: whether closing revokes the publication. */
+  /** For the conductor: whether closing revokes the publication. @internal */
   get isRevokeRequested(): boolean {
     return this.revokes;
   }
@@ -360,7 +368,7 @@ export abstract class Publication {
     return this.signalled(this.#appendNext(messages, from));
   }
 
-  /** Wakes the consumers if something was published. @returns `result`. */
+  /** Wakes the consumers if something was published. @returns `result`. @internal */
   protected signalled(result: number): number {
     if (result > 0) {
       this.dataWaitQueue.signal();
@@ -478,7 +486,7 @@ export abstract class Publication {
     return this.conductor.asyncChangeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination]);
   }
 
-  /** For the conductor: marks the publication as closed and rejects pending offers. */
+  /** For the conductor: marks the publication as closed and rejects pending offers. @internal */
   closeLocally(): void {
     this.closedPosition = this.closed ? this.closedPosition : this.position;
     this.closed = true;

@@ -31,9 +31,10 @@ export class Header {
   /** Start of the frame in `buffer`, in bytes. */
   offset = 0;
   buffer: AtomicBuffer = NO_BUFFER;
-  /** For an assembled message: the bytes that its fragments occupy in the term. Otherwise -1. */
+  /** For an assembled message: the bytes that its fragments occupy in the term. Otherwise -1. @internal */
   fragmentedFrameLength: number = NULL_LENGTH;
 
+  /** @internal */
   constructor(initialTermId: number, positionBitsToShift: number, context?: unknown) {
     this.context = context;
     this.positionBitsToShift = positionBitsToShift;

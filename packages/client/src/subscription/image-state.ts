@@ -93,18 +93,22 @@ export abstract class ImageState {
 
   /** @internal */
   readonly dataWaitQueue: WaitQueue;
+  /** @internal */
   protected readonly consumedWaitQueue: WaitQueue;
-  /** The driver is woken when one of these bits of the position changes. */
+  /** The driver is woken when one of these bits of the position changes. @internal */
   protected readonly stepMask: number = 0;
+  /** @internal */
   protected readonly counterValues: AtomicBuffer = NO_COUNTERS;
-  /** Offset of the subscriber position in `counterValues`, in bytes. */
+  /** Offset of the subscriber position in `counterValues`, in bytes. @internal */
   protected readonly counterOffset: number = 0;
+  /** @internal */
   protected closed = false;
   readonly #conductor: ImagePort;
   #finalPosition = 0;
   #finalEndOfStreamPosition = INT64_MAX_AS_NUMBER;
   #wasRevoked = false;
 
+  /** @internal */
   constructor(parameters: ImageParameters) {
     const { logBuffers } = parameters;
     this.subscription = parameters.subscription;

@@ -55,6 +55,7 @@ export class Image extends ImageState {
   #readableLength = 0;
   #isReadable = true;
 
+  /** @internal */
   constructor(parameters: ImageParameters) {
     super(parameters);
     const { terms } = parameters.logBuffers;

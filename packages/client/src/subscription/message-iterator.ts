@@ -63,6 +63,7 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   #lastImages: readonly Image[] = [];
   #failure: { readonly reason: unknown } | undefined;
 
+  /** @internal */
   constructor(
     subscription: IteratedSubscription,
     conductor: ClientPort,

@@ -39,7 +39,7 @@ export class Message {
   readonly #reservedHigh: number = 0;
   #data: Buffer | undefined;
 
-  /** For the iteration. @param view holds the payload at `offset`. @param header of the frame; its values are copied. */
+  /** For the iteration. @param view holds the payload at `offset`. @param header of the frame; its values are copied. @internal */
   constructor(view: DataView, offset: number, length: number, header: Header, position: number) {
     const words = header.buffer.int32;
     const frameOffset = header.offset;

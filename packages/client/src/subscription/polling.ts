@@ -49,6 +49,7 @@ export class Polling {
   #removeAbortListener: () => void = () => undefined;
   #isRunning = true;
 
+  /** @internal */
   constructor(pollable: Pollable, conductor: ClientPort, handler: FragmentHandler, options: PollingOptions = {}) {
     this.#pollable = pollable;
     this.#conductor = conductor;

@@ -74,6 +74,7 @@ export class Subscription {
   #resolvedEndpoint: string | undefined;
   #resolvedChannel: string | undefined;
 
+  /** @internal */
   constructor(parameters: SubscriptionParameters) {
     this.#conductor = parameters.conductor;
     this.wakeSource = new WakeSource(parameters.conductor.waits);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Checks of arguments that an application passes. Programs in JavaScript have no compiler that would find these mistakes. */
-import { AeronError, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core';
+import { AeronError, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH, millisecondsOf } from '@aeron/core';
 import type { WaitOptions } from './ports.ts';
 
 /** @throws AeronError INVALID_ARGUMENT. */
@@ -34,11 +34,13 @@ export function checkCounter(typeId: number, key: Uint8Array, label: string): vo
   }
 }
 
-/** @throws AeronError INVALID_ARGUMENT, because a timeout of NaN would wait for ever. */
-export function checkTimeout({ timeoutMs }: WaitOptions): void {
+/** @returns the timeout in ms, if there is one. @throws AeronError INVALID_ARGUMENT, because a timeout of NaN would wait for ever. */
+export function timeoutOf(options: WaitOptions): number | undefined {
+  const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);
   if (timeoutMs !== undefined && !(timeoutMs >= 0)) {
     throw invalid(`timeoutMs must be 0 or more: timeoutMs=${String(timeoutMs)}`);
   }
+  return timeoutMs;
 }
 
 /**

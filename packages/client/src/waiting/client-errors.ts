@@ -53,7 +53,7 @@ export class DriverTimeoutError extends AeronError {
   }
 }
 
-/** @internal The driver has closed in order. Whoever runs it knows why. */
+/** The driver has closed in order. Whoever runs it knows why. */
 export class DriverShutdownError extends DriverTimeoutError {}
 
 /**

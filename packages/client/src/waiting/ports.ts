@@ -4,7 +4,7 @@
  * interfaces, so tests can create them without a client.
  */
 
-import type { Clock, Scheduler } from '@aeron/core/internal';
+import type { Clock, Duration, Scheduler } from '@aeron/core/internal';
 import type { WaitSchedule } from './wait-schedule.ts';
 
 /** Options of a call that waits. */
@@ -12,7 +12,7 @@ export interface WaitOptions {
   /** Ends the wait. The promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Ends the wait with a timeout error. Commands to the driver use `driverTimeoutMs` by default. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: Duration;
 }
 
 /** A destination is a channel. REMOVE_DESTINATION also accepts its registration id. */

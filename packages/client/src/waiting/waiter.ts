@@ -5,8 +5,16 @@
  */
 
 import { AeronError } from '@aeron/core';
-import { BackoffIdleStrategy, type Clock, type IdleStrategy, type Job, NS_PER_MS, Spin } from '@aeron/core/internal';
-import { checkTimeout } from './arguments.ts';
+import {
+  BackoffIdleStrategy,
+  type Clock,
+  type Duration,
+  type IdleStrategy,
+  type Job,
+  NS_PER_MS,
+  Spin,
+} from '@aeron/core/internal';
+import { timeoutOf } from './arguments.ts';
 import { closedError } from './client-guard.ts';
 import { onAbort } from './on-abort.ts';
 import type { ClientPort } from './ports.ts';
@@ -360,7 +368,7 @@ export interface EventWaitOptions {
   /** Ends the wait; the promise rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Ends the wait after this time with an error of code TIMEOUT. By default it waits without limit. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: Duration;
 }
 
 /** The awaited event. */
@@ -385,13 +393,17 @@ export function waitFor<T>(
   options: EventWaitOptions = {},
 ): Promise<T> {
   const { clock, waits, isInvoked } = conductor;
-  const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
+  const { signal } = options;
+  let timeoutMs: number;
+  try {
+    timeoutMs = timeoutOf(options) ?? Number.POSITIVE_INFINITY;
+  } catch (error) {
+    return Promise.reject(error);
+  }
   let hasWaited = false;
   const probeClient = (): T | undefined => {
     if (hasWaited) {
       conductor.service();
-    } else {
-      checkTimeout(options);
     }
     hasWaited = true;
     const found = probe();

@@ -188,6 +188,7 @@ export const clusterBackupSettings = settingsTable(
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
+      isBasic: true,
       default: 'aeron-cluster',
       doc: 'Directory for the recording log. It is created if it does not exist.',
     }),
@@ -197,6 +198,7 @@ export const clusterBackupSettings = settingsTable(
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
+      isBasic: true,
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
     fileAccess: fileAccessSetting,

@@ -8,8 +8,16 @@
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ConfigurationError, integer, list, settingsTable, text } from '@aeron/core/internal';
-import { EXIT_FAILURE, type ProgramCall, runProgram } from '@aeron/core/program';
+import {
+  ConfigurationError,
+  EXIT_FAILURE,
+  findCommand,
+  integer,
+  list,
+  settingsTable,
+  text,
+} from '@aeron/core/internal';
+import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { HEALTH_OPTION, healthSettings } from '@aeron/driver/health';
 import { formatClusterMembers } from '../config/cluster-members.ts';
 import { launchNode, NODE_PARTS, type NodePart } from '../launcher/cluster-node.ts';
@@ -17,6 +25,7 @@ import { runDoctor } from '../launcher/container-support.ts';
 import { DevCluster } from '../launcher/dev-cluster.ts';
 import { limitHeapGrowth } from '../launcher/heap-growth.ts';
 import { answerNodeProbes } from '../launcher/node-health.ts';
+import { nodeSettings } from '../launcher/node-settings.ts';
 import { DEFAULT_BASE_PORT, planMembers } from '../launcher/port-plan.ts';
 import { consoleText } from '../protocol/console-text.ts';
 
@@ -39,24 +48,29 @@ const settings = settingsTable({
   }),
 });
 
+const COMMANDS = {
+  node: { group: 'Run', usage: '[services...]', doc: 'Runs one node, which its settings describe.' },
+  dev: { group: 'Run', usage: '[services...]', doc: 'Runs a whole cluster on this machine.' },
+  'config doctor': { group: 'Check', doc: 'Checks the settings of a node, and the machine for it.' },
+};
+
 type Call = ProgramCall<typeof settings>;
 
 void runProgram({
   name: 'aeron-cluster',
   description: 'Runs a node of an Aeron cluster: media driver, archive, consensus module and service',
   arguments: [
-    {
-      usage: '<command>',
-      choices: ['node', 'dev', 'config'],
-      doc: 'node: one node, set by properties; dev: a whole cluster on this machine; config doctor: checks the settings of a node',
-    },
+    { usage: '<command>', doc: 'what to do' },
     {
       usage: '[services...]',
       doc: 'JavaScript or TypeScript modules whose export `createService` returns a replicated service; also files and presets that end with .properties',
     },
   ],
   presets: new URL('../../presets/', import.meta.url),
+  commands: COMMANDS,
   settings,
+  otherSettings: nodeSettings(),
+  listsProperties: true,
   options: {
     parts: '--parts <names>',
     ...HEALTH_OPTION,
@@ -71,10 +85,16 @@ void runProgram({
   ],
   isServer: true,
   run: async (call) => {
-    switch (call.arguments[0]) {
+    const wordCount = call.arguments[0] === 'config' ? 2 : 1;
+    const command = call.arguments.slice(0, wordCount).join(' ');
+    findCommand(COMMANDS, command, call.arguments.slice(wordCount));
+    if (command !== 'config doctor' && call.has('--json')) {
+      throw new ConfigurationError(`the command ${command} prints a log, and has no such option: option=--json`);
+    }
+    switch (command) {
       case 'dev':
         return runDevCluster(call);
-      case 'config':
+      case 'config doctor':
         return runDoctor(call);
       default:
         await answerNodeProbes(call.resolve().health, call.sources);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The requests of a client to the leader itself: for a snapshot, and about the members. */
-import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Clock, type Duration, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import type { MemberReport, MemberRequest } from '../protocol/member-request.ts';
 import type { AeronCluster } from './aeron-cluster.ts';
 import type { ClusterAdminResponse } from './egress-stream.ts';
@@ -11,7 +11,7 @@ const REPEAT_INTERVAL_NS = 100_000_000;
 
 interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs?: Duration | undefined;
 }
 
 interface AdminDependencies {
@@ -66,7 +66,10 @@ export class AdminRequests {
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();
     const { memberId } = await this.members({ action: 'find', target, address: '' }, { signal, timeoutMs });
-    const remainingMs = Math.max(0, Math.round(timeoutMs - (clock.nanoTime() - startNs) / NS_PER_MS));
+    const remainingMs = Math.max(
+      0,
+      Math.round(millisecondsOf('timeoutMs', timeoutMs) - (clock.nanoTime() - startNs) / NS_PER_MS),
+    );
     await this.members({ action: 'remove', target: String(memberId), address: '' }, { signal, timeoutMs: remainingMs });
   }
 

@@ -24,6 +24,7 @@ export const clusterClientSettings = settingsTable(
     aeronDirectoryName: clientSettings.rows.aeronDirectoryName,
     ingressEndpoints: text({
       property: 'aeron.cluster.ingress.endpoints',
+      isBasic: true,
       check: endpointsProblem,
       doc: 'Where the members accept clients: `0=host:port,1=host:port,2=host:port`. Unset: `ingressChannel` reaches the cluster.',
     }),
@@ -59,6 +60,7 @@ export const clusterClientSettings = settingsTable(
     }),
     messageTimeoutNs: duration({
       property: 'aeron.cluster.message.timeout',
+      isBasic: true,
       debugFactor: 1,
       default: '5s',
       min: '1ms',

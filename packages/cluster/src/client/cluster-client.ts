@@ -17,7 +17,16 @@ import {
 } from '@aeron/client';
 import { OfferQueue, ownAeronOptions, RETRY_SOON, SessionRunner, WakeSource } from '@aeron/client/internal';
 import { ControlledAction } from '@aeron/client/low-level';
-import { AeronError, type AtomicBuffer, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import {
+  AeronError,
+  type AtomicBuffer,
+  DURATION_FORMS,
+  type Duration,
+  isAeronError,
+  millisecondsOf,
+  NS_PER_MS,
+  parseDurationMs,
+} from '@aeron/core/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
 import {
@@ -38,7 +47,7 @@ export interface ClusterWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
   /** Default: the message timeout. For a request, that begins anew with each answer to an earlier one of this client. */
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs?: Duration | undefined;
 }
 
 /** The options of {@link ClusterClient.connect}. */
@@ -49,7 +58,7 @@ export type ClusterConnectOptions = ClusterClientOptions & {
    * How long to keep trying while the cluster starts, elects a leader or is slow. After that, the first step that takes
    * longer than the message timeout ends the wait. Default 0.
    */
-  readonly connectTimeoutMs?: number | undefined;
+  readonly connectTimeoutMs?: Duration | undefined;
   /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
   readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
@@ -170,7 +179,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     const { signal, keyOf, connectTimeoutMs = 0, ...others } = options;
     const config = resolveClusterClientOptions(others);
     const { clock } = config.platform;
-    const endNs = clock.nanoTime() + connectTimeoutMs * NS_PER_MS;
+    const endNs = clock.nanoTime() + millisecondsOf('connectTimeoutMs', connectTimeoutMs) * NS_PER_MS;
     const isOverdue = (): boolean => clock.nanoTime() >= endNs;
     const cluster = `${config.channels.ingress} ${config.settings.ingressEndpoints} ${config.settings.readsStandby}`;
     const turns = connectTurnsOf(others.platform);
@@ -328,24 +337,29 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
       isRepeatable = isQuery,
       timeoutMs = this.config.settings.messageTimeoutNs / NS_PER_MS,
     } = options;
+    const limitMs = typeof timeoutMs === 'string' ? parseDurationMs(timeoutMs) : timeoutMs;
+    if (limitMs === undefined) {
+      return Promise.reject(new AeronError('INVALID_ARGUMENT', `expected ${DURATION_FORMS}: timeoutMs=${timeoutMs}`));
+    }
     const isPatient = options.timeoutMs === undefined;
-    const limits = { signal, timeoutMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
+    const limits = { signal, timeoutMs: limitMs, isPatient, isRepeatable, isQuery, onSent, itemLength: 0 };
     return this.#link.aeron.waits.turns.pass(this.addRequest(message, match, limits));
   }
 
-  /** For a protocol that packs several requests into one message. Set it before the first request. */
+  /** For a protocol that packs several requests into one message. Set it before the first request. @internal */
   useEnvelope(envelope: Envelope): void {
     this.#requests.envelope = envelope;
   }
 
-  /** Whether the item of an envelope with this key still waits for its answer. */
+  /** Whether the item of an envelope with this key still waits for its answer. @internal */
   hasItem(key: RequestKey): boolean {
     return this.#requests.hasItem(key);
   }
 
   /**
-   * The call below `request` and `query`, for libraries: it has no defaults, and gives timers and I/O no turn. With an
+   * The call below `request` and `query`: it has no defaults, and gives timers and I/O no turn. With an
    * `itemLength`, the message is an item for the envelope, and the answer is what that has unpacked.
+   * @internal
    */
   addRequest<Answer>(
     message: unknown,
@@ -647,9 +661,13 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return ControlledAction.CONTINUE;
   }
 
-  #until<T>(what: () => string, probe: () => T | undefined, { signal, timeoutMs }: ClusterWaitOptions): Promise<T> {
-    const limitMs = timeoutMs ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
-    return this.#runner.until(
+  async #until<T>(
+    what: () => string,
+    probe: () => T | undefined,
+    { signal, timeoutMs }: ClusterWaitOptions,
+  ): Promise<T> {
+    const limitMs = millisecondsOf('timeoutMs', timeoutMs) ?? this.config.settings.messageTimeoutNs / NS_PER_MS;
+    return await this.#runner.until(
       () => {
         if (this.#isClosed) {
           throw closedError();

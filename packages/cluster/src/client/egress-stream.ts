@@ -143,6 +143,7 @@ export class ClusterMessage {
   /** Cluster time at which the service has sent it, in the time unit of the cluster. */
   readonly timestamp: number;
 
+  /** @internal */
   constructor(data: Buffer, timestamp: number) {
     this.data = data;
     this.timestamp = timestamp;

@@ -6,6 +6,7 @@ export const channelSettings = settingsTable(
   {
     clusterMembers: text({
       property: 'aeron.cluster.members',
+      isBasic: true,
       doc:
         'The members that found the cluster, the same on each of them, separated by `|`. Later only the entry of this member counts. A member is ' +
         '`id,ingress,consensus,log,catchup,archive`, each endpoint as host:port. An archive response endpoint and an egress response ' +
@@ -23,11 +24,13 @@ export const channelSettings = settingsTable(
     }),
     join: list({
       property: 'aeron.cluster.join',
+      isBasic: true,
       default: '',
       doc: 'Ingress endpoints of one or more members of a running cluster. A member with an empty directory asks them to add it, and gets its id from them.',
     }),
     isStandby: boolean({
       property: 'aeron.cluster.standby',
+      isBasic: true,
       default: false,
       doc: 'Whether a member that joins stays a standby, which follows the log and does not vote. Otherwise it votes as soon as it has caught up.',
     }),

@@ -14,6 +14,7 @@ export const directorySettings = settingsTable(
     }),
     clusterMemberId: integer({
       property: 'aeron.cluster.member.id',
+      isBasic: true,
       default: 0,
       min: 0,
       doc: 'Id of this member in clusterMembers.',
@@ -24,6 +25,7 @@ export const directorySettings = settingsTable(
     }),
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
+      isBasic: true,
       default: 'aeron-cluster',
       doc: 'Directory with what the member has promised to others. It must survive restarts. It is created if it does not exist.',
     }),
@@ -37,6 +39,7 @@ export const directorySettings = settingsTable(
     }),
     storageReserveLength: size({
       property: 'aeron.cluster.storage.reserve',
+      isBasic: true,
       default: '0',
       doc:
         'With less free space, a leader takes no messages, and transfers leadership to a follower that has space. A typed service goes on with queries and deletions down to a quarter of it. At twice as much it warns, and takes a snapshot if retention is on. ' +
@@ -52,6 +55,7 @@ export const directorySettings = settingsTable(
     }),
     aeronDirectoryName: text({
       property: 'aeron.dir',
+      isBasic: true,
       doc: 'Directory of the media driver. Unset: the default directory of this user.',
     }),
     fileAccess: fileAccessSetting,

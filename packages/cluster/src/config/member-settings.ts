@@ -37,6 +37,7 @@ export const electionSettings = settingsTable(
     }),
     leaderHeartbeatTimeoutNs: duration({
       property: 'aeron.cluster.leader.heartbeat.timeout',
+      isBasic: true,
       min: '1ms',
       doc:
         'How long a leader may be silent, hear no majority, or commit nothing, before another one is elected. Unset: 10s, ' +
@@ -85,16 +86,19 @@ export const operatingSettings = settingsTable(
     }),
     snapshotLogLength: size({
       property: 'aeron.cluster.snapshot.log.length',
+      isBasic: true,
       default: '0',
       doc: 'The leader takes a snapshot when the log has grown by this many bytes since the last one. 0: never. `serve` has 128m, and so has `aeron-cluster node` if it runs all services and they take snapshots.',
     }),
     snapshotIntervalNs: duration({
       property: 'aeron.cluster.snapshot.interval',
+      isBasic: true,
       default: '0',
       doc: 'The leader takes a snapshot when the last one is this old, and the log has grown. 0: never. `serve` and `aeron-cluster node` have one hour, under the same condition.',
     }),
     retentionSnapshotCount: integer({
       property: 'aeron.cluster.retention.snapshots',
+      isBasic: true,
       default: 0,
       min: 0,
       doc: 'Number of snapshot sets to keep. Older sets and the log before them are deleted once that many exist. Up to twice as many stay for a member that is catching up. 0: nothing is deleted. `serve` and `aeron-cluster node` keep 2, under the same condition.',

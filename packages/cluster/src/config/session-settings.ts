@@ -19,6 +19,7 @@ export const sessionSettings = settingsTable(
   {
     maxConcurrentSessions: integer({
       property: 'aeron.cluster.max.sessions',
+      isBasic: true,
       default: 1200,
       min: 1,
       doc: "Most clients at a time. The reference's default is 10.",
@@ -41,6 +42,7 @@ export const sessionSettings = settingsTable(
     }),
     sessionTimeoutNs: duration({
       property: 'aeron.cluster.session.timeout',
+      isBasic: true,
       debugFactor: 1,
       default: '10s',
       min: '1ms',

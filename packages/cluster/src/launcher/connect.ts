@@ -5,7 +5,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';
-import { nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
+import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
@@ -40,7 +40,7 @@ export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby
     /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`. */
     readonly peers?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
-    readonly connectTimeoutMs?: number | undefined;
+    readonly connectTimeoutMs?: Duration | undefined;
   };
 
 /** The options of {@link connect} for a client that reads at a standby. */
@@ -83,6 +83,7 @@ export async function connect(
     signal,
     ...rest
   } = options;
+  const timeoutMs = millisecondsOf('connectTimeoutMs', connectTimeoutMs);
   const { securityKeyFile, securityPeersFile, ...given } = rest;
   const { aeron, aeronDirectoryName, properties } = given;
   const { environment } = (given.platform ?? nodePlatform()).host;
@@ -112,7 +113,7 @@ export async function connect(
   return openClient(service.rules, {
     open: (attempt) => ClusterClient.connect({ ...clientOptions, ...attempt }),
     nowMs: () => performance.now(),
-    timeoutMs: connectTimeoutMs,
+    timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
     onClose: () => driver?.close(),

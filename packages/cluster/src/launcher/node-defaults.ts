@@ -21,6 +21,8 @@ export const SNAPSHOT_DEFAULTS = {
   'aeron.cluster.retention.snapshots': '2',
 } as const;
 
+export const PROTECTION_DEFAULTS = { 'aeron.archive.protect.recordings': 'true' } as const;
+
 /** Its eighth holds the longest value of a typed call. */
 const TYPED_TERM_LENGTH = 4 * 1024 ** 2;
 /** Longer, because a follower that lags by more than the leader's terms hold must catch up from the archive. */
@@ -46,7 +48,7 @@ export function withDefaults(sources: NodeSources, defaults: NodeSources['proper
 
 /** The defaults of a node that has its own archive. Launcher and test kit both take them from here. */
 export function withNodeDefaults(sources: NodeSources): NodeSources {
-  return withStorageReserve(withDefaults(sources, { 'aeron.archive.protect.recordings': 'true' }));
+  return withStorageReserve(withDefaults(sources, PROTECTION_DEFAULTS));
 }
 
 /** The leader stops appending while the archive still accepts recordings, which elections and snapshots need. */

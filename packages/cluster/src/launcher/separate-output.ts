@@ -3,17 +3,18 @@
  * Keeps the output of a tool apart from that of the user's code. Loggers write to the descriptor 1 directly, also from
  * threads, and Node can't redirect it. So the tool runs again in a child, whose descriptor 1 is standard error.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { EXIT_BY_SIGNAL } from '@aeron/core/internal';
 
 /** Tells the child that it is one, and where its temporary files belong. */
 const SCRATCH_VARIABLE = 'CLUSTER_TOOL_CHILD_SCRATCH';
 const OUTPUT_DESCRIPTOR = 3;
-const EXIT_BY_SIGNAL = 128;
 
 /** Runs this program again, with the same arguments. @returns its exit status, or undefined if it was aborted. */
 export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {

@@ -4,12 +4,13 @@
  *
  *     calling thread: the service, as a guest of the event loop        worker thread: driver, archive, consensus module
  */
+
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
-import { nodePlatform } from '@aeron/core/internal';
+import { nodePlatform, type SettingsTable } from '@aeron/core/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
 import { readCopies } from '../files/member-record.ts';
 import { consoleText } from '../protocol/console-text.ts';
@@ -24,6 +25,7 @@ import { limitHeapGrowth } from './heap-growth.ts';
 import type { NodeSources } from './node-defaults.ts';
 import { SNAPSHOT_DEFAULTS, typedTermDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
+import { nodeSettings } from './node-settings.ts';
 import { startNodeThread } from './node-thread.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 import { closeInReverse, type Part, startRestartable } from './start-parts.ts';
@@ -35,6 +37,24 @@ const DEFAULTS = {
 
 /** The environment has priority over properties, but must not replace what the options say. */
 const REPLACED = /^AERON_(DIR|ARCHIVE_DIR|CLUSTER_DIR|CLUSTER_MEMBERS|CLUSTER_MEMBER_ID)$/;
+
+/** The settings of a member that `serve` runs, for the help of a program. */
+export function servedMemberSettings(): SettingsTable[] {
+  const planned = [
+    'dir',
+    'archive.dir',
+    'archive.control.channel',
+    'cluster.dir',
+    'cluster.members',
+    'cluster.member.id',
+  ];
+  const options = ['cluster.join', 'cluster.standby'];
+  const defaults = { ...DEFAULTS, ...typedTermDefaults(Number.POSITIVE_INFINITY) };
+  return nodeSettings(
+    defaults,
+    [...planned, ...options].map((name) => `aeron.${name}`),
+  );
+}
 
 /** The options of {@link serve}. */
 export interface ServeOptions extends MemberCredentials, KeyFileOptions {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes messages of the cluster's protocol, and sends them without waiting. */
+
 import { ADMIN_ACTION, type Publication } from '@aeron/client';
 import { CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { channelsWithReferenceUnits } from '@aeron/codecs/internal';
 import type { SbeMessageOf } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core';
 
@@ -37,12 +39,13 @@ export class MessageWriter {
 
   /** @returns the length of the message in `buffer`. */
   encode<Name extends ClusterMessageName>(name: Name, fields: ClusterMessageFields<Name>): number {
-    const required = FIXED_LENGTH + variableLength(fields);
+    const sent = 'responseChannel' in fields || 'logChannel' in fields ? channelsWithReferenceUnits(fields) : fields;
+    const required = FIXED_LENGTH + variableLength(sent);
     if (required > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(required);
     }
     const message = new CLUSTER_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(this.#buffer, 0);
-    message.set(fields as never);
+    message.set(sent as never);
     const { encodedLength } = message;
     if (this.#trailer === undefined) {
       return encodedLength;

@@ -102,6 +102,7 @@ export class Cluster {
   /**
    * Whether this member has restarted because its state differed from that of the others. A service must then discard
    * what it has cached from the last run. It reads the disk, so call it in `onStart`.
+   * @internal
    */
   wasOutvoted(): boolean {
     const copies = readCopies(this.aeron.platform.files, this.context.config.clusterDirectoryName);
@@ -253,6 +254,7 @@ export class Cluster {
   /**
    * Has the effect of throwing the error, but the callback goes on. The error is logged, and all answers that follow
    * wait until the members have compared the failure. So call it before you tell a client that its request has failed.
+   * @internal
    */
   reportFailure(error: unknown): void {
     this.#callbacks.reportFailure(error);
@@ -266,7 +268,7 @@ export class Cluster {
     this.#meter.onRefused();
   }
 
-  /** For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared. */
+  /** For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared. @internal */
   noteCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }
@@ -274,6 +276,7 @@ export class Cluster {
   /**
    * Adds a 32-bit hash of what the entry has changed to the digest that the members compare. Without it, they notice a
    * different state only by different answers or snapshots. @throws as `scheduleTimer`.
+   * @internal
    */
   addToDigest(hash: number): void {
     this.#callbacks.requireEntry('addToDigest');

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface that an application implements to be replicated. */
+
 import type { Header, Message, MessageBytes, MessageParts } from '@aeron/client';
 import type { AtomicBuffer } from '@aeron/core';
+import type { Size } from '@aeron/core/internal';
 import type { ClusterRole, ClusterTimeUnitName, SessionCloseReason } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { Cluster } from './cluster.ts';
@@ -41,7 +43,7 @@ export interface BackgroundSnapshot {
    * No message has more bytes than this. The container then maps a short stream. Without it, the stream has the default
    * term length of the driver, and mapping that starts a garbage collection in each thread of the member.
    */
-  readonly maxMessageLength?: number;
+  readonly maxMessageLength?: Size;
 }
 
 /** The query of a client that reads at a standby. */
@@ -72,6 +74,7 @@ export interface ClusteredService {
   /**
    * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and prices
    * each call by its name, as `cluster.noteCall` tells it.
+   * @internal
    */
   readonly hasTypedCalls?: boolean;
   /**

@@ -65,6 +65,7 @@ const identity = settingsTable(
     fileAccess: directorySettings.rows.fileAccess,
     clusterDirectoryName: text({
       property: 'aeron.cluster.dir',
+      isBasic: true,
       default: 'aeron-cluster',
       doc: 'Directory of the member. The service adds its mark file, for tools.',
     }),

@@ -11,7 +11,16 @@ import type { ExclusivePublication, Message, MessageBytes } from '@aeron/client'
 import { CLUSTER_SCHEMA, ClusterTimeUnit, SnapshotWrittenFlyweight } from '@aeron/codecs/cluster';
 import { formatVersion } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, AtomicBuffer, type Clock, settledPromise, type Task, toError, until } from '@aeron/core/internal';
+import {
+  AeronError,
+  AtomicBuffer,
+  bytesOf,
+  type Clock,
+  settledPromise,
+  type Task,
+  toError,
+  until,
+} from '@aeron/core/internal';
 import { type AppVersionRule, acceptsAppVersion } from '../config/versions.ts';
 import type { ListedFile } from '../files/service-file-list.ts';
 import { enumNames } from '../protocol/enum-names.ts';
@@ -245,7 +254,8 @@ function isBackgroundSnapshot(snapshot: unknown): snapshot is BackgroundSnapshot
 }
 
 /** @throws AeronError INVALID_ARGUMENT. */
-function declaredLengths({ maxMessageLength }: BackgroundSnapshot): MessageLengths | undefined {
+function declaredLengths(snapshot: BackgroundSnapshot): MessageLengths | undefined {
+  const maxMessageLength = bytesOf('maxMessageLength', snapshot.maxMessageLength);
   if (maxMessageLength === undefined) {
     return undefined;
   }

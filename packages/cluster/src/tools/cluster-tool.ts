@@ -1,17 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /** cluster-tool as a library. */
-import { AeronError, nodePlatform, type Platform, resolveSettings, type SettingsOptions } from '@aeron/core/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  findCommand,
+  nodePlatform,
+  type Platform,
+  printer,
+  resolveSettings,
+  type SettingsOptions,
+} from '@aeron/core/internal';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
-import { COMMANDS, commandHelp } from './commands.ts';
+import { COMMANDS } from './commands.ts';
 import { withNode } from './live-node.ts';
 import { type ClusterMembership, isLeader, queryMembers } from './members.ts';
-import { type ClusterToolCall, clusterToolSettings, fail } from './tool-call.ts';
+import { type ClusterToolCall, clusterToolSettings } from './tool-call.ts';
 
 /** The options of a {@link ClusterTool} that are code, not data. */
 export interface ClusterToolDependencies {
-  /** Takes the output of commands. By default it goes to standard output. */
+  /** Takes the output of commands, line by line. By default it goes to standard output. */
   readonly print?: (line: string) => void;
+  /** With `isJson`, takes the reason why a command was refused. By default it goes to standard error. */
+  readonly printError?: (line: string) => void;
   /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
   /** Cancels commands. */
@@ -22,10 +33,6 @@ export interface ClusterToolDependencies {
 
 /** All options of a {@link ClusterTool}. */
 export type ClusterToolOptions = SettingsOptions<typeof clusterToolSettings> & ClusterToolDependencies;
-
-export function usageText(): string {
-  return `Usage: cluster-tool <cluster-dir> <command> [options]\n\n${commandHelp()}\n\nOptions: cluster-tool --help`;
-}
 
 /**
  * Inspects and controls a member or a backup on this machine, also one of the reference. It holds no resources between
@@ -38,6 +45,7 @@ export class ClusterTool {
   constructor(directory: string, options: ClusterToolOptions = {}) {
     const {
       print = (line) => console.log(line),
+      printError = (line) => console.error(line),
       properties = {},
       signal = new AbortController().signal,
       platform = nodePlatform(),
@@ -48,25 +56,32 @@ export class ClusterTool {
       properties,
       environment: platform.host.environment,
     });
-    this.#call = { directory: platform.files.canonical(directory), platform, print, properties, settings, signal };
+    this.#call = {
+      directory: platform.files.canonical(directory),
+      platform,
+      print: printer(settings.isJson, (text) => {
+        for (const line of text.split('\n')) {
+          print(line);
+        }
+      }),
+      // The reference prints a refusal to standard output, where scripts look for it.
+      printRefusal: settings.isJson ? printError : print,
+      properties,
+      settings,
+      signal,
+    };
   }
 
   /**
    * Runs a command as the program does.
    *
-   * @returns its exit code: 0 for success.
-   * @throws AeronError if a file is damaged, or the node can't be reached.
+   * @returns its exit status: 0 for success, and 1 if it was refused.
+   * @throws AeronError if the arguments are wrong, a file is damaged, or the node can't be reached.
    */
   async run(command: string, ...args: readonly string[]): Promise<number> {
-    const row = Object.hasOwn(COMMANDS, command) ? COMMANDS[command] : undefined;
-    if (row === undefined) {
-      return fail(this.#call, `Unknown command: ${command}\n${usageText()}`);
-    }
-    if (args.length < (row.usage?.match(/</g)?.length ?? 0)) {
-      return fail(this.#call, `Usage: cluster-tool <cluster-dir> ${command} ${row.usage}`);
-    }
+    const row = findCommand(COMMANDS, command, args);
     if (this.#call.settings.isDryRun && command !== 'purge' && command !== 'force-new-cluster') {
-      return fail(this.#call, `only purge and force-new-cluster have a dry run: command=${command}`);
+      throw new ConfigurationError(`only purge and force-new-cluster have a dry run: command=${command}`);
     }
     return await row.run(this.#call, args);
   }

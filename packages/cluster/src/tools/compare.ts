@@ -1,59 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows. */
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import type { Cluster } from '../service/cluster.ts';
 import { type Rules, versionsOf } from '../typed/definition/rules.ts';
 import { Executor } from '../typed/service/executor.ts';
 import { Replies } from '../typed/service/replies.ts';
-import { callText, Evidence, jsonOf, reportingErrors } from './inspect.ts';
+import { callText, Evidence, jsonOf } from './inspect.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import { StoredHistory } from './stored-history.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
 
-export function compare(call: ClusterToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
-  return reportingErrors(call, async () => {
-    const rules = await importRules(call, newPath);
-    const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
-    const history = new StoredHistory(call);
-    const start = history.startFor(call.settings.fromPosition ?? history.starts[0]?.logPosition ?? 0);
-    const evidence = new Evidence(history, start);
-    return withServices(call, async (startService) => {
-      const service = await startService(rules, start);
-      const deployed = deployedRules && (await startService(deployedRules, start));
-      let [callCount, lastCallPosition] = [0, 0];
-      for (const entry of history.entries(start.logPosition, call.settings.toPosition)) {
-        const { resultHash } = service.state.scalars;
-        const calls = await service.apply(entry);
-        const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
-        if (difference !== undefined) {
-          return fail(call, difference);
-        }
-        const { text, snapshot } = (await evidence.check(service)) ?? {};
-        if (text !== undefined) {
-          const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
-          const advice = deployed ? 'The deployed code does so too' : 'Name the deployed code too, to see that call';
-          return fail(call, `${text}. ${advice}${row}`);
-        }
-        callCount += calls.length;
-        lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
+export async function compare(call: ClusterToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
+  const rules = await importRules(call, newPath);
+  const deployedRules = deployedPath === undefined ? undefined : await importRules(call, deployedPath);
+  const history = new StoredHistory(call);
+  const start = history.startFor(call.settings.fromPosition ?? history.starts[0]?.logPosition ?? 0);
+  const evidence = new Evidence(history, start);
+  return withServices(call, async (startService) => {
+    const service = await startService(rules, start);
+    const deployed = deployedRules && (await startService(deployedRules, start));
+    let [callCount, lastCallPosition] = [0, 0];
+    for (const entry of history.entries(start.logPosition, call.settings.toPosition)) {
+      const { resultHash } = service.state.scalars;
+      const calls = await service.apply(entry);
+      const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);
+      if (difference !== undefined) {
+        return fail(call, difference);
       }
-      if (deployed === undefined && lastCallPosition > evidence.confirmedPosition) {
-        const range = `fromPosition=${evidence.confirmedPosition} toPosition=${lastCallPosition}`;
-        const advice = 'Name the deployed code too, or end the comparison with --to';
-        return fail(
-          call,
-          `the files do not say which results the calls between these positions had: ${range}. ${advice}`,
-        );
+      const { text, snapshot } = (await evidence.check(service)) ?? {};
+      if (text !== undefined) {
+        const row = snapshot === undefined ? '' : firstDifferentRow(await startService(rules, snapshot), service);
+        const advice = deployed ? 'The deployed code does so too' : 'Name the deployed code too, to see that call';
+        return fail(call, `${text}. ${advice}${row}`);
       }
-      const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
-      if (callCount === 0) {
-        const advice = 'Use a history with commands, or widen --from and --to';
-        return fail(call, `there are no calls to compare: ${range}. ${advice}`);
-      }
-      call.print(`no difference: calls=${callCount} ${range}`);
-      rehearseMigrations(call, service, rules);
-      return SUCCESS;
-    });
+      callCount += calls.length;
+      lastCallPosition = resultHash === service.state.scalars.resultHash ? lastCallPosition : entry.position;
+    }
+    if (deployed === undefined && lastCallPosition > evidence.confirmedPosition) {
+      const range = `fromPosition=${evidence.confirmedPosition} toPosition=${lastCallPosition}`;
+      const advice = 'Name the deployed code too, or end the comparison with --to';
+      return fail(
+        call,
+        `the files do not say which results the calls between these positions had: ${range}. ${advice}`,
+      );
+    }
+    const range = `fromPosition=${start.logPosition} toPosition=${service.cluster.logPosition}`;
+    if (callCount === 0) {
+      const advice = 'Use a history with commands, or widen --from and --to';
+      return fail(call, `there are no calls to compare: ${range}. ${advice}`);
+    }
+    call.print(`no difference: calls=${callCount} ${range}`);
+    rehearseMigrations(call, service, rules);
+    return EXIT_SUCCESS;
   });
 }
 

@@ -4,14 +4,14 @@ import { localTime, sbeText } from '@aeron/archive/internal';
 import { CLUSTER_MARK_SCHEMA, CLUSTER_SCHEMA, CloseReason, ClusterComponentType } from '@aeron/codecs/cluster';
 import { CncFile, cncFilePath } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { formatErrorLog } from '@aeron/core/internal';
+import { distinctErrors, EXIT_SUCCESS, formatErrorLog, type Print } from '@aeron/core/internal';
 import { readRecordingLog } from '../files/recording-log.ts';
 import { latestSnapshots } from '../files/recording-log-entry.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type HeadReader, openSnapshot } from '../recordings/snapshot-format.ts';
 import { withNodeArchive } from './live-node.ts';
 import { awaitMark, type Mark, noMarkText, readMark, readServiceMarks } from './mark-files.ts';
-import { type ClusterToolCall, fail, fieldsText, runTask, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail, fieldsText, runTask } from './tool-call.ts';
 
 // `describe` and `errors` print the content of the mark files. Both work on running and on stopped nodes.
 
@@ -25,55 +25,57 @@ const HEADER = {
 const componentName = enumNames(ClusterComponentType);
 
 export function describe(call: ClusterToolCall): Promise<number> {
-  return printMarks(call, ({ header }) => {
-    const name = componentName(header.componentType);
-    call.print(sbeText(HEADER, header).replace(/componentType=\d+/, `componentType=${name}`));
+  return printMarks(call, (title, { header }) => {
+    const componentType = componentName(header.componentType);
+    const text = sbeText(HEADER, header).replace(/componentType=\d+/, `componentType=${componentType}`);
+    call.print(`${title}\n${text}`, { ...header, componentType });
   });
 }
 
 export function printErrors(call: ClusterToolCall): Promise<number> {
-  return printMarks(call, ({ header, errorLog }) => {
-    call.print('Cluster component error log:');
-    call.print(formatErrorLog(errorLog).text);
+  return printMarks(call, (title, { header, errorLog }) => {
+    const facts = { component: componentName(header.componentType), errors: distinctErrors(errorLog) };
+    call.print(`${title}\nCluster component error log:\n${formatErrorLog(errorLog).text}`, facts);
     if (header.componentType !== ClusterComponentType.CONTAINER) {
-      call.print('');
       printDriverErrors(call, header.aeronDirectory);
     }
   });
 }
 
-async function printMarks(call: ClusterToolCall, printDetails: (mark: Mark) => void): Promise<number> {
+async function printMarks(call: ClusterToolCall, printDetails: (title: string, mark: Mark) => void): Promise<number> {
   const printMark = (mark: Mark): void => {
     const { componentType, startTimestamp, activityTimestamp } = mark.header;
     const [, now] = localTime(call.platform.clock.epochMs()).split(' ');
     const times = `start: ${localTime(startTimestamp)}, activity: ${localTime(activityTimestamp)}`;
-    call.print(`Type: ${componentName(componentType)} ${now} (${times})`);
-    printDetails(mark);
+    printDetails(`Type: ${componentName(componentType)} ${now} (${times})`, mark);
   };
   const module = (await awaitMark(call)) ? readMark(call) : undefined;
-  if (module === undefined) {
+  const services = readServiceMarks(call, module);
+  if (module !== undefined) {
+    printMark(module);
+  } else if (services.length > 0) {
     call.print(noMarkText(call));
   } else {
-    printMark(module);
+    return fail(call, noMarkText(call));
   }
-  const services = readServiceMarks(call, module);
   for (const { path } of services) {
-    call.print(`INFO: mark file exists: ${path}`);
+    call.print(`INFO: mark file exists: ${path}`, { markFile: path });
   }
   services.forEach(printMark);
-  return SUCCESS;
+  return EXIT_SUCCESS;
 }
 
 function printDriverErrors({ platform, print }: ClusterToolCall, aeronDirectory: string): void {
   const path = cncFilePath(aeronDirectory);
-  print(`Aeron driver error log (directory: ${aeronDirectory}):`);
+  const title = `\nAeron driver error log (directory: ${aeronDirectory}):`;
   if (platform.files.kind(path) !== 'file') {
-    print(`${path} does not exist.`);
+    print(`${title}\n${path} does not exist.`, { component: 'DRIVER', errors: null });
     return;
   }
   const file = platform.mapper.map(path, { access: 'read-only' });
   try {
-    print(formatErrorLog(new CncFile(file).errorLog).text);
+    const { errorLog } = new CncFile(file);
+    print(`${title}\n${formatErrorLog(errorLog).text}`, { component: 'DRIVER', errors: distinctErrors(errorLog) });
   } finally {
     file.unmap();
   }
@@ -95,15 +97,19 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
   const router = textRouter();
   const reader: HeadReader = {
     onBegin: ({ appVersion, timeUnit }) =>
-      call.print(line('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
+      call.print(...entry('Snapshot', { appVersion, timeUnit: TIME_UNITS[timeUnit] ?? TIME_UNITS[0] })),
     onEntry: (buffer, offset, length) => {
-      const text = router.route(buffer, offset, length, buffer.subarray(offset, length));
-      if (text !== undefined) {
-        call.print(text);
+      const found = router.route(buffer, offset, length, buffer.subarray(offset, length));
+      if (found !== undefined) {
+        call.print(...found);
       }
     },
     onEnd: (buffer, offset, length) =>
-      call.print(`End Snapshot, offset=${offset}, length=${length}\n${hexDump(buffer.subarray(offset, length))}`),
+      call.print(`End Snapshot, offset=${offset}, length=${length}\n${hexDump(buffer.subarray(offset, length))}`, {
+        entry: 'End Snapshot',
+        offset,
+        length,
+      }),
   };
   const endPosition = await withNodeArchive(call, async (archive) => {
     const place = { ...call.settings, recordingId, owner: 'module' } as const;
@@ -113,32 +119,33 @@ export async function describeSnapshot(call: ClusterToolCall): Promise<number> {
     return position;
   });
   call.print(
-    line('Consensus Module Snapshot End', {
+    ...entry('Consensus Module Snapshot End', {
       memberId: readMark(call).header.memberId,
       recordingId,
       length: endPosition,
     }),
   );
-  return SUCCESS;
+  return EXIT_SUCCESS;
 }
 
-function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, string> {
+function textRouter(): SbeRouter<typeof CLUSTER_SCHEMA.messages, Uint8Array, Parameters<Print>> {
   return new SbeRouter(CLUSTER_SCHEMA, {
-    ConsensusModule: (message, bytes) => `${line('Consensus Module State', message.toObject())}\n${hexDump(bytes)}`,
+    ConsensusModule: (message, bytes) => entry('Consensus Module State', message.toObject(), `\n${hexDump(bytes)}`),
     ClusterSession: (message) =>
-      line('Cluster Session', {
+      entry('Cluster Session', {
         ...message.toObject(),
         closeReason: enumNames(CloseReason)(message.closeReason) ?? 'NULL_VAL',
       }),
-    Timer: (timer) => line('Timer', { correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
-    PendingMessageTracker: (message) => line('Pending Message Tracker', message.toObject()),
+    Timer: (timer) => entry('Timer', { correlationId: timer.correlationIdExact, deadline: timer.deadlineExact }),
+    PendingMessageTracker: (message) => entry('Pending Message Tracker', message.toObject()),
     SessionMessageHeader: (header, { length }) =>
-      line('Pending Message', { length, clusterSessionId: header.clusterSessionIdExact }),
+      entry('Pending Message', { length, clusterSessionId: header.clusterSessionIdExact }),
   });
 }
 
-function line(title: string, fields: object): string {
-  return `${title}: ${fieldsText(fields, ' ')}`;
+/** The text of an entry, and its facts. */
+function entry(title: string, fields: object, more = ''): Parameters<Print> {
+  return [`${title}: ${fieldsText(fields, ' ')}${more}`, { entry: title, ...fields }];
 }
 
 function hexDump(bytes: Uint8Array): string {

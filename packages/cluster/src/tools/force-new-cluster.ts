@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `force-new-cluster`: after the loss of a majority, makes this member the only one of a new history. See ADR 216. */
+import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { votersOf } from '../consensus/configuration.ts';
 import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
 import { MemberFiles } from '../files/member-files.ts';
@@ -7,13 +8,9 @@ import { type MemberRecord, randomId, readNewestCopy } from '../files/member-rec
 import { forgetRemoval } from '../files/removal-note.ts';
 import { whileStopped } from './mark-files.ts';
 import { describeHistory, type NewHistory, prepareHistory } from './new-history.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
 
-export function forceNewCluster(call: ClusterToolCall, args: readonly string[]): number | Promise<number> {
-  // A dry run that was given as an argument must not turn into a real one.
-  if (args.length > 0) {
-    return fail(call, `the command takes no arguments: ${args.join(' ')}`);
-  }
+export function forceNewCluster(call: ClusterToolCall): Promise<number> {
   return whileStopped(call, () => {
     const { directory, platform, print, settings } = call;
     const newest = readNewestCopy(platform.files, directory);
@@ -50,7 +47,7 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (history: New
   }
   if (votersOf(configuration, own.id).otherIds.length === 0 && record.stranger === undefined) {
     call.print(`nothing was changed, because member ${own.id} is the only voter already, and needs no other to start`);
-    return SUCCESS;
+    return EXIT_SUCCESS;
   }
   const termId = Math.max(vote.candidateTermId, latestTermId, configuration.termId);
   const members = [{ ...own, role: 'voter' as const }];
@@ -71,5 +68,5 @@ function force(call: ClusterToolCall, record: MemberRecord, store: (history: New
       ? 'This was a dry run: nothing was changed.'
       : `Member ${own.id} is now the only member of a new cluster. Start it, and let others join it with empty directories.`,
   );
-  return SUCCESS;
+  return EXIT_SUCCESS;
 }

@@ -1,53 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
-import { AeronError, isAeronError } from '@aeron/core/internal';
+import { AeronError, ConfigurationError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { readSections } from '../typed/state/sections.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import { type HistoryStart, StoredHistory } from './stored-history.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import type { ClusterToolCall } from './tool-call.ts';
 
 export async function inspect(call: ClusterToolCall, args: readonly string[]): Promise<number> {
   const [path = '', subject = 'tables', ...names] = args;
   if (subject !== 'calls' && subject !== 'tables') {
-    return fail(call, `expected calls or tables: argument=${subject}`);
+    throw new ConfigurationError(`expected calls or tables: argument=${subject}`);
   }
-  return reportingErrors(call, async () => {
-    const { fromPosition, toPosition = Number.POSITIVE_INFINITY, isJson } = call.settings;
-    const rules = await importRules(call, path);
-    const history = new StoredHistory(call);
-    const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
-    const start = history.startFor(Math.min(from, toPosition));
-    const evidence = new Evidence(history, start);
-    return withServices(call, async (startService) => {
-      const service = await startService(rules, start);
-      let shownPosition: number | undefined;
-      const finish = (): number => {
-        if (subject === 'tables') {
-          printTables(call, service, names);
-        }
-        return service.cluster.logPosition;
-      };
-      // It goes on behind the last position, up to the next hash that shows whether this is the right code.
-      for (const entry of history.entries(start.logPosition)) {
-        shownPosition ??= entry.position > toPosition ? finish() : undefined;
-        if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
-          break;
-        }
-        for (const past of await service.apply(entry)) {
-          if (past.logPosition > from && shownPosition === undefined && isWanted(past.name, names)) {
-            call.print(isJson ? jsonOf(callRecord(past)) : callText(past));
-          }
-        }
-        const contradiction = await evidence.check(service);
-        if (contradiction !== undefined) {
-          throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
+  const { fromPosition, toPosition = Number.POSITIVE_INFINITY } = call.settings;
+  const rules = await importRules(call, path);
+  const history = new StoredHistory(call);
+  const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);
+  const start = history.startFor(Math.min(from, toPosition));
+  const evidence = new Evidence(history, start);
+  return withServices(call, async (startService) => {
+    const service = await startService(rules, start);
+    let shownPosition: number | undefined;
+    const finish = (): number => {
+      if (subject === 'tables') {
+        printTables(call, service, names);
+      }
+      return service.cluster.logPosition;
+    };
+    // It goes on behind the last position, up to the next hash that shows whether this is the right code.
+    for (const entry of history.entries(start.logPosition)) {
+      shownPosition ??= entry.position > toPosition ? finish() : undefined;
+      if (shownPosition !== undefined && evidence.confirmedPosition >= shownPosition) {
+        break;
+      }
+      for (const past of await service.apply(entry)) {
+        if (past.logPosition > from && shownPosition === undefined && isWanted(past.name, names)) {
+          call.print(callText(past), plainData(callRecord(past)));
         }
       }
-      if (shownPosition === undefined) {
-        finish();
+      const contradiction = await evidence.check(service);
+      if (contradiction !== undefined) {
+        throw new AeronError('CLUSTER', `this is not the code that the cluster ran: ${contradiction.text}`);
       }
-      return SUCCESS;
-    });
+    }
+    if (shownPosition === undefined) {
+      finish();
+    }
+    return EXIT_SUCCESS;
   });
 }
 
@@ -56,20 +54,8 @@ function isWanted(name: string, names: readonly string[]): boolean {
   return names.length > 0 ? names.includes(name) : !name.startsWith('aeron.') || name === 'aeron.publish';
 }
 
-/** An error of ours says all that the user needs, so it gets no stack. */
-export async function reportingErrors(call: ClusterToolCall, run: () => Promise<number>): Promise<number> {
-  try {
-    return await run();
-  } catch (error) {
-    if (isAeronError(error)) {
-      return fail(call, call.settings.isJson ? jsonOf({ error: error.message }) : error.message);
-    }
-    throw error;
-  }
-}
-
 /** Without names, it prints the number of rows of each table. */
-function printTables({ print, settings }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
+function printTables({ print }: ClusterToolCall, service: ReplayedService, names: readonly string[]): void {
   const { rules, state, cluster } = service;
   const tables = state.tables.view(rules.tables.keys());
   const unknown = names.find((name) => !Object.hasOwn(tables, name));
@@ -82,13 +68,18 @@ function printTables({ print, settings }: ClusterToolCall, service: ReplayedServ
     const facts = { logPosition: cluster.logPosition, version: rules.version };
     const lines = Object.entries(rowCounts).map(([name, count]) => `\n${name}: rows=${count}`);
     const text = `logPosition=${facts.logPosition} version=${facts.version}${lines.join('')}`;
-    print(settings.isJson ? jsonOf({ ...facts, rowCounts }) : text);
+    print(text, { ...facts, rowCounts });
   }
   for (const table of names) {
     for (const [key, row] of tables[table] ?? []) {
-      print(settings.isJson ? jsonOf({ table, key, row }) : `${table} ${jsonOf(key)} ${jsonOf(row)}`);
+      print(`${table} ${jsonOf(key)} ${jsonOf(row)}`, plainData({ table, key, row }));
     }
   }
+}
+
+/** The values of an application keep their own form, in which a bigint is always a string. */
+function plainData(facts: object): object {
+  return { toJSON: () => JSON.parse(jsonOf(facts)) };
 }
 
 function callRecord(past: PastCall) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `members`, `list-members` and `is-leader`. */
 import type { OperatorResponseFields } from '@aeron/codecs/cluster';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { EXIT_SUCCESS, NS_PER_MS } from '@aeron/core/internal';
 import { addressOf, memberWith } from '../config/cluster-members.ts';
 import { ELECTION_STATES, ROLES } from '../consensus/states.ts';
 import { type ClusterMemberInfo, memberRequestFields } from '../protocol/member-request.ts';
 import { askModule, isJavaMember, type LiveNode, nodeCounter, withNode } from './live-node.ts';
-import { type ClusterToolCall, fail, fieldsText, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
 const QUERY_TIMEOUT_MS = 5000;
 /** Five of the reference's default heartbeat intervals. */
@@ -67,8 +67,8 @@ export async function listMembers(call: ClusterToolCall): Promise<number> {
   if (membership === undefined) {
     return fail(call, 'timeout waiting for response from node');
   }
-  call.print(referenceLine(membership));
-  return SUCCESS;
+  call.print(referenceLine(membership), membership);
+  return EXIT_SUCCESS;
 }
 
 /** A member as the command `members` shows it. A fact is null if the member that was asked can't tell it. */
@@ -88,10 +88,8 @@ export async function showMembers(call: ClusterToolCall): Promise<number> {
   const { askedId, members } = shown;
   const leaderId = members.find((member) => member.isLeader)?.id ?? null;
   const lines = [...members.map(readableLine), ...(leaderId === null ? [`member ${askedId} knows no leader`] : [])];
-  for (const line of call.settings.isJson ? [JSON.stringify({ askedId, leaderId, members })] : lines) {
-    call.print(line);
-  }
-  return SUCCESS;
+  call.print(lines.join('\n'), { askedId, leaderId, members });
+  return EXIT_SUCCESS;
 }
 
 type KnownMember = Pick<ClusterMemberInfo, 'address' | 'id'> & Partial<ClusterMemberInfo>;

@@ -3,20 +3,27 @@
 
 import { localTime } from '@aeron/archive/internal';
 import { ClusterComponentType, type OperatorResponseFields } from '@aeron/codecs/cluster';
-import { AeronError, NS_PER_MS, parseDurationNs } from '@aeron/core/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  DURATION_FORMS,
+  EXIT_SUCCESS,
+  NS_PER_MS,
+  parseDurationNs,
+} from '@aeron/core/internal';
 import { memberAt } from '../config/cluster-members.ts';
 import { type MemberRequest, memberRequestFields } from '../protocol/member-request.ts';
 import type { ClusterMessageFields } from '../protocol/message-writer.ts';
 import { askModule, isJavaMember, nodeCounter, withNode } from './live-node.ts';
 import { readMark } from './mark-files.ts';
-import { type ClusterToolCall, FAILURE, fail, SUCCESS, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
 
 const TIMEOUT_MS = 30_000;
 const LOOKUP_TIMEOUT_MS = 2000;
 
 export function transferLeadership(call: ClusterToolCall, [memberId]: readonly string[]): number | Promise<number> {
   if (memberId !== undefined && !/^\d{1,9}$/.test(memberId)) {
-    return fail(call, `expected the id of a member: ${memberId}`);
+    throw new ConfigurationError(`expected the id of a member: ${memberId}`);
   }
   return request(call, 'TransferLeadershipRequest', (correlationId) => ({
     correlationId,
@@ -24,10 +31,9 @@ export function transferLeadership(call: ClusterToolCall, [memberId]: readonly s
   }));
 }
 
-export function purge(call: ClusterToolCall, [count, ...rest]: readonly string[]): number | Promise<number> {
-  // A dry run that was given as an argument must not turn into a real one.
-  if (rest.length > 0 || (count !== undefined && !/^[1-9]\d{0,8}$/.test(count))) {
-    return fail(call, `expected only the number of snapshot sets to keep, 1 or more: ${[count, ...rest].join(' ')}`);
+export function purge(call: ClusterToolCall, [count]: readonly string[]): number | Promise<number> {
+  if (count !== undefined && !/^[1-9]\d{0,8}$/.test(count)) {
+    throw new ConfigurationError(`expected the number of snapshot sets to keep, 1 or more: ${count}`);
   }
   const { isDryRun } = call.settings;
   return request(call, 'PurgeRequest', (correlationId) => ({
@@ -39,7 +45,7 @@ export function purge(call: ClusterToolCall, [count, ...rest]: readonly string[]
 
 export function addMember(call: ClusterToolCall, [address = '', ...rest]: readonly string[]): number | Promise<number> {
   if (rest.length > 0 && rest.join(' ') !== 'standby') {
-    return fail(call, `expected only the word standby after the address: ${rest.join(' ')}`);
+    throw new ConfigurationError(`expected only the word standby after the address: ${rest.join(' ')}`);
   }
   return changeMembers(rest.length > 0 ? 'addStandby' : 'add')(call, [address]);
 }
@@ -47,16 +53,13 @@ export function addMember(call: ClusterToolCall, [address = '', ...rest]: readon
 export function changeMembers(action: MemberRequest['action']) {
   return async (call: ClusterToolCall, args: readonly string[]): Promise<number> => {
     const [target = '', address = ''] = args;
-    if (args.length > (action === 'move' ? 2 : 1)) {
-      return fail(call, `the command changes one member at a time: ${args.join(' ')}`);
-    }
     const status = await request(
       call,
       'MemberRequest',
       (correlationId) => memberRequestFields({ action, target, address }, correlationId),
       (correlationId) => memberRequestFields({ action: 'withdraw', target: '', address: '' }, correlationId),
     );
-    if (status === SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !call.signal.aborted) {
+    if (status === EXIT_SUCCESS && ['add', 'addStandby', 'move'].includes(action) && !call.signal.aborted) {
       await warnIfUnresolved(call, action === 'move' ? address : target);
     }
     return status;
@@ -112,17 +115,20 @@ async function request<Name extends 'TransferLeadershipRequest' | 'PurgeRequest'
         : `${cause}. The member has not got the request, so nothing has changed`,
     );
   }
+  if (!answer.isDone) {
+    return fail(call, answer.text);
+  }
   for (const line of answer.text.split('\n')) {
     call.print(line);
   }
-  return answer.isDone ? SUCCESS : FAILURE;
+  return EXIT_SUCCESS;
 }
 
 /** `backup-query`: prints or sets when a running backup next asks for new snapshots. */
 export async function backupQuery(call: ClusterToolCall, [delay]: readonly string[]): Promise<number> {
   const delayNs = parseDurationNs(delay ?? '0');
   if (delayNs === undefined) {
-    throw new AeronError('INVALID_ARGUMENT', `expected a time such as 0, 500ms or 10s: delay=${delay}`);
+    throw new AeronError('INVALID_ARGUMENT', `expected 0, or ${DURATION_FORMS}: delay=${delay}`);
   }
   if (readMark(call).header.componentType !== ClusterComponentType.BACKUP) {
     return fail(call, 'not a cluster backup node');
@@ -136,7 +142,9 @@ export async function backupQuery(call: ClusterToolCall, [delay]: readonly strin
     if (delay !== undefined) {
       deadline.set(Math.floor(nowMs + delayNs / NS_PER_MS));
     }
-    call.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(deadline.get())}`);
-    return SUCCESS;
+    call.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(deadline.get())}`, {
+      nextQueryMs: deadline.get(),
+    });
+    return EXIT_SUCCESS;
   });
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands that print or change recording.log. */
-import { AeronError, syncFile, withOpenFile } from '@aeron/core/internal';
+import { AeronError, EXIT_FAILURE, EXIT_SUCCESS, syncFile, withOpenFile } from '@aeron/core/internal';
 import { COPY_NAMES } from '../files/member-record.ts';
 import {
   type IndexedEntry,
@@ -14,13 +14,15 @@ import { withNode, withNodeArchive } from './live-node.ts';
 import { isStopped, whileStopped } from './mark-files.ts';
 import { isLeader } from './members.ts';
 import { applyToggle } from './toggles.ts';
-import { type ClusterToolCall, FAILURE, fail, fieldsText, limitMs, SUCCESS, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, fieldsText, limitMs, waitFor } from './tool-call.ts';
 
 export function printRecordingLog({ platform, directory, print }: ClusterToolCall): number {
   const entries = readRecordingLog(platform.files, directory);
   const terms = entries.flatMap((entry, index) => (isValidTerm(entry) ? `${entry.leadershipTermId}=${index}` : []));
-  print(`RecordingLog{${fieldsText({ entries: entries.map(entryText), cacheIndex: `{${terms.join(', ')}}` })}}`);
-  return SUCCESS;
+  print(`RecordingLog{${fieldsText({ entries: entries.map(entryText), cacheIndex: `{${terms.join(', ')}}` })}}`, {
+    entries,
+  });
+  return EXIT_SUCCESS;
 }
 
 /** Fails if there is nothing to do, as the reference does. */
@@ -34,10 +36,12 @@ export async function sortRecordingLog(call: ClusterToolCall): Promise<number> {
     files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'none' ||
     read().every(({ entryIndex }, index) => entryIndex === index)
   ) {
-    return FAILURE;
+    call.print('', { isDone: false });
+    return EXIT_FAILURE;
   }
   await whileStopped(call, () => replaceRecordingLog(files, directory, read()));
-  return SUCCESS;
+  call.print('', { isDone: true });
+  return EXIT_SUCCESS;
 }
 
 /** Keeps only the newest snapshots, and moves them to position 0. The member then begins a new log. */
@@ -63,7 +67,7 @@ export function seedRecordingLog(call: ClusterToolCall): Promise<number> {
         snapshots.map((entry) => ({ ...entry, termBaseLogPosition: 0, logPosition: 0 })).reverse(),
       );
     }
-    return SUCCESS;
+    return EXIT_SUCCESS;
   });
 }
 
@@ -72,8 +76,8 @@ export function invalidateLatestSnapshot({ platform, directory, print }: Cluster
     const log = new RecordingLog(file);
     const isDone = log.invalidateLatestSnapshots();
     log.sync();
-    print(` invalidate latest snapshot: ${isDone}`);
-    return isDone ? SUCCESS : FAILURE;
+    print(` invalidate latest snapshot: ${isDone}`, { isDone });
+    return isDone ? EXIT_SUCCESS : EXIT_FAILURE;
   });
 }
 
@@ -98,8 +102,12 @@ export async function printRecoveryPlan(
     snapshots: snapshots.map((entry) => `Snapshot[${fieldsText(commonFields(entry))}]`),
     log: log === undefined ? null : `Log[${fieldsText(log)}]`,
   };
-  call.print(`RecoveryPlan[${fieldsText(plan)}]`);
-  return SUCCESS;
+  call.print(`RecoveryPlan[${fieldsText(plan)}]`, {
+    ...plan,
+    snapshots: snapshots.map(commonFields),
+    log: log ?? null,
+  });
+  return EXIT_SUCCESS;
 }
 
 async function describeLog(call: ClusterToolCall, term: RecordingLogEntry, snapshot: RecordingLogEntry | undefined) {
@@ -134,15 +142,15 @@ function isValidTerm({ type, isValid }: RecordingLogEntry): boolean {
 const SHUTDOWN_TIMEOUT_MS = 60_000;
 
 export async function reconfigure(call: ClusterToolCall): Promise<number> {
-  if (!isStopped(call) && (await shutDown(call)) !== SUCCESS) {
-    return FAILURE;
+  if (!isStopped(call) && (await shutDown(call)) !== EXIT_SUCCESS) {
+    return EXIT_FAILURE;
   }
   const entries = readRecordingLog(call.platform.files, call.directory);
   const [snapshot] = latestSnapshots(entries) ?? [];
   const term = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid);
   if (snapshot?.logPosition === 0 && term === undefined) {
     call.print('the member is already prepared for a new log');
-    return SUCCESS;
+    return EXIT_SUCCESS;
   }
   // Only a member that ends together with its cluster stores where its last term ends.
   if (snapshot === undefined || snapshot.logPosition !== term?.logPosition) {
@@ -157,18 +165,18 @@ export async function reconfigure(call: ClusterToolCall): Promise<number> {
   await seedRecordingLog(call);
   call.print(`the member is prepared for a new log: snapshotPosition=${snapshot.logPosition}`);
   call.print('When all members have printed this position, start them with the new aeron.cluster.log.channel.');
-  return SUCCESS;
+  return EXIT_SUCCESS;
 }
 
 async function shutDown(call: ClusterToolCall): Promise<number> {
   if (!(await withNode(call, isLeader))) {
     call.print('waiting for the shutdown: run this command on the leader, too');
-  } else if ((await applyToggle(call, { action: 'SHUTDOWN', isAwaited: false })) !== SUCCESS) {
-    return FAILURE;
+  } else if ((await applyToggle(call, { action: 'SHUTDOWN', isAwaited: false })) !== EXIT_SUCCESS) {
+    return EXIT_FAILURE;
   }
   const timeoutMs = limitMs(call, SHUTDOWN_TIMEOUT_MS);
   const hasStopped = await waitFor(call, timeoutMs, () => isStopped(call) || undefined);
   return hasStopped
-    ? SUCCESS
+    ? EXIT_SUCCESS
     : fail(call, `nothing was changed, because the member is still running: timeoutMs=${timeoutMs}`);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key. */
-import { isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { ClusterClient } from '../client/cluster-client.ts';
 import { Calls } from '../typed/client/calls.ts';
 import { setLimit } from '../typed/client/service-client.ts';
@@ -8,7 +8,7 @@ import { neededHeap } from '../typed/definition/memory-limits.ts';
 import { CallError } from '../typed/wire/call-error.ts';
 import { withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
-import { type ClusterToolCall, fail, fieldsText, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
 
 const SHORT_TERM = 'term-length=64k';
 
@@ -37,9 +37,13 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
       const { memoryLimits, tableMemoryUsed } = await setLimit(calls, name, size === 'default' ? null : size, {
         signal,
       });
-      call.print(`the limits are now: ${fieldsText({ ...memoryLimits, tableMemoryUsed }, ' ')}`);
-      call.print(`each member needs a heap of at least ${neededHeap(memoryLimits).option} for them`);
-      return SUCCESS;
+      const limits = { ...memoryLimits, tableMemoryUsed };
+      const { option } = neededHeap(memoryLimits);
+      call.print(
+        `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,
+        { ...limits, heapOption: option },
+      );
+      return EXIT_SUCCESS;
     } catch (error) {
       if (error instanceof CallError) {
         return fail(call, `${error.message}${error.outcome === 'unknown' ? '. The change may still happen' : ''}`);

@@ -3,7 +3,7 @@
 
 import { copyRange, createChecksum } from '@aeron/archive/internal';
 import { delay } from '@aeron/client/internal';
-import { AeronError, AtomicBuffer, type Files, withOpenFile } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, EXIT_SUCCESS, type Files, withOpenFile } from '@aeron/core/internal';
 import { ClusterBackup } from '../backup/cluster-backup.ts';
 import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
 import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
@@ -15,7 +15,7 @@ import { type BackupContents, contentsText, inspectBackup, readBackupFiles } fro
 import { whileStopped } from './mark-files.ts';
 import { describeHistory, prepareHistory } from './new-history.ts';
 import { backupArchiveDirectory, withOwnArchive } from './own-archive.ts';
-import { type ClusterToolCall, fail, SUCCESS } from './tool-call.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
 
 // `backup`: media driver, archive and backup in this process.
 //
@@ -50,14 +50,14 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
     }
   });
   if (settings.follow) {
-    return SUCCESS;
+    return EXIT_SUCCESS;
   }
   if (logPosition === undefined) {
     return fail(call, 'backup is incomplete: run the command again to continue it');
   }
   const snapshotPosition = latestSnapshots(readRecordingLog(platform.files, directory))?.[0].logPosition ?? 'none';
   print(`backup is complete: snapshotPosition=${snapshotPosition} logPosition=${logPosition}`);
-  return SUCCESS;
+  return EXIT_SUCCESS;
 }
 
 /** @returns the position at which the backup has caught up; undefined if it was stopped, or has given up. */
@@ -119,7 +119,7 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     });
     call.print(`member is restored: ${contentsText(contents)}`);
     describeHistory(call, history);
-    return SUCCESS;
+    return EXIT_SUCCESS;
   } catch (error) {
     for (const path of targetFiles()) {
       files[files.kind(path) === 'file' ? 'deleteFile' : 'deleteTree'](path);

@@ -4,13 +4,14 @@
  *
  * @source aeron-cluster/ClusterToolOperator, aeron-cluster/ClusterControl, aeron-cluster/NodeControl
  */
+import { EXIT_SUCCESS } from '@aeron/core/internal';
 import { MODULE_STATES, type ModuleState } from '../consensus/states.ts';
 import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { NODE_TOGGLE } from '../module/operating/node-control.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { type LiveNode, nodeCounter, nodeVersion, withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
-import { type ClusterToolCall, fail, limitMs, SUCCESS, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, limitMs, waitFor } from './tool-call.ts';
 
 const COMPLETION_TIMEOUT_MS = 30_000;
 /** These releases of the reference never take VALIDATE_RECORDING_LOG out of their toggle. */
@@ -40,8 +41,8 @@ export function applyToggle(call: ClusterToolCall, row: ToggleRow): Promise<numb
     if (problem !== undefined) {
       return fail(call, `Member [${memberId}]: ${problem}`);
     }
-    call.print(`Member [${memberId}]: ${row.action} applied successfully`);
-    return SUCCESS;
+    call.print(`Member [${memberId}]: ${row.action} applied successfully`, { memberId, action: row.action });
+    return EXIT_SUCCESS;
   });
 }
 

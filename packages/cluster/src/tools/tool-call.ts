@@ -5,19 +5,17 @@ import { delay } from '@aeron/client/internal';
 import {
   boolean,
   duration,
+  EXIT_FAILURE,
   integer,
   NS_PER_MS,
   type Platform,
+  type Print,
   polling,
   type SettingsConfig,
   settingsTable,
   type Task,
   text,
 } from '@aeron/core/internal';
-
-export const SUCCESS = 0;
-/** The reference exits with -1. */
-export const FAILURE = 255;
 
 const DISK_STEPS_PER_TURN = 64;
 const POLL_INTERVAL_MS = 2;
@@ -29,15 +27,16 @@ export interface ClusterToolCall {
   readonly settings: SettingsConfig<typeof clusterToolSettings>;
   /** The properties of the components that a command launches or connects. */
   readonly properties: Readonly<Record<string, string | undefined>>;
-  /** Takes the output, line by line. */
-  readonly print: (line: string) => void;
+  readonly print: Print;
+  /** Takes the reason why a command was refused. */
+  readonly printRefusal: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
 /** Prints why a command has failed. @returns its exit code. */
 export function fail(call: ClusterToolCall, line: string): number {
-  call.print(line);
-  return FAILURE;
+  call.printRefusal(line);
+  return EXIT_FAILURE;
 }
 
 /** A time limit, which the setting `timeoutNs` can extend. */
@@ -127,7 +126,7 @@ export const clusterToolSettings = settingsTable({
     doc: 'inspect, compare: begin after this log position.',
   }),
   toPosition: integer({ min: 0, max: Number.MAX_SAFE_INTEGER, doc: 'inspect, compare: end at this log position.' }),
-  isJson: boolean({ default: false, doc: 'members, inspect: print one JSON object on each line.' }),
+  isJson: boolean({ default: false, doc: 'Print the results as JSON, one object on each line.' }),
   scratchDirectoryName: text({
     doc: 'verify-backup, inspect, compare: where to put temporary files. Unset: the temporary directory.',
   }),
@@ -145,12 +144,11 @@ export const clusterToolSettings = settingsTable({
 
 export const TOOL_OPTIONS = {
   isDryRun: '--dry-run',
-  timeoutNs: '--timeout <time>',
+  timeoutNs: '--timeout <duration>',
   follow: '--follow',
   catchupEndpoint: '--endpoint <host:port>',
   archiveDirectoryName: '--archive-dir <path>',
   scratchDirectoryName: '--scratch-dir <path>',
   fromPosition: '--from <position>',
   toPosition: '--to <position>',
-  isJson: '--json',
 } as const;

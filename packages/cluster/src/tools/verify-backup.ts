@@ -2,7 +2,7 @@
 /** `verify-backup`: the real services load the snapshot and apply the log, on a scratch copy of the backup. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { assert, isAeronError } from '@aeron/core/internal';
+import { assert, EXIT_SUCCESS, isAeronError } from '@aeron/core/internal';
 import { ROLES } from '../consensus/states.ts';
 import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
@@ -11,7 +11,7 @@ import { clusterCounter, recoveryCounter } from '../status/cluster-counter-detai
 import { type BackupContents, contentsText, inspectBackup, readBackupFiles } from './inspect-backup.ts';
 import { uniqueName, withOwnArchive } from './own-archive.ts';
 import { copyBackup } from './take-and-restore.ts';
-import { type ClusterToolCall, fail, SUCCESS, waitFor } from './tool-call.ts';
+import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
 
 export async function verifyBackup(call: ClusterToolCall, serviceModules: readonly string[]): Promise<number> {
   const { files, host } = call.platform;
@@ -25,7 +25,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
       await readBackupFiles(call, contents, serviceModules.length === 0 ? undefined : scratch);
       if (serviceModules.length === 0) {
         call.print(`backup is readable: ${contentsText(contents)}; name the modules of your services to replay it`);
-        return SUCCESS;
+        return EXIT_SUCCESS;
       }
       const serviceCount = contents.latest === undefined ? serviceModules.length : contents.latest.length - 1;
       if (serviceCount !== serviceModules.length) {
@@ -36,7 +36,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
       }
       await runServices(call, { archive, aeronDirectoryName, scratch }, contents, serviceModules);
       call.print(`backup is verified: ${contentsText(contents)} services=${serviceCount}`);
-      return SUCCESS;
+      return EXIT_SUCCESS;
     });
   } catch (error) {
     if (isAeronError(error)) {

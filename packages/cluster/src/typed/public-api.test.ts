@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Anyone could have written this layer: it imports nothing that users can't. */
+/** The typed layer stands on the public API of the cluster, and on the few hooks that are listed here (ADR 249). */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
@@ -13,6 +13,8 @@ const PACKAGES = [
   'node:zlib',
   'node:crypto',
 ];
+
+const HOOKS = ['Envelope', 'RequestLimits', 'membershipOf', 'Membership', 'skipPackedValues'];
 
 /** Each name that a file imports or exports again, with its package or file. */
 function borrowedBy(path: string): { readonly name: string; readonly from: string }[] {
@@ -31,7 +33,7 @@ it('the typed layer imports only public names', () => {
   const foreign = (readdirSync(__dirname, { recursive: true }) as string[])
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .flatMap((name) => borrowedBy(join(__dirname, name)))
-    .filter(({ from }) => !from.startsWith(__dirname) && !PACKAGES.includes(from));
+    .filter(({ name, from }) => !from.startsWith(__dirname) && !PACKAGES.includes(from) && !HOOKS.includes(name));
   expect(foreign.length).toBeGreaterThan(0);
   expect(published).toEqual(expect.arrayContaining(foreign));
 });

@@ -141,7 +141,7 @@ export function size(limits: Bounds = {}): ParameterKind<number, number | string
   };
 }
 
-/** Nanoseconds, as a number or as text with `s`, `ms`, `us` or `ns`. */
+/** Nanoseconds, as a number or as text with a unit, from `ns` to `d`. */
 export function duration(): ParameterKind<number, number | string> {
   const parse = (given: string) => parseDurationNs(given) ?? new ParameterProblem('must be a duration such as 5s');
   return {

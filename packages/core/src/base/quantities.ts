@@ -1,8 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sizes and durations as text, in the format of settings and channel URIs: a whole number with an optional unit, such as `64k` or `500ms`. Parsing
- * returns undefined for a malformed text, so that the caller can name it in an error.
+ * The only parsers of sizes and durations (ADR 249). Options, settings, command lines and channel URIs all take a whole number with a unit, such as
+ * `64k` or `7d`. Parsing returns undefined for a malformed text, so that the caller can name it in an error.
  */
+import { AeronError } from './aeron-error.ts';
+
+/** A number in the unit that the name of the option has, or else in ms. Or a text with a unit: `'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`. */
+export type Duration = number | string;
+
+/** A number of bytes, or a text such as `'64k'`, `'8m'` or `'10g'`. */
+export type Size = number | string;
+
+/** Completes "expected …" in an error. */
+export const DURATION_FORMS = 'a duration such as 500ms or 7d (ns, us, ms, s, m, h, d)';
+/** Completes "expected …" in an error. */
+export const SIZE_FORMS = 'a size such as 4096, 64k, 8m or 1g';
 
 const SIZE_UNITS = [
   ['g', 1024 ** 3],
@@ -53,6 +65,40 @@ export function parseDurationNs(text: string): number | undefined {
   const match = /^(\d+)(ns|us|ms|s|m|h|d)?$/i.exec(text);
   const value = match === null ? undefined : scaled(match, [...LONG_DURATION_UNITS, ...DURATION_UNITS]);
   return value !== undefined && value <= INT64_LIMIT ? value : undefined;
+}
+
+/** As `parseDurationNs`, but the result and a number without a unit are ms. A part of a ms counts as a whole one, so that no limit becomes 0. */
+export function parseDurationMs(text: string): number | undefined {
+  const durationNs = parseDurationNs(/^\d+$/.test(text) ? `${text}ms` : text);
+  return durationNs === undefined ? undefined : Math.ceil(durationNs / 1e6);
+}
+
+/**
+ * Reads an option of a call that is counted in ms. The caller checks the range of a number.
+ *
+ * @throws AeronError INVALID_ARGUMENT for a malformed text.
+ */
+export function millisecondsOf(name: string, given: Duration): number;
+/** Leaves an absent option absent. */
+export function millisecondsOf(name: string, given: Duration | undefined): number | undefined;
+export function millisecondsOf(name: string, given: Duration | undefined): number | undefined {
+  return typeof given === 'string' ? (parseDurationMs(given) ?? refuse(name, given, DURATION_FORMS)) : given;
+}
+
+/**
+ * Reads an option of a call that is counted in bytes. The caller checks the range of a number.
+ *
+ * @throws AeronError INVALID_ARGUMENT for a malformed text.
+ */
+export function bytesOf(name: string, given: Size): number;
+/** Leaves an absent option absent. */
+export function bytesOf(name: string, given: Size | undefined): number | undefined;
+export function bytesOf(name: string, given: Size | undefined): number | undefined {
+  return typeof given === 'string' ? (parseSize(given) ?? refuse(name, given, SIZE_FORMS)) : given;
+}
+
+function refuse(name: string, given: string, forms: string): never {
+  throw new AeronError('INVALID_ARGUMENT', `expected ${forms}: ${name}=${given}`);
 }
 
 /** Formats a number of bytes as the shortest exact text: `64k`, not `65536`. */

@@ -45,7 +45,7 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
   readonly capacity: number = 0;
-  /** Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8. */
+  /** Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8. @internal */
   readonly wordCapacity: number = 0;
   /** The same as `bytes.buffer`, which V8 reads by a call. @internal */
   readonly memory: ArrayBufferLike = NO_BYTES;

@@ -4,6 +4,7 @@ import { choice } from './setting-kinds.ts';
 
 export const fileAccessSetting = choice(['owner', 'group', 'umask'], {
   property: 'aeron.file.access',
+  isBasic: true,
   default: 'owner',
   doc:
     'Who may use new files and directories: only this user (modes 600 and 700), also its group (660 and 2770), or whoever the umask allows. ' +

@@ -3,7 +3,15 @@
  * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates a `Setting` from its
  * facts. It throws if the default is invalid, so a mistake shows as soon as the module is loaded.
  */
-import { formatDurationNs, formatSize, parseDurationNs, parseSize } from '../base/quantities.ts';
+import {
+  DURATION_FORMS,
+  formatDurationNs,
+  formatSize,
+  parseDurationMs,
+  parseDurationNs,
+  parseSize,
+  SIZE_FORMS,
+} from '../base/quantities.ts';
 import type { Parsed, Setting, SettingFacts } from './settings.ts';
 
 interface Facts<D> extends SettingFacts {
@@ -39,17 +47,28 @@ export function ignored<V, I>(row: Setting<V, I>, reason: string): Setting<V, I>
 export function duration<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
   return quantity(facts, parseDurationNs, {
     kind: 'duration',
-    expected: 'a duration such as 500ms (ns, us, ms, s)',
+    expected: DURATION_FORMS,
     format: formatDurationNs,
     ...readBounds(facts, parseDurationNs),
   });
+}
+
+/** A duration in ms, for the few settings that the reference counts in ms. Options: ms as a number, or a text such as `'10s'`. */
+export function durationInMs<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
+  const setting = quantity(facts, parseDurationMs, {
+    kind: 'duration',
+    expected: `${DURATION_FORMS}, or a number of ms`,
+    format: String, // the reference reads only this form
+    ...readBounds(facts, parseDurationMs),
+  });
+  return Object.freeze({ ...setting, defaultText: facts.default });
 }
 
 /** A number of bytes. Options: a number, or a text such as `'64k'`. */
 export function size<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
   return quantity(facts, parseSize, {
     kind: 'size',
-    expected: 'a size such as 4096, 64k, 8m or 1g',
+    expected: SIZE_FORMS,
     format: formatSize,
     ...readBounds(facts, parseSize),
   });
@@ -272,7 +291,7 @@ interface Behaviour<V> {
 }
 
 function define<const S extends Facts<unknown>, V, I>(facts: S, behaviour: Behaviour<V>): Setting<Unless<S, V>, I> {
-  const { property, environment, uriParameter, debugFactor, doc } = facts;
+  const { property, environment, uriParameter, debugFactor, isBasic, doc } = facts;
   const given: unknown = facts.default;
   const initial = given === undefined ? undefined : fromEither(behaviour, given);
   if (initial?.problem !== undefined) {
@@ -284,6 +303,7 @@ function define<const S extends Facts<unknown>, V, I>(facts: S, behaviour: Behav
     ...(environment === undefined ? {} : { environment }),
     ...(uriParameter === undefined ? {} : { uriParameter }),
     ...(debugFactor === undefined ? {} : { debugFactor }),
+    ...(isBasic === undefined ? {} : { isBasic }),
     kind: behaviour.kind,
     bounds: behaviour.bounds,
     defaultValue: initial?.value,

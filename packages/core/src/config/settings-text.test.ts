@@ -32,7 +32,7 @@ const table = joinSettings(
 
 describe('the text of a settings table', () => {
   it('shows help by group, with default and limits, wrapped to the terminal', () => {
-    const lines = helpText(table).split('\n');
+    const lines = helpText([table], true).split('\n');
     expect(lines[0]).toBe('Timing:');
     expect(lines).toContain('  aeron.timer.interval=1s  [≥ 1us]');
     expect(lines).toContain('  aeron.term=  [≤ 1g]');
@@ -42,7 +42,7 @@ describe('the text of a settings table', () => {
   });
 
   it('documents option, property, environment variable, default, limits and channel parameter', () => {
-    const page = settingsMarkdown(table);
+    const page = settingsMarkdown(table.rows);
     expect(page).toContain(
       '| `timerIntervalNs` | `aeron.timer.interval` | `AERON_TIMER_INTERVAL` | `1s` | ≥ 1us | How often, in \\<user> time. |',
     );
@@ -73,7 +73,9 @@ describe('an ignored setting', () => {
   });
 
   it('says so in the documentation', () => {
-    expect(settingsMarkdown(wheel)).toContain('Ticks of the wheel. It has no effect here, because there is no wheel.');
+    expect(settingsMarkdown(wheel.rows)).toContain(
+      'Ticks of the wheel. It has no effect here, because there is no wheel.',
+    );
   });
 
   it('has no default, which would be reported at each start', () => {

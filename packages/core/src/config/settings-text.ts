@@ -1,43 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Texts about a settings table: for `--help`, for the documentation, and for the output at start-up. */
-import { environmentName, type Setting, type SettingsConfig, type SettingsTable } from './settings.ts';
+import {
+  environmentName,
+  type Setting,
+  type SettingRows,
+  type SettingsConfig,
+  type SettingsTable,
+} from './settings.ts';
 
 const HELP_COLUMNS = 100;
-const HELP_INDENT = '      ';
+const HELP_INDENT = 6;
 
-/** Lists all properties of a table for `--help`, by group. */
-export function helpText(table: SettingsTable): string {
-  const lines: string[] = [];
-  for (const { title, rows } of table.groups) {
-    lines.push('', `${title}:`);
-    for (const row of Object.values(rows)) {
-      if (row.property !== undefined) {
-        const bounds = row.bounds === '' ? '' : `  [${row.bounds}]`;
-        lines.push(`  ${row.property}=${row.defaultText ?? ''}${bounds}`, ...wrap(row.doc));
+/** Lists the properties of some tables for `--help`, by group: the basic ones, or all. One that several tables have is listed once. */
+export function helpText(tables: readonly SettingsTable[], listsAll: boolean): string {
+  const groups = new Map<string, string[]>();
+  const listed = new Set<string>();
+  for (const { title, rows } of tables.flatMap((table) => table.groups)) {
+    for (const { property, isBasic, bounds, defaultText = '', doc } of Object.values(rows)) {
+      if (property !== undefined && (listsAll || isBasic === true) && !listed.has(property)) {
+        listed.add(property);
+        const head = `  ${property}=${defaultText}${bounds === '' ? '' : `  [${bounds}]`}`;
+        groups.set(title, [...(groups.get(title) ?? []), head, ...wrapWords(doc, HELP_INDENT)]);
       }
     }
   }
-  return lines.slice(1).join('\n');
+  return Array.from(groups, ([title, lines]) => [`${title}:`, ...lines].join('\n')).join('\n\n');
 }
 
-/**
- * Formats the settings as Markdown tables, one per group.
- *
- * @param level of the headings.
- */
-export function settingsMarkdown(table: SettingsTable, level = 2): string {
-  const lines: string[] = [];
-  for (const { title, rows } of table.groups) {
-    lines.push(
-      `${'#'.repeat(level)} ${title}`,
-      '',
-      '| option | property | environment | default | bounds | meaning |',
-      '| --- | --- | --- | --- | --- | --- |',
-      ...Object.entries(rows).map(([key, row]) => markdownRow(key, row)),
-      '',
-    );
-  }
-  return lines.join('\n');
+/** Formats settings as a Markdown table. */
+export function settingsMarkdown(rows: SettingRows): string {
+  return [
+    '| option | property | environment | default | bounds | meaning |',
+    '| --- | --- | --- | --- | --- | --- |',
+    ...Object.entries(rows).map(([key, row]) => markdownRow(key, row)),
+  ].join('\n');
 }
 
 /** Lists the values of all settings as `property=value`, for the output at start-up. */
@@ -76,13 +72,15 @@ function code(text: string | undefined): string {
   return text === undefined || text === '' ? '–' : `\`${text}\``;
 }
 
-function wrap(doc: string): string[] {
+/** Breaks a text into lines for a terminal, each with so many spaces before it. */
+export function wrapWords(doc: string, indentLength: number): string[] {
+  const indent = ' '.repeat(indentLength);
   const lines: string[] = [];
-  let line = HELP_INDENT;
+  let line = indent;
   for (const word of doc.split(' ')) {
-    if (line.length + word.length > HELP_COLUMNS && line !== HELP_INDENT) {
+    if (line.length + word.length > HELP_COLUMNS && line !== indent) {
       lines.push(line.trimEnd());
-      line = HELP_INDENT;
+      line = indent;
     }
     line += `${word} `;
   }

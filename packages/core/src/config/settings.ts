@@ -14,6 +14,8 @@ export interface SettingFacts {
   readonly uriParameter?: string;
   /** While the process is debugged, `aeron.debug.timeout` in ns times this factor replaces the value. */
   readonly debugFactor?: number;
+  /** Whether a team needs to know this setting for production. `--help` and the settings page show those first (ADR 250). */
+  readonly isBasic?: boolean;
   /** One or two sentences for help and documentation. */
   readonly doc: string;
 }

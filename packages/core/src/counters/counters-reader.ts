@@ -174,12 +174,14 @@ export class CountersReader {
     return this.metadataBuffer.slice(this.metadataOffsetOf(counterId) + COUNTER_KEY_OFFSET, MAX_COUNTER_KEY_LENGTH);
   }
 
+  /** @internal */
   protected offsetOf(counterId: number): number {
     return counterId >= 0 && counterId <= this.maxCounterId
       ? counterId * COUNTER_LENGTH
       : this.throwOutOfRange(counterId);
   }
 
+  /** @internal */
   protected metadataOffsetOf(counterId: number): number {
     return counterId >= 0 && counterId <= this.maxCounterId
       ? counterId * COUNTER_METADATA_LENGTH

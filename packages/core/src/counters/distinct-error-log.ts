@@ -135,6 +135,24 @@ export interface ErrorLogReport {
   readonly text: string;
 }
 
+/** Times are epoch ms. */
+export interface DistinctError {
+  readonly observationCount: number;
+  readonly firstObservationMs: number;
+  readonly lastObservationMs: number;
+  /** Includes stack traces. Raw text from shared memory: make it printable before printing. */
+  readonly text: string;
+}
+
+/** All errors of a log. */
+export function distinctErrors(log: AtomicBuffer): DistinctError[] {
+  const errors: DistinctError[] = [];
+  readErrorLog(log, (observationCount, firstObservationMs, lastObservationMs, text) => {
+    errors.push({ observationCount, firstObservationMs, lastObservationMs, text });
+  });
+  return errors;
+}
+
 /**
  * Formats all errors of a log, each with its number of observations and their times.
  *

@@ -91,12 +91,15 @@ describe('parseCommandLine', () => {
     expect(out).toMatch(/Examples:\n {2}tester list 7\n/);
   });
 
-  it('lists all properties in the help text if told to', () => {
+  it.each([
+    ['-h', false],
+    ['--help-all', true],
+  ])('%s lists a property that is not basic: %s', (flag, isListed) => {
     const write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
-    expect(() => parseCommandLine({ ...DEFINITION, listsProperties: true }, ['-h'])).toThrow(ProgramExit);
+    expect(() => parseCommandLine({ ...DEFINITION, listsProperties: true }, [flag])).toThrow(ProgramExit);
     const out = write.mock.calls.map(([chunk]) => String(chunk)).join('');
     write.mockRestore();
-    expect(out).toContain('aeron.test.dir=');
+    expect(out.includes('aeron.test.dir=')).toBe(isListed);
   });
 
   it('prints the version', () => {
@@ -114,7 +117,7 @@ describe('parseCommandLine', () => {
     [[], "missing required argument 'command'"],
   ])('explains what is wrong with %j in two lines', (args, problem) => {
     expect(printed(...args)).toEqual({
-      status: 1,
+      status: 2,
       out: '',
       err: `tester: ${problem}\n--help shows what is expected.\n`,
     });

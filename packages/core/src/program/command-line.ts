@@ -5,12 +5,16 @@
  *
  *     backlog-stat --timeout 500        backlog-stat -Daeron.example.timeout=500        AERON_EXAMPLE_TIMEOUT=500 backlog-stat
  */
-import { Argument, Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+
+import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';
+import { DURATION_FORMS } from '../base/quantities.ts';
 import { COMMIT, VERSION } from '../base/version.ts';
 import { splitPair } from '../config/properties.ts';
 import { resolveSettings } from '../config/resolve-settings.ts';
 import type { Setting, SettingsConfig, SettingsOptions, SettingsTable } from '../config/settings.ts';
 import { helpText } from '../config/settings-text.ts';
+import { type CommandFacts, commandsText } from './commands.ts';
+import { EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
 import { usageErrorText } from './program-process.ts';
 import { type ProgramSettings, setProperty } from './program-settings.ts';
 
@@ -25,23 +29,29 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   readonly name: string;
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
+  /** The help text lists them by task. `findCommand` checks the one that the user has chosen. */
+  readonly commands?: Readonly<Record<string, CommandFacts>>;
   readonly settings?: T;
-  /** Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. */
+  /** Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a unit. */
   readonly options?: { readonly [K in keyof T['rows']]?: string };
   /** Properties whose default differs from that in the settings table. */
   readonly defaults?: Readonly<Record<string, string>>;
   /** Lines for the end of the help text. */
   readonly examples?: readonly string[];
-  /** Whether the help text lists all properties. For programs that are mostly configured by them. */
+  /** Whether `--help` lists the basic properties, and `--help-all` all of them. For programs that are mostly configured by them. */
   readonly listsProperties?: boolean;
-  /** Settings of another server that the program starts as well. Their properties are accepted, and listed by the program of that server. */
-  readonly otherSettings?: SettingsTable;
+  /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
+  readonly otherSettings?: readonly SettingsTable[];
+  /** Options without a value that are no settings: their flags, and what they do. */
+  readonly switches?: Readonly<Record<string, string>>;
   /** What `--version` prints; default: name, version and commit. */
   readonly versionText?: string;
 }
 
 export interface CommandLine<T extends SettingsTable = SettingsTable> {
   readonly arguments: readonly string[];
+  /** Whether the user has given this option. */
+  has(flag: string): boolean;
   /** Environment variables and properties, changed by `-D`. Sources for `resolveSettings` and for the options of a server. */
   readonly sources: ProgramSettings;
   /** Resolves the settings of the program. @throws ConfigurationError with everything that is wrong. */
@@ -76,10 +86,14 @@ export function parseCommandLine<T extends SettingsTable>(
     );
     rejectExcessArguments(command);
   } catch (error) {
-    throw error instanceof CommanderError ? new ProgramExit(error.exitCode) : error;
+    throw error instanceof CommanderError ? new ProgramExit(error.exitCode === 0 ? EXIT_SUCCESS : EXIT_USAGE) : error;
   }
   return {
     arguments: command.args,
+    has: (flag) =>
+      command.options.some(
+        (each) => each.long === flag && command.getOptionValueSource(each.attributeName()) === 'cli',
+      ),
     sources,
     resolve: () => {
       const given: Record<string, unknown> = {};
@@ -104,9 +118,18 @@ interface CreatedCommand {
 }
 
 function createCommand(definition: CommandLineDefinition, sources: ProgramSettings): CreatedCommand {
-  const { name, description, versionText = `${name} <${VERSION}> git ${COMMIT}` } = definition;
+  const { name, description, commands, versionText = `${name} <${VERSION}> git ${COMMIT}` } = definition;
   const command = new Command(name)
     .description(description)
+    .configureHelp({
+      // The library would wrap the list of commands anew.
+      formatHelp(self, helper) {
+        const text = Help.prototype.formatHelp.call(helper, self, helper);
+        return commands === undefined
+          ? text
+          : text.replace(/^Options:/m, () => `${commandsText(commands)}\n\nOptions:`);
+      },
+    })
     .configureOutput({ outputError: (text, write) => write(usageErrorText(name, text)) })
     .allowExcessArguments()
     .exitOverride();
@@ -123,6 +146,16 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
       command.addOption(option);
     }
   }
+  for (const [flag, doc] of Object.entries(definition.switches ?? {})) {
+    command.option(flag, doc);
+  }
+  let listsAll = false;
+  if (definition.listsProperties === true) {
+    command.option('--help-all', 'prints this help with all settings, not only the basic ones', () => {
+      listsAll = true;
+      command.help();
+    });
+  }
   command
     .option('-D <name=value>', 'sets a property; an empty value unsets it', (define: string) => {
       const pair = splitPair(define);
@@ -133,7 +166,7 @@ function createCommand(definition: CommandLineDefinition, sources: ProgramSettin
     })
     .version(versionText, '-v, --version', 'prints the version')
     .helpOption('-h, --help', 'prints this help')
-    .addHelpText('after', trailingHelp(definition));
+    .addHelpText('after', () => trailingHelp(definition, listsAll));
   return { command, options };
 }
 
@@ -146,15 +179,30 @@ function settingOption(
     return new Option(flags, row.doc);
   }
   const initial = defaults?.[row.property ?? ''] ?? row.defaultText;
-  const doc = initial === undefined ? row.doc : `${row.doc} (default: ${initial})`;
-  return new Option(flags, doc);
+  const doc = initial === undefined || initial === '' ? row.doc : `${row.doc} (default: ${initial})`;
+  const option = new Option(flags, doc);
+  return flags.endsWith('<duration>') ? option.argParser(requireUnit) : option;
 }
 
-function trailingHelp({ settings, listsProperties, examples }: CommandLineDefinition): string {
+/** Nobody means 7 ns by `--max-age 7`, and that would delete everything. */
+function requireUnit(text: string): string {
+  if (/^\s*\d*[1-9]\d*\s*$/.test(text)) {
+    throw new InvalidArgumentError(`Expected ${DURATION_FORMS}.`);
+  }
+  return text;
+}
+
+function trailingHelp(definition: CommandLineDefinition, listsAll: boolean): string {
+  const { settings, otherSettings = [], listsProperties, examples } = definition;
   const lines: string[] = [];
-  if (listsProperties === true && settings !== undefined) {
-    const introduction = 'Each property can also be set by an environment variable: aeron.dir by AERON_DIR.';
-    lines.push('', introduction, '', helpText(settings));
+  if (listsProperties === true) {
+    lines.push(
+      '',
+      listsAll ? 'These are all settings.' : 'These are the basic settings. --help-all shows all of them.',
+      'Set one with -D aeron.dir=/x, or with an environment variable: AERON_DIR=/x.',
+      '',
+      helpText(settings === undefined ? otherSettings : [settings, ...otherSettings], listsAll),
+    );
   }
   if (examples !== undefined) {
     lines.push('', 'Examples:', ...examples.map((line) => `  ${line}`));

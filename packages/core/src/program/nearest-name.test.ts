@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { findMisspeltNames } from './run-program.ts';
+import { findMisspeltNames } from './nearest-name.ts';
 
 const KNOWN = ['aeron.dir', 'aeron.threading.mode', 'aeron.term.buffer.length', 'aeron.mtu.length'];
 

@@ -2,34 +2,28 @@
 /** Signals and output of the process of a program. */
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
-export const EXIT_FAILURE = 1;
-const EXIT_BY_SIGNAL = 128;
 const PARENT_CHECK_INTERVAL_MS = 500;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Text to print, in pieces of any length. */
 export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
-/** Ctrl-C is the usual way to end a tool that runs until it is stopped, so that is a success. */
-export function toolSignalStatus(signalNumber: number): number {
-  return signalNumber === constants.signals.SIGINT ? 0 : EXIT_BY_SIGNAL + signalNumber;
-}
-
 /**
  * The first signal aborts `stopping`, so that the program ends in order. The second one ends the process at once.
  * Windows has no orderly SIGTERM, so a parent with a channel to this process can send the message 'close' instead.
  *
- * @param statusOf exit status by the number of the signal.
+ * @param onSignal gets the exit status of a command that this signal has interrupted.
  */
-export function stopOnSignals(stopping: AbortController, statusOf: (signalNumber: number) => number): void {
+export function stopOnSignals(stopping: AbortController, onSignal: (status: number) => void): void {
   // The listeners are never removed: log-update would end the process by itself if there were no others.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (stopping.signal.aborted) {
         process.exit(EXIT_BY_SIGNAL + constants.signals[signal]);
       }
-      process.exitCode = statusOf(constants.signals[signal]);
+      onSignal(EXIT_BY_SIGNAL + constants.signals[signal]);
       stopping.abort();
     });
   }
@@ -67,7 +61,7 @@ export async function print(text: ProgramText): Promise<void> {
 /** Ends the program if its output can't be written. A reader that has closed the pipe, as `head` does, is no failure. */
 export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
-    process.exit(0);
+    process.exit(EXIT_SUCCESS);
   }
   console.error(`can't write to standard output: ${error.message}`);
   process.exit(EXIT_FAILURE);

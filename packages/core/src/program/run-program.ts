@@ -4,28 +4,27 @@
  * what to do about it, and sets the exit status.
  */
 import { readdirSync } from 'node:fs';
-import { isAeronError } from '../base/aeron-error.ts';
+import { isAeronError, toError } from '../base/aeron-error.ts';
 import type { SettingsTable } from '../config/settings.ts';
 import { type CommandLine, type CommandLineDefinition, ProgramExit, parseCommandLine } from './command-line.ts';
-import {
-  EXIT_FAILURE,
-  onOutputError,
-  type ProgramText,
-  print,
-  stopOnSignals,
-  stopWithNpx,
-  toolSignalStatus,
-  USAGE_ADVICE,
-} from './program-process.ts';
+import { EXIT_FAILURE, EXIT_SUCCESS, EXIT_USAGE } from './exit-status.ts';
+import { type Print, printer } from './json-output.ts';
+import { findMisspeltNames } from './nearest-name.ts';
+import { onOutputError, type ProgramText, print, stopOnSignals, stopWithNpx, USAGE_ADVICE } from './program-process.ts';
 import { loadProperties, type ProgramSettings } from './program-settings.ts';
 
 /** @aeron/agent, if loaded, sets this hook to receive the settings that a server reads from files. */
 const EVENT_LOG_SETTINGS = Symbol.for('@aeron/agent/settings');
 type WithEventLog = typeof globalThis & { readonly [EVENT_LOG_SETTINGS]?: (settings: ProgramSettings) => void };
 
+const JSON_SWITCH = { '--json': 'prints the results as JSON, one object on each line' };
+const STACK_SWITCH = { '--stack-trace': 'prints the stack of an error that ends the program' };
+
 export interface ProgramCall<T extends SettingsTable = SettingsTable> extends CommandLine<T> {
   /** Aborted by SIGINT and SIGTERM: the program should end. */
   readonly signal: AbortSignal;
+  /** Prints a result to standard output: as text, or with `--json` as an object. */
+  readonly print: Print;
 }
 
 export interface Program<T extends SettingsTable = SettingsTable> extends CommandLineDefinition<T> {
@@ -34,17 +33,17 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    * own, only those that end with `.properties` are, and `run` does not get them.
    */
   readonly presets?: URL;
-  /** Exit status after a signal, by its number. Default: 0 for SIGINT, 143 for SIGTERM. */
-  readonly signalStatus?: (signalNumber: number) => number;
-  /** True for a server, which continues if nobody reads its output. */
+  /** True for a server. It continues if nobody reads its output, and a signal is its usual end, so that is a success. */
   readonly isServer?: boolean;
+  /** True for a server that reports nothing, so that its output is only a log. Every other program has the option `--json`. */
+  readonly onlyLogs?: boolean;
+  /** @returns lines that tell the user what to do about an error, if the program knows more than its message says. */
+  readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
-   * Explains an error to the user.
+   * Does the work.
    *
-   * @returns lines: what is wrong, then what to do. Undefined for an unexpected error, whose stack is printed.
+   * @returns text to print, or an exit status. Without a status the program has succeeded, unless a signal has interrupted it.
    */
-  readonly explain?: (error: unknown) => readonly string[] | undefined;
-  /** Does the work. @returns text to print, or the exit status if it is not 0. */
   run(call: ProgramCall<T>): ProgramText | Promise<number | undefined>;
 }
 
@@ -53,57 +52,88 @@ export async function runProgram<T extends SettingsTable>(
   program: Program<T>,
   args: readonly string[] = process.argv.slice(2),
 ): Promise<void> {
-  process.stdout.on('error', program.isServer === true ? () => undefined : onOutputError);
-  let signal: AbortSignal | undefined;
+  const isServer = program.isServer === true;
+  const stopping = new AbortController();
+  const report = (thrown: unknown): number => {
+    const error = toError(thrown);
+    const wantsStack = args.includes('--stack-trace');
+    console.error(`${program.name}: ${errorLines(error, program.advise?.(error), wantsStack).join('\n')}`);
+    if (wantsStack) {
+      console.error(error);
+    }
+    return isUsageError(error) ? EXIT_USAGE : EXIT_FAILURE;
+  };
+  process.stdout.on('error', isServer ? () => undefined : onOutputError);
+  if (!isServer) {
+    // The log of a server keeps the stack of a crash, because nobody can run that again with --stack-trace.
+    process.on('uncaughtException', (thrown) => process.exit(report(thrown)));
+  }
+  let interruptedStatus: number | undefined;
+  let status: number | undefined;
   try {
-    const call = await prepare(program, args);
-    signal = call.signal;
+    const call = await prepare(program, args, stopping);
+    stopOnSignals(stopping, (signalStatus) => {
+      interruptedStatus = isServer ? undefined : signalStatus;
+    });
     const result = program.run(call);
     if (result instanceof Promise) {
-      process.exitCode = (await result) ?? process.exitCode;
+      status = await result;
     } else {
       await print(result);
     }
   } catch (error) {
     if (error instanceof ProgramExit) {
-      process.exitCode = error.status;
-      return;
-    }
-    if (signal?.aborted && error === signal.reason) {
+      status = error.status;
+    } else if (!stopping.signal.aborted || ![error, (error as Error)?.cause].includes(stopping.signal.reason)) {
+      status = report(error);
+    } else if (!isServer) {
       console.error(`${program.name}: interrupted`);
-      process.exitCode ||= EXIT_FAILURE;
-      return;
+      status = EXIT_FAILURE;
     }
-    const lines = (program.explain ?? explainError)(error) ?? [String((error as Error)?.stack ?? error)];
-    console.error(`${program.name}: ${lines.join('\n')}`);
-    process.exitCode = EXIT_FAILURE;
   }
+  // A command that has done its work in spite of the signal says so, because a script must not repeat it.
+  process.exitCode = status === EXIT_SUCCESS ? status : (interruptedStatus ?? status ?? EXIT_SUCCESS);
 }
 
-/** Explains errors that Aeron has a code for. */
-export function explainError(error: unknown): readonly string[] | undefined {
-  if (!isAeronError(error)) {
-    return undefined;
-  }
-  const isUsage = error.code === 'CONFIGURATION' || error.code === 'INVALID_ARGUMENT';
-  return [`${error.code}: ${error.message}`, ...(isUsage ? [USAGE_ADVICE] : [])];
+function isUsageError(error: Error): boolean {
+  return isAeronError(error, 'CONFIGURATION') || isAeronError(error, 'INVALID_ARGUMENT');
 }
 
-async function prepare<T extends SettingsTable>(program: Program<T>, args: readonly string[]): Promise<ProgramCall<T>> {
-  const commandLine = parseCommandLine(withPropertiesFiles(program), args);
+/** What is wrong, and then what to do. */
+function errorLines(error: Error, advice: readonly string[] | undefined, wantsStack: boolean): readonly string[] {
+  if (isAeronError(error)) {
+    return [`${error.code}: ${error.message}`, ...(advice ?? (isUsageError(error) ? [USAGE_ADVICE] : []))];
+  }
+  // An error of the operating system is known by its message, because it loses its fields on the way from a thread.
+  if (advice !== undefined || /^(\w+ )?E[A-Z]{3,}\b/.test(error.message)) {
+    return [error.message, ...(advice ?? (/'.+'$/.test(error.message) ? ['Check the path and its permissions.'] : []))];
+  }
+  return [`${error.name}: ${error.message}`, ...(wantsStack ? [] : ['--stack-trace shows where this has happened.'])];
+}
+
+async function prepare<T extends SettingsTable>(
+  program: Program<T>,
+  args: readonly string[],
+  stopping: AbortController,
+): Promise<ProgramCall<T>> {
+  const switches = { ...(program.onlyLogs !== true && JSON_SWITCH), ...STACK_SWITCH };
+  const commandLine = parseCommandLine({ ...withPropertiesFiles(program), switches }, args);
   const isFile = (word: string): boolean =>
     program.presets !== undefined && (program.arguments === undefined || word.endsWith('.properties'));
   for (const source of commandLine.arguments.filter(isFile)) {
     await loadProperties(commandLine.sources, source, program.presets);
   }
   warnAboutMisspeltNames(program, Object.keys(commandLine.sources.properties));
-  const stopping = new AbortController();
-  stopOnSignals(stopping, program.signalStatus ?? toolSignalStatus);
   if (program.isServer === true) {
     (globalThis as WithEventLog)[EVENT_LOG_SETTINGS]?.(commandLine.sources);
     stopWithNpx(stopping);
   }
-  return { ...commandLine, arguments: commandLine.arguments.filter((word) => !isFile(word)), signal: stopping.signal };
+  return {
+    ...commandLine,
+    arguments: commandLine.arguments.filter((word) => !isFile(word)),
+    signal: stopping.signal,
+    print: printer(commandLine.has('--json'), (line) => console.log(line)),
+  };
 }
 
 function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): CommandLineDefinition<T> {
@@ -116,61 +146,12 @@ function withPropertiesFiles<T extends SettingsTable>(program: Program<T>): Comm
 }
 
 function warnAboutMisspeltNames(
-  { name, settings, otherSettings }: CommandLineDefinition,
+  { name, settings, otherSettings = [] }: CommandLineDefinition,
   names: readonly string[],
 ): void {
-  const rows = [settings, otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
+  const rows = [settings, ...otherSettings].flatMap((table) => Object.values(table?.rows ?? {}));
   const known = rows.flatMap(({ property }) => property ?? []);
   for (const misspelt of findMisspeltNames(names, known)) {
     console.error(`${name}: unknown setting ${misspelt.given} is ignored, did you mean ${misspelt.known}?`);
   }
-}
-
-// Finds misspelt property names. Programs ignore properties that they do not know, as the reference does, because one properties
-// file can serve a driver, a client and an archive. A name that differs from a known one by a letter or two is a mistake.
-
-/** Number of letters that may be missing, added or replaced. */
-const MAX_DISTANCE = 2;
-
-export interface MisspeltName {
-  readonly given: string;
-  readonly known: string;
-}
-
-export function findMisspeltNames(given: readonly string[], known: readonly string[]): readonly MisspeltName[] {
-  return given
-    .filter((name) => !known.includes(name))
-    .flatMap((name) => {
-      const nearest = nearestName(name, known);
-      return nearest === undefined ? [] : [{ given: name, known: nearest }];
-    });
-}
-
-function nearestName(name: string, known: readonly string[]): string | undefined {
-  let best: string | undefined;
-  let bestDistance = MAX_DISTANCE + 1;
-  for (const candidate of known) {
-    if (Math.abs(candidate.length - name.length) < bestDistance) {
-      const distance = editDistance(name, candidate);
-      if (distance < bestDistance) {
-        best = candidate;
-        bestDistance = distance;
-      }
-    }
-  }
-  return best;
-}
-
-/** Levenshtein distance. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(replaced, (row[j] as number) + 1, (next[j - 1] as number) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] as number;
 }

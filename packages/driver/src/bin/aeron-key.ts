@@ -5,8 +5,10 @@ import * as fs from 'node:fs';
 import { basename } from 'node:path';
 import { KEY_ROLES } from '@aeron/codecs/internal';
 import {
+  AeronError,
   ConfigurationError,
   choice,
+  findCommand,
   list,
   nodePlatform,
   type OpenFile,
@@ -44,19 +46,34 @@ const settings = settingsTable({
 
 type Options = ReturnType<ProgramCall<typeof settings>['resolve']>;
 
-const COMMANDS = { new: createKeys, show: showKeys, list: listPeers, revoke: revokePeers };
+/** A line for the user, and the peer that it is about. */
+type Result = readonly [text: string, entry: PeerEntry];
+
+const COMMANDS = {
+  new: {
+    group: 'Key files',
+    usage: '<file> [file...]',
+    doc: 'Makes key files. With --peers, it adds them to that file.',
+    run: createKeys,
+  },
+  show: { group: 'Key files', usage: '<file> [file...]', doc: 'Prints their lines for the peers file.', run: showKeys },
+  list: { group: 'The peers file', doc: 'Prints the names and fingerprints of the peers.', run: listPeers },
+  revoke: {
+    group: 'The peers file',
+    usage: '<name> [name...]',
+    doc: 'Removes peers, by name or by fingerprint.',
+    run: revokePeers,
+  },
+};
 
 void runProgram({
   name: 'aeron-key',
   description: 'Makes keys for encrypted and authenticated UDP, and edits the file of trusted peers',
   arguments: [
-    {
-      usage: '<command>',
-      choices: Object.keys(COMMANDS),
-      doc: 'new: make key files; show: print their lines for the peers file; list: names and fingerprints of the peers; revoke: remove peers',
-    },
-    { usage: '[names...]', doc: 'key files, or for revoke the names or fingerprints of peers' },
+    { usage: '<command>', doc: 'what to do' },
+    { usage: '[arguments...]', doc: 'arguments of the command' },
   ],
+  commands: COMMANDS,
   settings,
   options: {
     peersFile: '--peers <file>',
@@ -70,18 +87,15 @@ void runProgram({
     'aeron-key new backup.key --role replica --peers peers.txt',
     'aeron-key revoke shop --peers peers.txt',
   ],
-  run: async ({ arguments: [command, ...names], resolve }) => {
-    if (names.length === 0 && command !== 'list') {
-      throw new ConfigurationError(`aeron-key ${command} needs at least one name`);
-    }
-    for (const line of COMMANDS[command as keyof typeof COMMANDS](names, resolve())) {
-      console.log(line);
+  run: async ({ arguments: [command = '', ...names], resolve, print }) => {
+    for (const [text, entry] of findCommand(COMMANDS, command, names).run(names, resolve())) {
+      print(text, { ...entry, fingerprint: idOf(entry) });
     }
     return undefined;
   },
 });
 
-function createKeys(paths: readonly string[], options: Options): string[] {
+function createKeys(paths: readonly string[], options: Options): Result[] {
   const { cryptography } = nodePlatform();
   const { peersFile } = options;
   const keys = paths.map((path) => {
@@ -107,11 +121,11 @@ function createKeys(paths: readonly string[], options: Options): string[] {
   };
   if (peersFile === undefined) {
     addTo('');
-    return lines;
+    return keys.map(({ entry }) => [formatPeer(entry), entry]);
   }
   createPeersFile(peersFile);
   editFile(peersFile, addTo);
-  return keys.map(({ entry }) => `added ${describe(entry)}`);
+  return keys.map(({ entry }) => [`added ${describe(entry)}`, entry]);
 }
 
 /** The file is no secret, and drivers of other users must read it. */
@@ -125,21 +139,23 @@ function createPeersFile(path: string): void {
   }
 }
 
-function showKeys(paths: readonly string[], options: Options): string[] {
+function showKeys(paths: readonly string[], options: Options): Result[] {
   const { files } = nodePlatform();
-  return paths.map((path) => formatPeer(entryOf(path, decodeKey(readPrivateKey(files, path)), options)));
+  return paths
+    .map((path) => entryOf(path, decodeKey(readPrivateKey(files, path)), options))
+    .map((entry) => [formatPeer(entry), entry]);
 }
 
-function listPeers(_names: readonly string[], options: Options): string[] {
+function listPeers(_names: readonly string[], options: Options): Result[] {
   const path = peersFileOf(options);
   const { peers, problems } = parsePeers(fs.readFileSync(path, 'utf8'));
   if (problems.length > 0) {
-    throw new ConfigurationError(`${path}: ${problems.join('; ')}`);
+    throw new AeronError('FILE_ACCESS', `${path}: ${problems.join('; ')}`);
   }
-  return peers.map(describe);
+  return peers.map((entry) => [describe(entry), entry]);
 }
 
-function revokePeers(names: readonly string[], options: Options): string[] {
+function revokePeers(names: readonly string[], options: Options): Result[] {
   const path = peersFileOf(options);
   let revoked: PeerEntry[] = [];
   editFile(path, (text) => {
@@ -156,7 +172,7 @@ function revokePeers(names: readonly string[], options: Options): string[] {
     });
     return lines.filter((_, i) => !revoked.some(({ key }) => key === entries[i]?.key)).join('\n');
   });
-  return revoked.map((entry) => `revoked ${describe(entry)}`);
+  return revoked.map((entry) => [`revoked ${describe(entry)}`, entry]);
 }
 
 function entryOf(path: string, privateKey: Uint8Array, { role, keyName, addresses }: Options): PeerEntry {
@@ -201,7 +217,8 @@ function editFile(path: string, edit: (text: string) => string): void {
     const deadlineMs = Date.now() + LOCK_TIMEOUT_MS;
     while (file.tryLock() === 'busy') {
       if (Date.now() > deadlineMs) {
-        throw new ConfigurationError(
+        throw new AeronError(
+          'FILE_ACCESS',
           `another process has locked the peers file. Try again when it has ended: file=${path}`,
         );
       }
@@ -225,6 +242,9 @@ function openToEdit(path: string): OpenFile {
     return nodePlatform().files.open(path, 'read-write');
   } catch (cause) {
     const advice = 'Nothing has changed. If the file is mounted or managed by a tool, change its source';
-    throw new ConfigurationError(`can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`);
+    throw new AeronError(
+      'FILE_ACCESS',
+      `can't change the peers file: file=${path}: ${toError(cause).message}. ${advice}`,
+    );
   }
 }

@@ -6,19 +6,10 @@ import { emitKeypressEvents } from 'node:readline';
 import { styleText } from 'node:util';
 import type { SettingsConfig } from '@aeron/core/internal';
 import type { createLogUpdate } from 'log-update';
-import {
-  aeronStat,
-  explainStat,
-  parseInterval,
-  parseStatArguments,
-  parseWatch,
-  type StatOptions,
-} from '../tools/aeron-stat.ts';
+import { aeronStat, explainStat, parseStatArguments, parseWatch, type StatOptions } from '../tools/aeron-stat.ts';
 import { type LineStyle, liveStat, type ScreenLine, type ScrollKey, type StatTerminal } from '../tools/live-stat.ts';
 import { aeronStatSettings, type ToolCall } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
-
-const DEFAULT_INTERVAL_MS = 1000;
 
 void runToolProgram({
   name: 'aeron-stat',
@@ -26,13 +17,13 @@ void runToolProgram({
   examples: [
     "aeron-stat type='^[1-9]$' stream=1001   positions of one stream, live",
     'aeron-stat watch=false > counters.txt   one snapshot',
-    'aeron-stat --json -u 5000               a JSON document every 5 seconds',
+    'aeron-stat --json -u 5s                 a JSON document every 5 seconds',
     'aeron-stat --explain                    who is blocking whom, and what to do',
   ],
   arguments: [
     {
       usage: '[arguments...]',
-      doc: 'delay=<s>, watch=<true|false>, and regular expressions that select counters: type= identity= session= stream= channel=',
+      doc: 'delay=<s or a duration>, watch=<true|false>, and regular expressions that select counters: type= identity= session= stream= channel=',
     },
   ],
   settings: aeronStatSettings,
@@ -59,8 +50,7 @@ function optionsOf(settings: SettingsConfig<typeof aeronStatSettings>, args: rea
   return {
     filter,
     watch: watch ?? (watchOption === undefined || parseWatch(watchOption)),
-    updateIntervalMs:
-      updateIntervalMs ?? (updateMs === undefined ? DEFAULT_INTERVAL_MS : parseInterval('update', updateMs)),
+    updateIntervalMs: updateIntervalMs ?? updateMs,
   };
 }
 

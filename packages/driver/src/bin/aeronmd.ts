@@ -6,8 +6,8 @@
  *
  * @source aeron-driver/aeronmd
  */
-import { COMMIT, joinSettings, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
-import { EXIT_FAILURE, runProgram } from '@aeron/core/program';
+import { COMMIT, EXIT_FAILURE, joinSettings, toError, VERSION, VERSION_PARTS } from '@aeron/core/internal';
+import { runProgram } from '@aeron/core/program';
 import { driverSettings } from '../config/driver-config.ts';
 import { answerDriverProbes } from '../health/driver-health.ts';
 import { HEALTH_OPTION, healthSettings } from '../health/health-endpoint.ts';
@@ -23,8 +23,8 @@ void runProgram({
   listsProperties: true,
   presets: new URL('../../presets/', import.meta.url),
   versionText: `aeronmd <${VERSION}> major ${major} minor ${minor} patch ${patch} git ${COMMIT}`,
-  signalStatus: (signalNumber) => signalNumber,
   isServer: true,
+  onlyLogs: true,
   run: async ({ sources, resolve, signal }) => {
     let endInOrder: () => void = () => undefined;
     const ending = new Promise<undefined>((end) => {

@@ -1,10 +1,17 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /** The program driver-tool. Implementation: tools/driver-tool.ts. */
-import type { SettingsConfig } from '@aeron/core/internal';
+import { type CommandFacts, findCommand, type SettingsConfig } from '@aeron/core/internal';
 import { type DriverToolTask, driverTool } from '../tools/driver-tool.ts';
 import { driverToolSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
+
+const COMMANDS = {
+  describe: { group: 'Inspect', doc: 'Prints the version, the process id, the start time and the last heartbeat.' },
+  alive: { group: 'Inspect', doc: 'Does the same, but fails if the driver is not running.' },
+  pid: { group: 'Inspect', doc: 'Prints only the process id.' },
+  terminate: { group: 'Control', doc: 'Asks the driver to end.' },
+} satisfies Record<DriverToolTask, CommandFacts>;
 
 void runToolProgram({
   name: 'driver-tool',
@@ -14,13 +21,8 @@ void runToolProgram({
     'kill $(driver-tool pid)',
     'driver-tool alive > /dev/null && echo yes',
   ],
-  arguments: [
-    {
-      usage: '[task]',
-      doc: 'alive: fail if the driver is not running; pid: print only its process id; terminate: request its termination',
-      choices: ['alive', 'pid', 'terminate'],
-    },
-  ],
+  arguments: [{ usage: '[command]', doc: 'what to do; default: describe' }],
+  commands: COMMANDS,
   settings: driverToolSettings,
   options: { pid: '-P', terminate: '-T' },
   run: (call, settings, [task]) => driverTool(call, taskOf(task, settings)),
@@ -28,6 +30,7 @@ void runToolProgram({
 
 /** If several tasks are given, `pid` takes precedence over `terminate`, as in the reference. */
 function taskOf(argument: string | undefined, settings: SettingsConfig<typeof driverToolSettings>): DriverToolTask {
+  findCommand(COMMANDS, argument ?? 'describe', []);
   if (argument === 'pid' || settings.pid) {
     return 'pid';
   }

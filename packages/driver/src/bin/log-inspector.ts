@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /** The program log-inspector. Implementation: tools/log-inspector.ts. */
-import { AeronError } from '@aeron/core/internal';
+import { bytesOf } from '@aeron/core/internal';
 import { inspectLog } from '../tools/log-inspector.ts';
 import { logInspectorSettings } from '../tools/tool-call.ts';
 import { runToolProgram } from './tool-program.ts';
@@ -24,17 +24,10 @@ void runToolProgram({
   run: (call, { dataFormat, skipDefaultHeader, scanOverZeroes }, [path = '', limit]) =>
     inspectLog(call, {
       path,
-      dumpLimit: limit === undefined ? Number.MAX_SAFE_INTEGER : parseLimit(limit),
+      dumpLimit: limit === undefined ? Number.MAX_SAFE_INTEGER : bytesOf('bytes', limit),
       format: dataFormat,
       skipDefaultHeader,
       scanOverZeroes,
       visible: process.stdout.isTTY,
     }),
 });
-
-function parseLimit(text: string): number {
-  if (!/^\d+$/.test(text)) {
-    throw new AeronError('INVALID_ARGUMENT', `expected a whole number: bytes=${text}`);
-  }
-  return Number(text);
-}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The common part of the command-line tools: shared options, exit status and advice for errors. */
+/** The common part of the command-line tools: shared options and advice for errors. */
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import {
-  boolean,
-  integer,
+  type CommandFacts,
+  durationInMs,
   joinSettings,
   nodePlatform,
   type SettingsConfig,
@@ -12,21 +12,21 @@ import {
 } from '@aeron/core/internal';
 import { type ArgumentRow, type ProgramText, runProgram } from '@aeron/core/program';
 import type { ToolCall } from '../tools/tool-call.ts';
-import { failureLines, toolSettings } from '../tools/tool-call.ts';
+import { adviceFor, toolSettings } from '../tools/tool-call.ts';
 
 const commonSettings = joinSettings(
   toolSettings,
   settingsTable({
-    timeoutMs: integer({ default: 1000, min: 0, doc: 'How long to wait for a driver that is starting, in ms.' }),
-    json: boolean({ default: false, doc: 'Print JSON, one document per line.' }),
+    timeoutMs: durationInMs({
+      default: '1s',
+      doc: 'How long to wait for a driver that is starting, in ms or with a unit.',
+    }),
   }),
 );
 
-const JSON_OPTION = { json: '--json' };
 const COMMON_OPTIONS = {
   aeronDirectoryName: '-d, --directory <path>',
   timeoutMs: '-t, --timeout <ms>',
-  ...JSON_OPTION,
 };
 
 type NoSettings = SettingsTable<Record<never, never>>;
@@ -35,6 +35,7 @@ export interface ToolProgram<T extends SettingsTable> {
   readonly name: string;
   readonly description: string;
   readonly arguments?: readonly ArgumentRow[];
+  readonly commands?: Readonly<Record<string, CommandFacts>>;
   /** Settings of this tool, and their options. */
   readonly settings?: T;
   readonly options?: { readonly [K in keyof T['rows']]?: string };
@@ -44,7 +45,7 @@ export interface ToolProgram<T extends SettingsTable> {
   run(call: ToolCall, settings: SettingsConfig<T>, args: readonly string[]): ProgramText | Promise<undefined>;
 }
 
-/** Runs the tool and sets the exit status: 0, or 1 for any failure, like the C tools of the reference. */
+/** Runs the tool and sets the exit status. */
 export function runToolProgram<T extends SettingsTable = NoSettings>(program: ToolProgram<T>): Promise<void> {
   const usesDirectory = program.usesDirectory !== false;
   const ownSettings = program.settings ?? settingsTable({});
@@ -52,11 +53,11 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
   return runProgram({
     ...program,
     settings: joinSettings(commonSettings, ownSettings),
-    options: { ...program.options, ...(usesDirectory ? COMMON_OPTIONS : JSON_OPTION) },
-    explain: (error) => failureLines(error, nodePlatform(), directory),
+    options: { ...program.options, ...(usesDirectory && COMMON_OPTIONS) },
+    advise: (error) => adviceFor(error, nodePlatform(), directory),
     run: (call) => {
       const settings = call.resolve() as SettingsConfig<typeof commonSettings> & SettingsConfig<T>;
-      const { aeronDirectoryName, mappingProvider, timeoutMs, json } = settings;
+      const { aeronDirectoryName, mappingProvider, timeoutMs } = settings;
       const ports = nodePlatform({ mapping: { provider: mappingProvider } });
       const found = ports.files.canonical(aeronDirectoryName ?? defaultAeronDirectory(ports.host));
       directory = usesDirectory ? found : undefined;
@@ -65,7 +66,7 @@ export function runToolProgram<T extends SettingsTable = NoSettings>(program: To
           ports,
           directory: found,
           timeoutMs: usesDirectory ? timeoutMs : 0,
-          json,
+          json: call.has('--json'),
           signal: call.signal,
           remark: (text) => console.error(`${program.name}: ${text}`),
         },

@@ -5,9 +5,9 @@ import {
   boolean,
   choice,
   duration,
+  durationInMs,
   fileAccessSetting,
   INT32_MAX,
-  integer,
   RING_BUFFER_TRAILER_LENGTH,
   settingsTable,
   size,
@@ -21,6 +21,7 @@ export const directorySettings = settingsTable(
   {
     aeronDirectoryName: text({
       property: 'aeron.dir',
+      isBasic: true,
       doc: 'Directory that the driver and its clients share. Default: aeron-<user> in /dev/shm, or in the temporary directory if there is no /dev/shm.',
     }),
     fileAccess: fileAccessSetting,
@@ -39,11 +40,11 @@ export const directorySettings = settingsTable(
       default: false,
       doc: 'Deletes the directory when the driver closes.',
     }),
-    driverTimeoutMs: integer({
+    driverTimeoutMs: durationInMs({
       property: 'aeron.driver.timeout',
-      default: 10_000,
-      min: 0,
-      doc: 'Another driver in the same directory is active if its heartbeat is not older than this. Unit: ms.',
+      default: '10s',
+      min: '0ms',
+      doc: 'Another driver in the same directory is active if its heartbeat is not older than this. A number without a unit is ms.',
     }),
     printConfiguration: boolean({
       property: 'aeron.print.configuration',

@@ -9,12 +9,14 @@ export const publicationSettings = settingsTable(
   {
     publicationTermBufferLength: size({
       property: 'aeron.term.buffer.length',
+      isBasic: true,
       ...sizeParameter('termLength'),
       default: '16m',
       doc: 'Length of each of the three terms of a network publication. Must be a power of two.',
     }),
     ipcTermBufferLength: size({
       property: 'aeron.ipc.term.buffer.length',
+      isBasic: true,
       ...sizeParameter('termLength'),
       default: '64m',
       doc: 'Length of each of the three terms of an IPC publication. Must be a power of two.',
@@ -27,6 +29,7 @@ export const publicationSettings = settingsTable(
     }),
     mtuLength: size({
       property: 'aeron.mtu.length',
+      isBasic: true,
       ...sizeParameter('mtu'),
       default: '1408',
       doc: 'Maximum datagram length of a network publication, including the frame header of 32 bytes. Must be a multiple of 32 and fit into the initial receiver window and the send buffer.',

@@ -19,14 +19,17 @@ export const securitySettings = settingsTable(
   {
     securityKeyFile: text({
       property: 'aeron.security.key.file',
+      isBasic: true,
       doc: 'File with the private key of this driver, from `aeron-key new`. With it, all UDP channels are encrypted and authenticated, except those with `security=off`.',
     }),
     securityPeersFile: text({
       property: 'aeron.security.peers.file',
+      isBasic: true,
       doc: 'File with the public keys that this driver trusts. The driver reads both files again every second.',
     }),
     securityRequired: boolean({
       property: 'aeron.security.required',
+      isBasic: true,
       default: false,
       doc: 'Refuses to listen without keys on any address but loopback, also with `security=off`. Otherwise the driver only warns, and only of public and wildcard addresses.',
     }),
@@ -77,6 +80,7 @@ export const peerSettings = settingsTable(
     }),
     peerMaxMemory: size({
       property: 'aeron.driver.peer.max.memory',
+      isBasic: true,
       min: '1m',
       doc: 'Shared memory that the logs of one peer may hold. Default: 1g, but at most a quarter of the file system.',
     }),

@@ -18,6 +18,7 @@ export const socketSettings = settingsTable(
     }),
     socketReceiveBufferLength: size({
       property: 'aeron.socket.so_rcvbuf',
+      isBasic: true,
       ...sizeParameter('socketRcvbufLength'),
       default: '128k',
       doc: 'Length of the receive buffer of sockets. 0: default of the operating system. Must be at least the initial receiver window.',

@@ -7,6 +7,7 @@ export const subscriptionSettings = settingsTable(
   {
     initialWindowLength: size({
       property: 'aeron.rcv.initial.window.length',
+      isBasic: true,
       uriParameter: 'rcv-wnd',
       default: '128k',
       max: String(INT32_MAX),

@@ -33,6 +33,7 @@ export const threadSettings = settingsTable(
   {
     threadingMode: choice(THREADING_MODES, {
       property: 'aeron.threading.mode',
+      isBasic: true,
       default: 'SHARED',
       doc:
         'DEDICATED: one thread each for conductor, sender, receiver and native resources. SHARED_NETWORK: sender and receiver share a ' +
@@ -72,6 +73,7 @@ export const threadSettings = settingsTable(
     }),
     clientLivenessTimeoutNs: duration({
       property: 'aeron.client.liveness.timeout',
+      isBasic: true,
       debugFactor: 1,
       default: '10s',
       doc: 'Time without heartbeats after which the driver releases the resources of a client.',

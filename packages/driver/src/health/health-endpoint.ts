@@ -22,7 +22,10 @@ const STUCK_MS = 5000;
 const NICENESS = 10;
 
 export const healthSettings = settingsTable({
-  health: text({ doc: 'Where the process answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.' }),
+  health: text({
+    isBasic: true,
+    doc: 'Where the process answers GET /health, /ready and /metrics over HTTP. Unset: nowhere.',
+  }),
 });
 
 export const HEALTH_OPTION = { health: '--health <host:port>' } as const;

@@ -191,6 +191,7 @@ export class MediaDriver implements AsyncDisposable {
    * Closes the driver because of an error outside of it. As `close`, but the driver also records the error in its error log.
    *
    * @returns a promise that rejects with the error, as `closed` does.
+   * @internal
    */
   fail(error: Error): Promise<void> {
     return this.#running.server.fail(error);

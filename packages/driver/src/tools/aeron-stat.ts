@@ -6,7 +6,7 @@
  * @source aeron-samples/AeronStat, aeron_stat.c
  */
 
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, DURATION_FORMS, parseDurationMs } from '@aeron/core/internal';
 import { type Finding, LASTING_MS } from '../observe/driver-state.ts';
 import { explain } from '../observe/explain.ts';
 import { flowsOf } from '../observe/flows.ts';
@@ -90,8 +90,6 @@ function linesOf({ severity, text, advice }: Finding): string[] {
 
 // The `name=value` arguments of aeron-stat, compatible with the reference's Java tool. Pure.
 
-const MS_PER_S = 1000;
-
 /** The parsed arguments. Missing ones are undefined. */
 export interface StatArguments {
   readonly updateIntervalMs?: number;
@@ -112,7 +110,7 @@ export function parseStatArguments(args: readonly string[]): StatArguments {
     if (name === 'watch') {
       result = { ...result, watch: parseWatch(value) };
     } else if (name === 'delay') {
-      result = { ...result, updateIntervalMs: parseInterval(name, value) * MS_PER_S };
+      result = { ...result, updateIntervalMs: parseDelayMs(value) };
     } else if (isFilterName(name)) {
       result = { ...result, filter: { ...result.filter, [name]: parsePattern(name, value) } };
     } else {
@@ -130,13 +128,13 @@ export function parseWatch(text: string): boolean {
   return text === 'true';
 }
 
-/** The unit does not matter. @throws AeronError INVALID_ARGUMENT unless the text is a number above 0. */
-export function parseInterval(name: string, text: string): number {
-  const value = Number(text);
-  if (text.trim() === '' || !(value > 0 && value <= Number.MAX_SAFE_INTEGER)) {
-    throw invalid(`expected a number above 0: ${name}=${text}`);
+/** A number without a unit is seconds, as in the reference. @throws AeronError INVALID_ARGUMENT unless the delay is above 0. */
+function parseDelayMs(text: string): number {
+  const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
+  if (delayMs === undefined || delayMs === 0) {
+    throw invalid(`expected seconds above 0, or ${DURATION_FORMS}: delay=${text}`);
   }
-  return value;
+  return delayMs;
 }
 
 function isFilterName(name: string): name is FilterName {

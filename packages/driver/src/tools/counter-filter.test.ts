@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
 import { ToolHarness } from '../testing/tool-harness.ts';
-import { parseInterval, parseStatArguments, parseWatch } from './aeron-stat.ts';
+import { parseStatArguments, parseWatch } from './aeron-stat.ts';
 import { takeSnapshot } from './driver-snapshot.ts';
 import { filterText, passesFilter } from './stat-text.ts';
 
@@ -64,7 +64,7 @@ describe('arguments', () => {
       watch: false,
       filter: { channel: /a=b/ },
     });
-    expect(parseStatArguments(['delay=0.25']).updateIntervalMs).toBe(250);
+    expect(parseStatArguments(['delay=250ms']).updateIntervalMs).toBe(250);
     expect(parseStatArguments([])).toEqual({ filter: {} });
   });
 
@@ -73,9 +73,9 @@ describe('arguments', () => {
     ['colour=red', "Unrecognised argument: 'colour=red'"],
     ['type=(', 'invalid regular expression: type=('],
     ['watch=maybe', 'expected true or false: watch=maybe'],
-    ['delay=', 'expected a number above 0: delay='],
-    ['delay=0', 'expected a number above 0: delay=0'],
-    ['delay=1s', 'expected a number above 0: delay=1s'],
+    ['delay=', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay='],
+    ['delay=0', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0'],
+    ['delay=0.25', 'expected seconds above 0, or a duration such as 500ms or 7d (ns, us, ms, s, m, h, d): delay=0.25'],
   ])('%s is refused', (argument, message) => {
     expect(() => parseStatArguments([argument])).toThrow(
       expect.objectContaining({ code: 'INVALID_ARGUMENT', message }),
@@ -83,8 +83,8 @@ describe('arguments', () => {
   });
 
   it('are validated like the equivalent options', () => {
-    expect([parseWatch('true'), parseInterval('update', '500')]).toEqual([true, 500]);
+    expect([parseWatch('true'), parseStatArguments(['delay=500ms']).updateIntervalMs]).toEqual([true, 500]);
     expect(() => parseWatch('no')).toThrow('watch=no');
-    expect(() => parseInterval('update', '-1')).toThrow('update=-1');
+    expect(() => parseStatArguments(['delay=-1'])).toThrow('delay=-1');
   });
 });

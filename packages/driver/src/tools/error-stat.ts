@@ -4,21 +4,12 @@
  * archive or cluster). @source aeron-samples/ErrorStat, error_stat.c
  */
 import { DRIVER_TIMEOUT_MS, isDriverRunning } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, readErrorLog } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, type DistinctError, distinctErrors } from '@aeron/core/internal';
 import { goneText, openCncFile } from './driver-files.ts';
 import { formatTimestamp, jsonLine, printableLines } from './text.ts';
 import { cncFileLine, type ToolCall, textOf } from './tool-call.ts';
 
 const LOG_ALIGNMENT = 8;
-
-/** Times are epoch ms. */
-export interface DistinctError {
-  readonly observationCount: number;
-  readonly firstObservationMs: number;
-  readonly lastObservationMs: number;
-  /** Includes stack traces. Raw text from shared memory: make it printable before printing. */
-  readonly text: string;
-}
 
 export interface ErrorStatOptions {
   /** A file with an error log, instead of the driver's. */
@@ -77,12 +68,4 @@ function errorsOfFile({ ports }: ToolCall, path: string, offset: number): FoundE
   } finally {
     mapped.unmap();
   }
-}
-
-function distinctErrors(log: AtomicBuffer): DistinctError[] {
-  const errors: DistinctError[] = [];
-  readErrorLog(log, (observationCount, firstObservationMs, lastObservationMs, text) => {
-    errors.push({ observationCount, firstObservationMs, lastObservationMs, text });
-  });
-  return errors;
 }

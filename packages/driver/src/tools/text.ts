@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** How the tools print times, JSON, numbers, and text that another process wrote. */
 
+import { jsonText } from '@aeron/core/internal';
+
 // Formats times like the reference's tools, in the local time zone. Pure except for the time zone.
 
 const CALENDAR_LIMIT_MS = 8.64e15;
@@ -52,15 +54,7 @@ function digits(value: number, count: number): string {
 
 /** Integers above 2^53 are written as strings, because many JSON parsers would round them. */
 export function jsonLine(value: unknown): string {
-  return `${JSON.stringify(value, exactIntegers)}\n`;
-}
-
-function exactIntegers(_key: string, value: unknown): unknown {
-  if (typeof value === 'bigint') {
-    const asNumber = Number(value);
-    return Number.isSafeInteger(asNumber) ? asNumber : String(value);
-  }
-  return value;
+  return `${jsonText(value)}\n`;
 }
 
 // Formats numbers for the tools. Pure.

@@ -6,16 +6,15 @@
 
 import { driverDirectoriesNearby } from '@aeron/codecs/internal';
 import {
-  type AeronErrorCode,
   boolean,
   choice,
+  durationInMs,
   isAeronError,
   type Platform,
   settingsTable,
   size,
   text,
 } from '@aeron/core/internal';
-import { USAGE_ADVICE } from '@aeron/core/program';
 import { directorySettings } from '../config/directory-settings.ts';
 
 /** The ports that tools use. */
@@ -50,17 +49,6 @@ export function cncFileLine(path: string): string {
 
 const PERMISSION_CODES = /\b(EACCES|EPERM)\b/;
 
-/** Lines for standard error. Unexpected errors include their stack. */
-export function failureLines(error: unknown, ports: ToolPorts, directory: string | undefined): string[] {
-  const code = isAeronError(error) ? error.code : undefined;
-  const isRefused = PERMISSION_CODES.test(String((error as Error).message));
-  if (code === undefined && !isRefused) {
-    return [String((error as Error)?.stack ?? error)];
-  }
-  const what = code === undefined ? String((error as Error).message) : `${code}: ${(error as Error).message}`;
-  return [what, ...(isRefused ? permissionAdvice() : adviceFor(code, ports, directory))];
-}
-
 function permissionAdvice(): string[] {
   return [
     'This user has no access to the file. The driver runs as another user.',
@@ -68,14 +56,15 @@ function permissionAdvice(): string[] {
   ];
 }
 
-function adviceFor(code: AeronErrorCode | undefined, ports: ToolPorts, directory: string | undefined): string[] {
-  if (code === 'INVALID_ARGUMENT' || code === 'CONFIGURATION') {
-    return [USAGE_ADVICE];
+/** @returns lines for standard error; undefined if the message of the error says all. */
+export function adviceFor(error: Error, ports: ToolPorts, directory: string | undefined): string[] | undefined {
+  if (PERMISSION_CODES.test(error.message)) {
+    return permissionAdvice();
   }
-  if (directory === undefined) {
-    return [];
+  if (directory === undefined || !isAeronError(error)) {
+    return undefined;
   }
-  switch (code) {
+  switch (error.code) {
     case 'CNC_NOT_READY':
       return noDriverAdvice(ports, directory);
     case 'CNC_VERSION':
@@ -89,7 +78,7 @@ function adviceFor(code: AeronErrorCode | undefined, ports: ToolPorts, directory
         '  aeron.dir.delete.on.start=true',
       ];
     default:
-      return [];
+      return undefined;
   }
 }
 
@@ -126,7 +115,7 @@ export const errorStatSettings = settingsTable({
 
 /** How aeron-stat updates its output. The arguments of the tool can set the same. */
 export const aeronStatSettings = settingsTable({
-  updateMs: text({ doc: 'Time between updates in ms (default: 1000).' }),
+  updateMs: durationInMs({ default: '1s', min: '1ms', doc: 'Time between updates, in ms or with a unit.' }),
   watch: text({ doc: 'false: print the counters once and exit (default: true).' }),
   explain: boolean({ default: false, doc: 'Watch the whole driver for 3 s, and say in plain words what is wrong.' }),
 });

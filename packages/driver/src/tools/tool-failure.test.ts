@@ -2,13 +2,14 @@
 import { AeronError } from '@aeron/core/internal';
 import { TOOL_DIRECTORY, ToolHarness } from '../testing/tool-harness.ts';
 import { openCncFile } from './driver-files.ts';
-import { failureLines } from './tool-call.ts';
+import { adviceFor } from './tool-call.ts';
 
 async function failureOf(harness: ToolHarness, directory = TOOL_DIRECTORY): Promise<string> {
   try {
     await harness.run(openCncFile(harness.call({ directory })));
   } catch (error) {
-    return failureLines(error, harness.platform, directory).join('\n');
+    const { code, message } = error as AeronError;
+    return [`${code}: ${message}`, ...(adviceFor(error as Error, harness.platform, directory) ?? [])].join('\n');
   }
   throw new Error('expected a failure');
 }
@@ -59,16 +60,9 @@ describe('advice for a failed tool', () => {
     );
   });
 
-  it('refers to --help if the arguments are invalid', () => {
-    const error = new AeronError('INVALID_ARGUMENT', 'nonsense');
-    expect(failureLines(error, new ToolHarness().platform, undefined)).toEqual([
-      'INVALID_ARGUMENT: nonsense',
-      '--help shows what is expected.',
-    ]);
-  });
-
-  it('shows the stack of an unexpected error', () => {
-    const lines = failureLines(new TypeError('unforeseen'), new ToolHarness().platform, TOOL_DIRECTORY);
-    expect(lines.join('\n')).toMatch(/^TypeError: unforeseen\n {4}at /);
+  it('has no advice for other errors, which every program explains alike', () => {
+    for (const error of [new AeronError('INVALID_ARGUMENT', 'nonsense'), new TypeError('unforeseen')]) {
+      expect(adviceFor(error, new ToolHarness().platform, TOOL_DIRECTORY)).toBeUndefined();
+    }
   });
 });

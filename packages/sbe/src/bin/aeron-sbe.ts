@@ -3,11 +3,11 @@
 /** Generates TypeScript from an SBE schema file, or prints captured messages by it. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { boolean, choice, settingsTable } from '@aeron/core/internal';
-import { EXIT_FAILURE, type Program, runProgram } from '@aeron/core/program';
+import { boolean, choice, EXIT_FAILURE, settingsTable } from '@aeron/core/internal';
+import { type Program, runProgram } from '@aeron/core/program';
 import { GENERATED_MARK, generateSbe } from '../commands/generate.ts';
 import { printProgram } from './print.ts';
-import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
+import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 /** `--import-extension none`: module names in imports have no end. */
 const NO_EXTENSION = 'none';
@@ -38,7 +38,7 @@ const generateProgram: Program<typeof settings> = {
     'aeron-sbe orders.xml src/orders --check    for CI',
     'aeron-sbe print orders.xml capture.bin     prints messages; see aeron-sbe print --help',
   ],
-  explain,
+  advise,
   run: async (call) => {
     const [schema = '', folder = ''] = call.arguments;
     const { int64, importExtension, check } = call.resolve();
@@ -48,7 +48,9 @@ const generateProgram: Program<typeof settings> = {
     const stale = generatedIn(folder).filter((name) => !files.some((file) => file.name === name));
     const changed = files.filter(({ name, text }) => readText(join(folder, name)) !== text);
     if (check) {
-      return reportChanges([...changed.map(({ name }) => name), ...stale], schema, folder);
+      const outdatedNames = [...changed.map(({ name }) => name), ...stale];
+      call.print('', { folder, outdatedNames });
+      return reportChanges(outdatedNames, schema, folder);
     }
     mkdirSync(folder, { recursive: true });
     for (const { name, text } of changed) {
@@ -57,7 +59,12 @@ const generateProgram: Program<typeof settings> = {
     for (const name of stale) {
       rmSync(join(folder, name));
     }
-    console.log(`${folder}: files=${files.length} changed=${changed.length} removed=${stale.length}`);
+    call.print(`${folder}: files=${files.length} changed=${changed.length} removed=${stale.length}`, {
+      folder,
+      files: files.length,
+      changed: changed.length,
+      removed: stale.length,
+    });
     return undefined;
   },
 };

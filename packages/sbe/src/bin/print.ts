@@ -3,16 +3,16 @@
 import { readFile } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { AeronError, boolean, integer, settingsTable } from '@aeron/core/internal';
+import { AeronError, boolean, settingsTable, size } from '@aeron/core/internal';
 import type { Program } from '@aeron/core/program';
 import { decodeMessages } from '../commands/decode.ts';
 import { readSchema } from '../schema/schema.ts';
-import { explain, readIncludedFile, readSchemaFile } from './schema-files.ts';
+import { advise, readIncludedFile, readSchemaFile } from './schema-files.ts';
 
 const settings = settingsTable({
   hex: boolean({ default: false, doc: 'The capture is text: two hexadecimal digits for each byte.' }),
-  offset: integer({ default: 0, min: 0, doc: 'Bytes to skip at the start, such as the header of a packet.' }),
-  prefix: integer({ default: 0, min: 0, doc: 'Bytes to skip in front of each message, such as a framing header.' }),
+  offset: size({ default: '0', doc: 'Bytes to skip at the start, such as the header of a packet.' }),
+  prefix: size({ default: '0', doc: 'Bytes to skip in front of each message, such as a framing header.' }),
 });
 
 export const printProgram: Program<typeof settings> = {
@@ -25,7 +25,7 @@ export const printProgram: Program<typeof settings> = {
   settings,
   options: { hex: '--hex', offset: '--offset <bytes>', prefix: '--prefix <bytes>' },
   examples: ['aeron-sbe print orders.xml capture.bin', 'aeron-sbe print orders.xml --hex --prefix 4 < frames.txt'],
-  explain,
+  advise,
   run: async (call) => {
     const [path = '', capture] = call.arguments;
     const { hex, offset, prefix } = call.resolve();
@@ -34,7 +34,7 @@ export const printProgram: Program<typeof settings> = {
       ? buffer(addAbortSignal(call.signal, process.stdin))
       : readFile(capture));
     for (const message of decodeMessages(schema, hex ? parseHex(input.toString()) : input, offset, prefix)) {
-      console.log(JSON.stringify(message));
+      call.print(JSON.stringify(message), message);
     }
     return undefined;
   },

@@ -2,7 +2,6 @@
 /** Reads schema files for the commands of aeron-sbe. */
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize } from 'node:path';
-import { explainError } from '@aeron/core/program';
 import { SchemaError, type SchemaFile } from '../schema/element.ts';
 
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
@@ -20,11 +19,7 @@ export function readIncludedFile(href: string, from: string): SchemaFile {
   return readSchemaFile(isAbsolute(href) ? href : join(dirname(from), href));
 }
 
-/** What the user is told about an error. */
-export function explain(error: unknown): readonly string[] | undefined {
-  if (error instanceof SchemaError) {
-    return [error.message];
-  }
-  const isFileError = error instanceof Error && 'syscall' in error;
-  return isFileError ? [error.message, 'Check the path and its permissions.'] : explainError(error);
+/** A mistake in a schema names its place, and needs no more words. */
+export function advise(error: Error): readonly string[] | undefined {
+  return error instanceof SchemaError ? [] : undefined;
 }

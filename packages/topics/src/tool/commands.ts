@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-topics that are clients of a server. */
+
 import type { Message, Position, Schema, Topic } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
+import type { CommandFacts } from '@aeron/core/internal';
 import type { TopicClient } from '../server/topic-server.ts';
 import { consumerTable, messageLine, parsePlace, settingsOf, toJson, topicTable } from './texts.ts';
 import type { OptionName, ToolSettings } from './tool-settings.ts';
@@ -25,6 +27,7 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
 export interface ToolCall {
   readonly client: TopicClient;
   readonly settings: ToolSettings;
+  readonly isJson: boolean;
   readonly signal: AbortSignal;
   readonly nowMs: number;
   /** The lines of standard input. */
@@ -32,11 +35,7 @@ export interface ToolCall {
   readonly print: (lines: readonly string[]) => Promise<void>;
 }
 
-export interface Command {
-  readonly group: 'Server' | 'Topics' | 'Messages' | 'Consumers';
-  /** `<name>` is required, and `[name]` is optional. */
-  readonly usage: string;
-  readonly doc: string;
+export interface Command extends CommandFacts {
   /** Besides those for the connection, and `--json`. */
   readonly options?: readonly OptionName[];
 }
@@ -48,14 +47,13 @@ interface ClientCommand extends Command {
 export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   list: {
     group: 'Topics',
-    usage: '',
-    doc: 'lists the topics, with their sizes and settings',
+    doc: 'Lists the topics, with their sizes and settings.',
     run: async (call) => show(call, await call.client.topics({ signal: call.signal }), topicTable),
   },
   create: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'creates a topic, unless it exists with these settings',
+    doc: 'Creates a topic, unless it exists with these settings.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await call.client.topic(name, { ...settingsOf(call.settings), signal: call.signal });
@@ -65,7 +63,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   configure: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'changes its retention, or who may use it',
+    doc: 'Changes a topic’s retention, or who may use it.',
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
@@ -75,7 +73,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   delete: {
     group: 'Topics',
     usage: '<topic>',
-    doc: 'deletes it, with its messages, its consumers and its dead letters',
+    doc: 'Deletes a topic, with its messages, its consumers and its dead letters.',
     async run(call, name) {
       await (await open(call, name)).delete({ signal: call.signal });
       await show(call, [{ topic: name, isDeleted: true }], () => [`deleted the topic ${name}`]);
@@ -84,14 +82,14 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   publish: {
     group: 'Messages',
     usage: '<topic> [value]',
-    doc: 'publishes the value, or each line of standard input',
+    doc: 'Publishes the value, or each line of standard input.',
     options: ['key', 'id', 'typed'],
     run: publish,
   },
   tail: {
     group: 'Messages',
     usage: '<topic>',
-    doc: 'prints the last messages, and then each new one',
+    doc: 'Prints the last messages, and then each new one.',
     options: ['from', 'end'],
     async run(call, name) {
       const { settings, nowMs, signal } = call;
@@ -106,7 +104,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   lag: {
     group: 'Consumers',
     usage: '[topic]',
-    doc: 'shows how far each named consumer is behind, in messages and in time',
+    doc: 'Shows how far each named consumer is behind, in messages and in time.',
     async run(call, name?: string) {
       const { client, signal } = call;
       const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
@@ -121,7 +119,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   reset: {
     group: 'Consumers',
     usage: '<topic> <consumer> <place>',
-    doc: 'moves a consumer, unless its program stores its own checkpoint',
+    doc: 'Moves a consumer, unless its program stores its own checkpoint.',
     async run(call, name, consumer, place) {
       const to = parsePlace(place, call.nowMs);
       await show(
@@ -134,7 +132,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   drop: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'forgets a consumer, but keeps its dead letters',
+    doc: 'Forgets a consumer, but keeps its dead letters.',
     async run(call, name, consumer) {
       if (!(await (await open(call, name)).dropConsumer(consumer, { signal: call.signal }))) {
         throw new ConfigurationError(`there is no such consumer: topic=${name} consumer=${consumer}`);
@@ -145,7 +143,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   dead: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'prints the dead letters of a shared consumer that have not been sent back',
+    doc: 'Prints the dead letters of a shared consumer that have not been sent back.',
     async run(call, name, consumer) {
       const { signal } = call;
       const topic = await open(call, name);
@@ -165,7 +163,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
   redeliver: {
     group: 'Consumers',
     usage: '<topic> <consumer>',
-    doc: 'sends these back to that consumer',
+    doc: 'Sends the dead letters back to their consumer.',
     async run(call, name, consumer) {
       const count = await (await open(call, name)).redeliver(consumer, { signal: call.signal });
       await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
@@ -179,7 +177,7 @@ function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown
 }
 
 function show<Row>(call: ToolCall, rows: readonly Row[], linesOf: (rows: readonly Row[]) => string[]): Promise<void> {
-  return call.print(call.settings.json ? rows.map(toJson) : linesOf(rows));
+  return call.print(call.isJson ? rows.map(toJson) : linesOf(rows));
 }
 
 async function printMessages(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The options of aeron-topics. */
-import { boolean, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
+import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 
 const callers = (action: string) =>
   text({ doc: `The names of the keys that may ${action}, with commas between them. "default" removes the list.` });
@@ -8,10 +8,19 @@ const callers = (action: string) =>
 export const toolSettings = settingsTable({
   peers: list({
     property: 'aeron.topics.peers',
+    isBasic: true,
     doc: 'The members, as host:port with commas between them. A client needs only one. Default: this machine.',
   }),
-  self: text({ property: 'aeron.topics.self', doc: 'The address of this member. Default: localhost:9000.' }),
-  directory: text({ property: 'aeron.topics.dir', doc: 'Holds the data of this member. Default: aeron-topics-data.' }),
+  self: text({
+    property: 'aeron.topics.self',
+    isBasic: true,
+    doc: 'The address of this member. Default: localhost:9000.',
+  }),
+  directory: text({
+    property: 'aeron.topics.dir',
+    isBasic: true,
+    doc: 'Holds the data of this member. Default: aeron-topics-data.',
+  }),
   join: list({ doc: 'Members of a running server, which this one asks to add it.' }),
   standby: boolean({
     default: false,
@@ -20,7 +29,7 @@ export const toolSettings = settingsTable({
   health: text({ doc: 'The host:port for /health, /ready and /metrics.' }),
   securityKeyFile: text({ doc: 'The private key of this process, from aeron-key.' }),
   securityPeersFile: text({ doc: 'The public keys that this process trusts.' }),
-  timeout: text({ default: '10s', doc: 'How long a client tries to reach the server.' }),
+  timeoutMs: durationInMs({ default: '10s', doc: 'How long a client tries to reach the server.' }),
   maxAge: text({ doc: 'Messages are deleted at this age, such as 7d. "none" removes the limit.' }),
   maxBytes: text({ doc: 'The oldest messages are deleted beyond this size, such as 10g. "none" removes the limit.' }),
   keepUnread: text({ doc: 'With true, messages stay while a named consumer lacks them.' }),
@@ -34,7 +43,6 @@ export const toolSettings = settingsTable({
   key: text({ doc: 'The key of the messages.' }),
   id: text({ doc: 'The id of the message, which removes duplicates.' }),
   typed: boolean({ default: false, doc: 'Each value is JSON, and is published for consumers that have a schema.' }),
-  json: boolean({ default: false, doc: 'Prints one JSON object for each line.' }),
 });
 
 export type ToolSettings = SettingsConfig<typeof toolSettings>;
@@ -49,7 +57,7 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   health: '--health <host:port>',
   securityKeyFile: '--security-key-file <path>',
   securityPeersFile: '--security-peers-file <path>',
-  timeout: '--timeout <duration>',
+  timeoutMs: '--timeout <duration>',
   maxAge: '--max-age <duration>',
   maxBytes: '--max-bytes <size>',
   keepUnread: '--keep-unread <true|false>',
@@ -63,5 +71,4 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   key: '--key <key>',
   id: '--id <id>',
   typed: '--typed',
-  json: '--json',
 };

@@ -19,9 +19,9 @@ void runProgram({
   options: { port: '-p, --port <port>', connect: '-c, --connect <views>' },
   listsProperties: true,
   isServer: true,
-  async run({ resolve, arguments: directories, signal }) {
+  async run({ resolve, arguments: directories, signal, print }) {
     const view = await AeronView.launch({ ...resolve(), directories });
-    console.log(`Open ${view.url}`);
+    print(`Open ${view.url}`, { url: view.url });
     if (!signal.aborted) {
       await once(signal, 'abort');
     }

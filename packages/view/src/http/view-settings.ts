@@ -12,6 +12,7 @@ export const viewSettings = settingsTable({
   }),
   token: text({
     property: 'aeron.view.token',
+    isBasic: true,
     check: (token) => (/^[\w-]{16,128}$/.test(token) ? undefined : 'expected 16 to 128 letters, digits, - or _'),
     doc: 'The secret in the URL. Without this setting, each start makes a random one.',
   }),

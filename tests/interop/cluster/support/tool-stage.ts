@@ -41,7 +41,11 @@ export class ToolStage implements AsyncDisposable {
       command,
       ...args,
     );
-    return Buffer.from(hex, 'hex').toString().trim();
+    // The reference fails with 255, and all our programs with 1 (ADR 250).
+    return Buffer.from(hex, 'hex')
+      .toString()
+      .trim()
+      .replace(/^255\b/, '1');
   };
 
   async connect(options: ClusterClientOptions = {}): Promise<ClusterClient> {

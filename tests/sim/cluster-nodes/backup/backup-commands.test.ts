@@ -125,10 +125,10 @@ describe('cluster-tool', () => {
         putFrameChecksums(frame, frame.getInt32(0), epoch);
         files.write(LOG_SEGMENT, bytes);
         expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
-          /^255 .*logs of the member and the backup differ/,
+          /^1 .*logs of the member and the backup differ/,
         );
         files.write(LOG_SEGMENT, bytes.fill(0, 4096, 8192));
-        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^255 .*backup is not verified/s);
+        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^1 .*backup is not verified/s);
         await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
           'recordingId=0',
         );
@@ -167,7 +167,7 @@ describe('cluster-tool', () => {
         async (stage) => {
           await stage.cluster.settle();
           expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
-            /^255 .*Not authorised for BackupQuery/,
+            /^1 .*Not authorised for BackupQuery/,
           );
         },
       ),
@@ -204,7 +204,7 @@ it(
       const bytes = Buffer.from(files.read(segment));
       bytes.write('y', bytes.indexOf('2 xxxx'));
       files.write(segment, bytes);
-      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^255 .*damaged frame/is);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^1 .*damaged frame/is);
     }),
   LIMIT_MS,
 );

@@ -116,7 +116,7 @@ describe('a backup', () => {
         expect(await stage.tool(VAULT, BACKUP, ['backup-query', '0'])).toMatch(/^0 .* setting next: /);
         await updated;
         expect(stage.entries(VAULT, BACKUP).filter(({ type }) => type === 'SNAPSHOT')).toHaveLength(4);
-        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^255 .*stop it first/);
+        expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^1 .*stop it first/);
         await backup.close();
         await server.close();
         await stage.restoreAll();

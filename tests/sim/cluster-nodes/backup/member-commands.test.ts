@@ -47,11 +47,46 @@ describe('cluster-tool', () => {
         const follower = (id + 1) % 3;
         expect(await on(stage, follower, 'is-leader')).toBe('1 ');
         expect(await on(stage, follower, 'shutdown')).toBe(
-          `255 Member [${follower}]: Current node is not the leader (leaderMemberId = ${id}), unable to SHUTDOWN`,
+          `1 Member [${follower}]: Current node is not the leader (leaderMemberId = ${id}), unable to SHUTDOWN`,
         );
         await expect(on(stage, id, 'seed-recording-log-from-snapshot')).rejects.toThrow('stop it first');
         expect(await on(stage, id, 'shutdown')).toMatch(/^0 /);
         await cluster.until(() => cluster.nodes.every(({ isRunning }) => !isRunning));
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'prints one JSON object for each result, with its figures as fields',
+    () =>
+      onStage({}, async (stage) => {
+        await stage.send(5);
+        const { id } = await stage.cluster.awaitLeader();
+        const expected = {
+          snapshot: { memberId: id, action: 'SNAPSHOT' },
+          'is-leader': { isLeader: true },
+          pid: { pid: expect.any(Number) },
+          describe: { componentType: 'CONSENSUS_MODULE', memberId: id },
+          errors: { component: 'CONSENSUS_MODULE', errors: expect.any(Array) },
+          members: { leaderId: id },
+          'list-members': { leaderMemberId: id },
+          'recording-log': { entries: expect.arrayContaining([expect.objectContaining({ type: 'SNAPSHOT' })]) },
+          'recovery-plan 1': { log: { recordingId: 0 } },
+          'describe-latest-cm-snapshot': { entry: 'Snapshot' },
+          'purge 1': { message: expect.any(String) },
+        };
+        for (const [line, first] of Object.entries(expected)) {
+          const output = await stage.tool(`node${id}`, DIRECTORY, line.split(' '), { isJson: true });
+          const objects = output
+            .slice('0 '.length)
+            .split('\n')
+            .map((text) => JSON.parse(text));
+          expect([line, output[0], objects[0]]).toMatchObject([line, '0', first]);
+        }
+        const refusals: string[] = [];
+        const options = { isJson: true, printError: (text: string) => refusals.push(text) };
+        expect(await stage.tool(`node${(id + 1) % 3}`, DIRECTORY, ['snapshot'], options)).toBe('1 ');
+        expect(refusals).toEqual([expect.stringContaining('not the leader')]);
       }),
     LIMIT_MS,
   );
@@ -62,7 +97,7 @@ describe('cluster-tool', () => {
       onStage({}, async (stage) => {
         const { id } = await stage.cluster.awaitLeader();
         expect(await stage.tool(`node${id}`, '/data', ['list-members'])).toBe(
-          '255 cluster-mark.dat does not exist. Did you mean /data/cluster?',
+          '1 cluster-mark.dat does not exist. Did you mean /data/cluster?',
         );
         const follower = (id + 1) % 3;
         await stage.cluster.nodes[follower]?.stop();

@@ -31,7 +31,7 @@ it('a later backup copies only what is new, verify-backup finds damage, and a re
     expect(await backUp()).toMatch(/^0 .*fileCount=2 length=520\n.*backup is complete/s);
     files.write(inBackup('a2'), files.read(inBackup('a2')).fill(0, 5, 6));
     expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(
-      /^255 .*a2\.dat: its checksum is wrong.*delete that file/s,
+      /^1 .*a2\.dat: its checksum is wrong.*delete that file/s,
     );
     await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
       'wrong checksum',

@@ -24,6 +24,7 @@ export const archiveClientSettings = settingsTable(
     aeronDirectoryName: clientSettings.rows.aeronDirectoryName,
     controlRequestChannel: text({
       property: 'aeron.archive.control.channel',
+      isBasic: true,
       default: 'aeron:ipc',
       doc: 'Channel on which the archive accepts clients. The default reaches an archive that uses the same media driver.',
     }),

@@ -12,7 +12,7 @@ import { EventEmitter } from 'node:events';
 import type { Publication } from '@aeron/client';
 import { NULL_VALUE } from '@aeron/client/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, type Duration } from '@aeron/core/internal';
 import { ArchiveError, type ArchiveErrorCode } from '../../common/archive-error.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
@@ -26,7 +26,7 @@ export interface ArchiveWaitOptions {
   /** Ends the wait. The promise rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
   /** The default is the message timeout of the client. */
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs?: Duration | undefined;
 }
 
 export abstract class ArchiveOperations<Events extends Record<keyof Events, unknown[]>> extends EventEmitter<Events> {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Both directions of a control session: the requests to an archive, and the messages from it. */
+
 import type { ExclusivePublication, Subscription } from '@aeron/client';
 import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low-level';
 import { ARCHIVE_SCHEMA } from '@aeron/codecs/archive';
+import { channelsWithReferenceUnits } from '@aeron/codecs/internal';
 import { type SbeHandlers, type SbeMessageOf, SbeRouter } from '@aeron/codecs/sbe';
 import { AtomicBuffer } from '@aeron/core/internal';
 
@@ -44,12 +46,13 @@ export class ArchiveProxy {
    * @returns the stream position after the request, or the negative code of `Publication.offer`.
    */
   offer<Name extends ArchiveRequestName>(name: Name, fields: ArchiveRequestFields<Name>): number {
-    const requiredLength = FIXED_LENGTH + variableLength(fields);
+    const sent = channelsWithReferenceUnits(fields);
+    const requiredLength = FIXED_LENGTH + variableLength(sent);
     if (requiredLength > this.#buffer.capacity) {
       this.#buffer = AtomicBuffer.allocate(requiredLength);
     }
     const message = new ARCHIVE_SCHEMA.messages[name].Flyweight().wrapAndApplyHeader(this.#buffer, 0);
-    message.set({ ...fields, controlSessionId: this.controlSessionId } as never);
+    message.set({ ...sent, controlSessionId: this.controlSessionId } as never);
     return this.publication.offer(this.#buffer, 0, message.encodedLength);
   }
 }

@@ -38,9 +38,10 @@ export class ArchiveRequest<Descriptor = never> {
   #isDone = false;
   #relevantId = 0n;
   #error: AeronError | undefined;
-  /** Called once, when the request is done. */
+  /** Called once, when the request is done. @internal */
   onDone: ArchiveRequestOptions['onDone'];
 
+  /** @internal */
   constructor(name: ArchiveRequestName, correlationId: number, onDone?: ArchiveRequestOptions['onDone']) {
     this.name = name;
     this.correlationId = correlationId;

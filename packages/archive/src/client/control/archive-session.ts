@@ -65,7 +65,7 @@ export class ArchiveSession {
   #fragmentCount = 0;
   #state: 'CONNECTED' | 'DISCONNECTED' | 'CLOSED' = 'CONNECTED';
 
-  /** @param streams to and from the archive. The session closes them. */
+  /** @param streams to and from the archive. The session closes them. @internal */
   constructor(
     aeron: Aeron,
     config: ArchiveClientConfig,
@@ -123,7 +123,7 @@ export class ArchiveSession {
     return this.#fragmentCount;
   }
 
-  /** Whether any request is pending. */
+  /** Whether any request is pending. @internal */
   get isAwaited(): boolean {
     return this.#pending.count > 0;
   }

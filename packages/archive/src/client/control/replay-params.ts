@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Optional parameters of replay and replication requests, and the request fields that they become. */
 import { ChannelUri, NULL_VALUE } from '@aeron/codecs/internal';
-import { parseDurationNs } from '@aeron/core/internal';
+import { bytesOf, parseDurationNs, type Size } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** Start position: the oldest message that the recording has. */
@@ -24,7 +24,7 @@ export interface ReplayParams {
   /** The replay never passes the value of this counter of the archive's media driver. */
   readonly boundingLimitCounterId?: number | undefined;
   /** Most bytes that the archive reads at once. By default its own setting. */
-  readonly fileIoMaxLength?: number | undefined;
+  readonly fileIoMaxLength?: Size | undefined;
   /** The token for a replay over a response channel; see `ArchiveSession`. By default none. */
   readonly replayToken?: bigint | undefined;
 }
@@ -47,7 +47,7 @@ export interface ReplicationParams {
   readonly channelTagId?: bigint | number | undefined;
   readonly subscriptionTagId?: bigint | number | undefined;
   /** Most bytes that the source archive reads at once. By default its own setting. */
-  readonly fileIoMaxLength?: number | undefined;
+  readonly fileIoMaxLength?: Size | undefined;
   /**
    * Session id of the copy on its way. Not together with `liveDestination`. By default that of the source recording.
    */
@@ -77,7 +77,7 @@ export function replayFields(
     position: params.position ?? NULL_VALUE,
     length: params.length ?? REPLAY_ALL_AND_FOLLOW,
     limitCounterId: params.boundingLimitCounterId ?? WITHOUT_LIMIT,
-    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    fileIoMaxLength: bytesOf('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replayToken: params.replayToken ?? BigInt(NULL_VALUE),
   };
 }
@@ -105,7 +105,7 @@ export function replicationFields(params: ReplicationParams) {
     stopPosition: params.stopPosition ?? NULL_VALUE,
     channelTagId: BigInt(params.channelTagId ?? NULL_VALUE),
     subscriptionTagId: BigInt(params.subscriptionTagId ?? NULL_VALUE),
-    fileIoMaxLength: params.fileIoMaxLength ?? NULL_VALUE,
+    fileIoMaxLength: bytesOf('fileIoMaxLength', params.fileIoMaxLength) ?? NULL_VALUE,
     replicationSessionId: params.replicationSessionId ?? NULL_VALUE,
     liveDestination: params.liveDestination ?? '',
     replicationChannel: params.replicationChannel ?? '',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Promises for the requests of a session. */
-import { NS_PER_MS } from '@aeron/core/internal';
+import { millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveWaitOptions } from './archive-operations.ts';
 import type { ArchiveRequestFields, ArchiveRequestName } from './archive-proxy.ts';
 import type { ArchiveRequest, RequestFollower } from './archive-request.ts';
@@ -16,6 +16,7 @@ export function requestOf<Name extends ArchiveRequestName>(
 ): Promise<ArchiveRequest<DescriptorOf<Name>>> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
+    const timeoutNs = timeoutMs === undefined ? undefined : millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
     const onAbort = (): void => {
       session.abandon(request);
       reject(signal?.reason);
@@ -29,7 +30,6 @@ export function requestOf<Name extends ArchiveRequestName>(
       }
     };
     signal?.addEventListener('abort', onAbort, { once: true });
-    const timeoutNs = timeoutMs === undefined ? undefined : timeoutMs * NS_PER_MS;
     const request = session.request(name, fields, { ...follower, timeoutNs, onDone });
   });
 }

@@ -2,15 +2,15 @@
 /** Options and results of `applyRetention`. */
 import { NULL_VALUE } from '@aeron/client/low-level';
 import type { RetentionResultFlyweight } from '@aeron/codecs/archive';
-import { AeronError } from '@aeron/core/internal';
+import { AeronError, bytesOf, type Duration, millisecondsOf, type Size } from '@aeron/core/internal';
 import type { ArchiveRequestFields } from './archive-proxy.ts';
 
 /** The limits of an archive's data. Give at least one. */
 export interface RetentionOptions {
   /** Segments that were last written longer ago are deleted. */
-  readonly maxAgeMs?: number | undefined;
+  readonly maxAgeMs?: Duration | undefined;
   /** The oldest segments are deleted while all recordings together have more bytes. */
-  readonly maxBytes?: number | undefined;
+  readonly maxBytes?: Size | undefined;
   /** The recordings that stopped first are deleted while there are more. */
   readonly maxCount?: number | undefined;
   /** Only recordings of this stream are counted and deleted. Default: all streams. */
@@ -37,12 +37,18 @@ const OPTIONS: readonly string[] = [...LIMITS, 'streamId', 'dryRun'];
 export function retentionFields(
   options: RetentionOptions,
 ): Omit<ArchiveRequestFields<'RetentionRequest'>, 'correlationId'> {
-  const { maxAgeMs = NULL_VALUE, maxBytes = NULL_VALUE, maxCount = NULL_VALUE, streamId = 0, dryRun } = options;
+  const { streamId = 0, dryRun } = options;
+  const limits = {
+    maxAgeMs: millisecondsOf('maxAgeMs', options.maxAgeMs),
+    maxBytes: bytesOf('maxBytes', options.maxBytes),
+    maxCount: options.maxCount,
+  };
+  const { maxAgeMs = NULL_VALUE, maxBytes = NULL_VALUE, maxCount = NULL_VALUE } = limits;
   for (const name of Object.keys(options)) {
     check(OPTIONS.includes(name), `unknown option: name=${name} known=${OPTIONS.join(',')}`);
   }
   for (const name of LIMITS) {
-    const { [name]: limit = 0 } = options;
+    const { [name]: limit = 0 } = limits;
     check(Number.isSafeInteger(limit) && limit >= 0, `limit must be a whole number, 0 or more: ${name}=${limit}`);
   }
   check(

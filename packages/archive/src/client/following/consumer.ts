@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Follows one recording across its resumptions, and stores its progress under a name that it locks. See ADR 243. */
 import type { Message } from '@aeron/client';
-import { AeronError, ConfigurationError, NS_PER_MS, toError } from '@aeron/core/internal';
+import {
+  AeronError,
+  ConfigurationError,
+  type Duration,
+  millisecondsOf,
+  NS_PER_MS,
+  toError,
+} from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { RecordingDescriptor } from '../control/recording-descriptor.ts';
 import { type Checkpoint, CheckpointFile, isCheckpoint } from './checkpoint.ts';
@@ -36,7 +43,7 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    * The interval at which the checkpoint is saved. After a crash, the messages of one interval come again. Default
    * 1000.
    */
-  readonly saveIntervalMs?: number | undefined;
+  readonly saveIntervalMs?: Duration | undefined;
   /** The live stream. The consumer switches to it once it has read all older data. By default everything comes from the archive. */
   readonly live?: LiveChannel | undefined;
   /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
@@ -58,7 +65,7 @@ export class Consumer implements AsyncIterable<Message> {
   #reading: { readonly start: Checkpoint; readonly stream: MessageStream } | undefined;
   #saving: Promise<void> = Promise.resolve();
 
-  /** @throws AeronError INVALID_ARGUMENT. */
+  /** @throws AeronError INVALID_ARGUMENT. @internal */
   constructor(client: ArchiveAccess, recordingId: number, options: ConsumeOptions) {
     const name: unknown = options?.name;
     if (typeof name !== 'string' || name === '') {
@@ -167,7 +174,8 @@ export class Consumer implements AsyncIterable<Message> {
 
   #follow(start: Checkpoint): AsyncGenerator<Message, undefined> {
     const client = this.#client;
-    const { live, signal, copy = false, saveIntervalMs = DEFAULT_SAVE_INTERVAL_MS } = this.#options;
+    const { live, signal, copy = false } = this.#options;
+    const saveIntervalMs = millisecondsOf('saveIntervalMs', this.#options.saveIntervalMs ?? DEFAULT_SAVE_INTERVAL_MS);
     const { recordingId, startTimestamp } = start;
     const stream = new MessageStream(start.position, start.fingerprint);
     this.#reading = { start, stream };

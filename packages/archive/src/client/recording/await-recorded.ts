@@ -6,7 +6,7 @@
 
 import { delay, type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_VALUE } from '@aeron/client/low-level';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import { type PositionReport, TRUNCATED } from '../../common/position-report.ts';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
@@ -83,7 +83,8 @@ export class AskedRecording {
   wait(position: number, options: ArchiveWaitOptions): Promise<Confirmation> {
     return new Promise((resolve, reject) => {
       const { signal, timeoutMs = Number.POSITIVE_INFINITY } = options;
-      const deadlineNs = this.#client.config.platform.clock.nanoTime() + timeoutMs * NS_PER_MS;
+      const deadlineNs =
+        this.#client.config.platform.clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
       this.#waiters.add({ key: resolve, position, options, deadlineNs, signal, cutCount: undefined, resolve, reject });
       this.#askFor(requestable(position));
     });
@@ -230,7 +231,7 @@ export async function queryUntil<T>(
   timeoutError: () => Error,
 ): Promise<T> {
   const { clock, scheduler } = config.platform;
-  const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
+  const deadlineNs = clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
     signal?.throwIfAborted();
     const answer = await query(Math.max(deadlineNs - clock.nanoTime(), 0) / NS_PER_MS);

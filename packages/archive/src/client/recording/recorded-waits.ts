@@ -6,7 +6,7 @@
 
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { NULL_COUNTER_ID } from '@aeron/core';
-import { counterWaitQueue, NS_PER_MS, type Watch } from '@aeron/core/internal';
+import { counterWaitQueue, millisecondsOf, NS_PER_MS, type Watch } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveSession } from '../control/archive-session.ts';
@@ -159,7 +159,10 @@ class CountedRecording {
       const { signal, timeoutMs } = options;
       signal?.throwIfAborted();
       const { clock } = this.#client.config.platform;
-      const deadlineNs = timeoutMs === undefined ? Number.POSITIVE_INFINITY : clock.nanoTime() + timeoutMs * NS_PER_MS;
+      const deadlineNs =
+        timeoutMs === undefined
+          ? Number.POSITIVE_INFINITY
+          : clock.nanoTime() + millisecondsOf('timeoutMs', timeoutMs) * NS_PER_MS;
       const waiter: Waiter = { key: resolve, position, options, deadlineNs, signal, isListed: true, resolve, reject };
       const waiters = this.#waiters;
       let index = waiters.length;

@@ -3,7 +3,7 @@
 
 import { SourceLocation } from '@aeron/codecs/archive';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import type { ArchiveAccess } from '../control/archive-access.ts';
 import type { ArchiveWaitOptions } from '../control/archive-operations.ts';
 import type { ArchiveRequest } from '../control/archive-request.ts';
@@ -39,7 +39,7 @@ export async function startRecording(
   const { config } = client;
   checkNotControlStream(config, target.channel, target.streamId);
   const { clock } = config.platform;
-  const timeoutMs = options.timeoutMs ?? config.settings.messageTimeoutNs / NS_PER_MS;
+  const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs) ?? config.settings.messageTimeoutNs / NS_PER_MS;
   const deadlineNs = clock.nanoTime() + timeoutMs * NS_PER_MS;
   let start: RecordingSignalEvent | undefined;
   let failure: Error | undefined;

@@ -11,6 +11,7 @@ export class Replay {
   readonly #session: ArchiveSession;
   readonly #request: ArchiveRequest;
 
+  /** @internal */
   constructor(session: ArchiveSession, request: ArchiveRequest, subscription: Subscription, image: Image) {
     this.#session = session;
     this.#request = request;

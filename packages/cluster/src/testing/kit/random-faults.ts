@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The script of a simulation that has none of its own: clients send, and faults come and go at random. */
+
 import type { MessageBytes } from '@aeron/client';
 import { ConfigurationError } from '@aeron/core';
+import { type Duration, millisecondsOf } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -45,7 +47,7 @@ export interface FaultOptions {
   /** Number of clients; default 2. */
   readonly clients?: number;
   /** Virtual time in which faults begin; default 15 s. */
-  readonly durationMs?: number;
+  readonly durationMs?: Duration;
   /** The faults to choose from; default all. */
   readonly faults?: readonly FaultName[];
 }
@@ -89,7 +91,7 @@ export async function runFaults(cluster: FaultedCluster, options: FaultOptions):
   const clients = await Promise.all(Array.from({ length: clientCount }, () => cluster.connect()));
   let isOver = false;
   const disturb = async (): Promise<void> => {
-    for (const endMs = cluster.nowMs + durationMs; cluster.nowMs < endMs; ) {
+    for (const endMs = cluster.nowMs + millisecondsOf('durationMs', durationMs); cluster.nowMs < endMs; ) {
       await runRound(cluster, faults);
     }
     await cluster.recover();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `simulate` and `simulateService`, the two ways to run a simulation. */
 import { ConfigurationError } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { millisecondsOf, toError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { formatIngressEndpoints, memberAt } from '../../config/cluster-members.ts';
@@ -76,8 +76,9 @@ export async function simulate(
   script = (cluster: SimulatedCluster): Promise<unknown> => cluster.runFaults(options),
 ): Promise<SimulationReport> {
   validate(options);
-  const { seed = 1, timeLimitMs = DEFAULT_TIME_LIMIT_MS } = options;
-  const timeline = new Timeline(seed, options.stepMs ?? 1, options.log, {
+  const { seed = 1 } = options;
+  const timeLimitMs = millisecondsOf('timeLimitMs', options.timeLimitMs ?? DEFAULT_TIME_LIMIT_MS);
+  const timeline = new Timeline(seed, millisecondsOf('stepMs', options.stepMs ?? 1), options.log, {
     memory: options.memory,
     hasFixedOrder: options.hasFixedOrder === true,
   });
@@ -113,7 +114,7 @@ function validate({ service, module, nodes = 1, seed = 1, stepMs = 1 }: Simulati
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
     throw new ConfigurationError(`nodes must be from 1 to ${MAX_NODES}: nodes=${nodes}`);
   }
-  if (!Number.isInteger(stepMs) || stepMs < 1) {
+  if (!Number.isInteger(millisecondsOf('stepMs', stepMs)) || millisecondsOf('stepMs', stepMs) < 1) {
     throw new ConfigurationError(`stepMs must be a whole number above 0: stepMs=${stepMs}`);
   }
   if (!Number.isSafeInteger(seed)) {
@@ -231,7 +232,9 @@ async function runAtRandom<S extends Shape>(
   };
   const rollOut = async (): Promise<void> => {
     for (const node of upgradeFrom === undefined ? [] : cluster.nodes) {
-      await cluster.advance(cluster.random.nextInt(Math.ceil(durationMs / cluster.nodes.length)));
+      await cluster.advance(
+        cluster.random.nextInt(Math.ceil(millisecondsOf('durationMs', durationMs) / cluster.nodes.length)),
+      );
       deploy(node, service);
     }
   };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The interface of a simulation for its script: nodes, network, clients and time. */
-import { AeronError, NS_PER_MS } from '@aeron/core/internal';
+import { AeronError, type Duration, millisecondsOf, NS_PER_MS } from '@aeron/core/internal';
 import {
   type MemoryPool,
   type SeededRandom,
@@ -51,12 +51,12 @@ export interface SimulationOptions<Service extends ClusteredService = ClusteredS
    */
   readonly checksDeterminism?: boolean;
   /** Virtual time after which the simulation fails; default 10 minutes. */
-  readonly timeLimitMs?: number;
+  readonly timeLimitMs?: Duration;
   /**
    * Virtual time of one duty cycle; default 1 ms. A longer one models slow machines, and makes a run under load
    * cheaper.
    */
-  readonly stepMs?: number;
+  readonly stepMs?: Duration;
   /** Called before the nodes start, for example to put key files on their hosts. */
   readonly prepare?: ((cluster: SimulatedCluster) => void) | undefined;
   /** Receives each line of the trace when it is written. */
@@ -163,14 +163,14 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /** Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. */
-  advance(durationMs: number): Promise<void> {
-    const endMs = this.nowMs + durationMs;
+  advance(durationMs: Duration): Promise<void> {
+    const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
     return this.#timeline.when(() => this.nowMs >= endMs);
   }
 
   /** Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step. Rejects with what it throws. */
-  throughout(durationMs: number, check: () => void): Promise<void> {
-    const endMs = this.nowMs + durationMs;
+  throughout(durationMs: Duration, check: () => void): Promise<void> {
+    const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
     return this.#timeline.when(() => {
       check();
       return this.nowMs >= endMs;
@@ -178,13 +178,17 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /** Waits for a condition. @param limitMs virtual time; default one minute. @throws AeronError TIMEOUT. */
-  until(condition: () => boolean, limitMs?: number): Promise<void> {
-    return this.#wait(String(condition), condition, limitMs);
+  until(condition: () => boolean, limitMs?: Duration): Promise<void> {
+    return this.#wait(String(condition), condition, millisecondsOf('limitMs', limitMs));
   }
 
   /** As `until`, for a condition that has to ask the cluster. It is tested every 100 ms. @throws AeronError TIMEOUT. */
-  async poll(condition: () => Promise<boolean>, limitMs = DEFAULT_WAIT_MS): Promise<void> {
-    for (const endMs = this.nowMs + limitMs; !(await condition()); await this.advance(POLL_INTERVAL_MS)) {
+  async poll(condition: () => Promise<boolean>, limitMs: Duration = DEFAULT_WAIT_MS): Promise<void> {
+    for (
+      const endMs = this.nowMs + millisecondsOf('limitMs', limitMs);
+      !(await condition());
+      await this.advance(POLL_INTERVAL_MS)
+    ) {
       if (this.nowMs >= endMs) {
         throw new AeronError('TIMEOUT', `timed out waiting for ${condition}: limitMs=${limitMs}`);
       }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
-import { isAeronError } from '@aeron/core';
+import { DURATION_FORMS, type Duration, isAeronError, parseDurationMs } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import type { Envelope, RequestLimits } from '../../client/pending-requests.ts';
 import { type Schema, validate } from '../definition/shape.ts';
@@ -64,7 +64,7 @@ export interface CallOptions {
    * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this client
    * was answered. So a batch of any length does not fail while it makes progress.
    */
-  readonly timeoutMs?: number | undefined;
+  readonly timeoutMs?: Duration | undefined;
   /** Ends the wait. The call then fails with ABORTED. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -167,7 +167,8 @@ export class Calls {
     options: CommandOptions = {},
     pinned?: Caller,
   ): Promise<unknown> {
-    const { idempotencyKey = null, signal, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    const { idempotencyKey = null, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
+    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     let plain = schema === undefined ? input : checkedInput(name, schema, input);
     if (idempotencyKey !== null && !isName(idempotencyKey)) {
       throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
@@ -274,7 +275,8 @@ export class Calls {
 
   /** Sends a request that does no harm if it is handled twice. @throws CallError. */
   async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
-    const { signal, timeoutMs = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
+    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
+    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
     const id = this.#nextId++;
     const request = build(id);
     const bytes = Buffer.from(encode(requestFields(request)));
@@ -342,4 +344,13 @@ function unanswered(what: string, cause: unknown, signal: AbortSignal | undefine
   const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
   const outcome = mayApply ? 'unknown' : 'not-applied';
   return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });
+}
+
+/** Reads an option in ms. Like every mistake in a typed call, a malformed text is a CallError. */
+export function durationOf(name: string, given: Duration): number {
+  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
+  if (durationMs === undefined) {
+    throw invalid(`expected ${DURATION_FORMS}: ${name}=${given}`);
+  }
+  return durationMs;
 }

@@ -6,7 +6,7 @@
 
 import { CallError, messageOf } from '../wire/call-error.ts';
 import type { TopicResult } from '../wire/topic-calls.ts';
-import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, MAX_REGISTRATIONS } from './calls.ts';
+import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from './calls.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /** With this many batches on their way, further messages collect in one. An entry costs the members more than 100 messages do. */
@@ -68,9 +68,9 @@ export class Producer {
     return new Promise((resolve, reject) => {
       const entry = { record, resolve, reject };
       const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
-      const { timeoutMs = 0 } = options;
-      const deadlineMs = timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
-      this.#add(hasLimits ? this.#limited(entry, options) : entry, deadlineMs);
+      const timeoutMs = options.timeoutMs === undefined ? undefined : durationOf('timeoutMs', options.timeoutMs);
+      const deadlineMs = timeoutMs !== undefined && timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
+      this.#add(hasLimits ? this.#limited(entry, options.signal, timeoutMs) : entry, deadlineMs);
     });
   }
 
@@ -97,7 +97,7 @@ export class Producer {
   }
 
   /** The message keeps its place when its caller stops waiting, so the outcome is unknown. */
-  #limited({ record, resolve, reject }: Entry, { signal, timeoutMs }: CallOptions): Entry {
+  #limited({ record, resolve, reject }: Entry, signal: AbortSignal | undefined, timeoutMs: number | undefined): Entry {
     const ending =
       <Value>(settle: (value: Value) => void) =>
       (value: Value): void => {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The object that has a function for each command and query of a service. */
 
-import { parseSize } from '@aeron/core';
+import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/core';
 import type { ClusterClient, ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { limitProblem } from '../definition/memory-limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import { CallError } from '../wire/call-error.ts';
 import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
-import { type CallOptions, Calls, type CommandOptions, invalid, resultOf } from './calls.ts';
+import { type CallOptions, Calls, type CommandOptions, durationOf, invalid, resultOf } from './calls.ts';
 import {
   type ConsumableTopic,
   type ReadableTopic,
@@ -50,7 +50,7 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    *
    * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
    */
-  setLimit(name: keyof MemoryLimits, length: number | string | null, options?: CallOptions): Promise<ServiceStatus>;
+  setLimit(name: keyof MemoryLimits, length: Size | null, options?: CallOptions): Promise<ServiceStatus>;
   /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes,
@@ -124,8 +124,7 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
       status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
       activate: (version: number, options?: CallOptions) =>
         calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
-      setLimit: (name: string, length: number | string | null, options?: CallOptions) =>
-        setLimit(calls, name, length, options),
+      setLimit: (name: string, length: Size | null, options?: CallOptions) => setLimit(calls, name, length, options),
       ...(readsStandby && standbyMembers(rules, calls, cluster)),
       close,
       [Symbol.asyncDispose]: close,
@@ -137,10 +136,9 @@ export async function openClient<S extends Shape>(rules: Rules, plan: ClientPlan
 }
 
 /** @throws CallError. */
-export async function setLimit(calls: Calls, name: string, given: number | string | null, options?: CallOptions) {
+export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
   const length = typeof given === 'string' ? parseSize(given) : given;
-  const problem =
-    length === undefined ? `expected a size such as 512m or 2g: ${name}=${given}` : limitProblem(name, length);
+  const problem = length === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, length);
   if (problem !== undefined) {
     throw invalid(problem);
   }
@@ -153,7 +151,7 @@ export async function setLimit(calls: Calls, name: string, given: number | strin
 /** The options of a query at a standby. */
 export interface StandbyOptions extends CallOptions {
   /** The call fails with TOO_OLD if its answer has a higher `ageMs`. Default: no limit. */
-  readonly maxAgeMs?: number | undefined;
+  readonly maxAgeMs?: Duration | undefined;
 }
 
 /** The answer of a standby. */
@@ -165,7 +163,8 @@ export interface Aged<Value> {
 
 /** Replaces the members of an ordinary client that differ. */
 function standbyMembers(rules: Rules, calls: Calls, { aeron }: ClusterClient): object {
-  const aged = async (what: string, ask: () => Promise<unknown>, { maxAgeMs = Infinity }: StandbyOptions = {}) => {
+  const aged = async (what: string, ask: () => Promise<unknown>, options: StandbyOptions = {}) => {
+    const maxAgeMs = durationOf('maxAgeMs', options.maxAgeMs ?? Infinity);
     if (!(maxAgeMs >= 0)) {
       throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does. */
-import { parseDurationNs, parseSize } from '@aeron/core';
+import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import { CallError } from '../wire/call-error.ts';
 import { decodeAgedOutcome, isCount, QUERY } from '../wire/envelope.ts';
@@ -25,12 +25,6 @@ const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
 /** The time may come from a machine whose clock is a little ahead. */
 const FUTURE_SLACK_MS = 1000;
-
-/** Milliseconds, or a text with a unit: `500ms`, `30s`, `5m`, `12h`, `7d`. */
-export type Duration = number | string;
-
-/** Bytes, or a text with a unit: `64k`, `512m`, `10g`. */
-export type Size = number | string;
 
 /**
  * A place in a topic: its oldest message, its end, the first message at or after a time, an offset, or the `checkpoint`
@@ -202,23 +196,18 @@ export function requireName(kind: 'topic' | 'consumer', name: string): void {
   }
 }
 
-export function millisecondsOf(name: string, given: Duration, minMs: number): number {
-  const hasUnit = typeof given === 'string' && /[a-z]$/i.test(given);
-  const durationMs = hasUnit ? Math.ceil((parseDurationNs(given) ?? Number.NaN) / 1e6) : given;
+export function boundedMs(name: string, given: Duration, minMs: number): number {
+  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
   if (!(isCount(durationMs) && (durationMs as number) >= minMs && (durationMs as number) <= MAX_DURATION_MS)) {
-    throw invalid(
-      `expected from ${minMs} ms to 100 years, in whole ms or as a text such as 30s or 7d: ${name}=${given}`,
-    );
+    throw invalid(`expected from ${minMs} ms to 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
   }
   return durationMs as number;
 }
 
-export function bytesOf(name: string, given: Size, minLength: number): number {
+export function boundedBytes(name: string, given: Size, minLength: number): number {
   const length = typeof given === 'string' ? parseSize(given) : given;
   if (!(isCount(length) && (length as number) >= minLength)) {
-    throw invalid(
-      `expected a size of at least ${minLength} bytes, as a number with or without one of the letters k, m and g: ${name}=${given}`,
-    );
+    throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${given}`);
   }
   return length as number;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A topic as an application uses it. It checks the options, and leaves the work to producer, loops and workers. */
 
+import type { Duration, Size } from '@aeron/core';
 import { type InputOf, isSchema, type OutputOf, type Schema } from '../definition/shape.ts';
 import { isName, MAX_FILTER_COUNT } from '../wire/envelope.ts';
 import {
@@ -28,15 +29,13 @@ import {
 import { Producer, type Published } from './producer.ts';
 import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
 import {
-  bytesOf,
+  boundedBytes,
+  boundedMs,
   countOf,
-  type Duration,
   hasCode,
-  millisecondsOf,
   type Position,
   refuseUnknown,
   requireName,
-  type Size,
   startOf,
   type TopicLink,
 } from './topic-link.ts';
@@ -307,10 +306,10 @@ class TopicHandle {
       consumer,
       from: newConsumerStart(this.#link, options.from),
       concurrency: countOf('concurrency', concurrency, MAX_CONCURRENCY),
-      deadlineMs: millisecondsOf('deadline', deadline, 100),
+      deadlineMs: boundedMs('deadline', deadline, 100),
       maxDeliveries: countOf('maxDeliveries', maxDeliveries),
-      backoffMs: millisecondsOf('backoff', backoff, 0),
-      maxBackoffMs: millisecondsOf('maxBackoff', maxBackoff, 0),
+      backoffMs: boundedMs('backoff', backoff, 0),
+      maxBackoffMs: boundedMs('maxBackoff', maxBackoff, 0),
       onError: options.onError,
       signal: options.signal,
       handle,
@@ -437,12 +436,12 @@ function settingsOf({
     throw invalid(`expected true or false: keepUnread=${keepUnread}`);
   }
   return {
-    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : millisecondsOf('maxAge', maxAge, MIN_AGE_MS) }),
+    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : boundedMs('maxAge', maxAge, MIN_AGE_MS) }),
     ...(maxBytes !== undefined && {
-      maxBytes: maxBytes === null ? null : bytesOf('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
+      maxBytes: maxBytes === null ? null : boundedBytes('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
     }),
     ...(keepUnread !== undefined && { keepUnread }),
-    ...(duplicateWindow !== undefined && { duplicateWindowMs: millisecondsOf('duplicateWindow', duplicateWindow, 1) }),
+    ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
     ...(access !== undefined && { access: accessOf(access) }),
   };
 }

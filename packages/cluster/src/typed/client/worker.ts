@@ -3,6 +3,8 @@
  * One instance of a shared consumer. It has one `aeron.take` on its way at a time, which reports what has become of its
  * messages and asks for more. See ADR 240.
  */
+
+import type { Duration } from '@aeron/core';
 import { AeronError } from '@aeron/core';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { bufferOf, decodeRecord } from '../wire/records.ts';
@@ -18,7 +20,7 @@ import {
 import { inConsumerSpan } from '../wire/tracing.ts';
 import type { MessageFacts } from './messages.ts';
 import { type Source, untilAborted } from './reading.ts';
-import { type Duration, hasCode, millisecondsOf } from './topic-link.ts';
+import { boundedMs, hasCode } from './topic-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
 /** A worker asks in advance for the messages that it will handle during its next request, but for no longer than this. */
@@ -329,7 +331,7 @@ export class Worker {
   #delivered(facts: MessageFacts, holding: Holding): MessageFacts & Delivered {
     const extend = (duration: Duration = this.#plan.deadlineMs): Promise<void> =>
       new Promise((resolve, reject) => {
-        const durationMs = millisecondsOf('duration', duration, 1);
+        const durationMs = boundedMs('duration', duration, 1);
         if (holding.isOverdue || !this.#running.has(holding)) {
           throw this.#lostError(holding, 'its deadline has passed, or its handler has ended');
         }

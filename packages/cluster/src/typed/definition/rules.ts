@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** One version of a service as data, and its outline. */
-import { ConfigurationError } from '@aeron/core';
+import { bytesOf, ConfigurationError, type Duration, millisecondsOf, type Size } from '@aeron/core';
 import { CALL_ERRORS } from '../wire/call-error.ts';
 import { isName, NAME_RULE } from '../wire/envelope.ts';
 import { mixText } from '../wire/frozen-copier.ts';
@@ -109,7 +109,14 @@ export function nextRules(
   };
 }
 
-function limitsOf(previous: ServiceLimits, given: Partial<ServiceLimits>): ServiceLimits {
+function amountOf(name: string, limit: Duration | Size): unknown {
+  return name.endsWith('Ms') ? millisecondsOf(name, limit) : name.endsWith('Length') ? bytesOf(name, limit) : limit;
+}
+
+function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
+  const given: Partial<ServiceLimits> = Object.fromEntries(
+    Object.entries(written).map(([name, limit]) => [name, amountOf(name, limit)]),
+  );
   const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
   const { whenEventsFull, ...amounts } = limits;
   for (const [name, limit] of Object.entries(amounts)) {

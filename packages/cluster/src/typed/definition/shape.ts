@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The types that follow from a definition: what handlers get, and what clients can call. */
-import { AeronError } from '@aeron/core';
+import { AeronError, type Duration, type Size } from '@aeron/core';
 
 /** The types that a table can have as keys. */
 export type TableKey = string | number | bigint;
@@ -200,7 +200,7 @@ export interface Context<S extends Shape> {
   /** Ends the call with a declared error. */
   readonly fail: (...error: Named<S['errors']>) => never;
   /** Schedules a timer: `after(1000).expire(id)`. That returns an id for `cancel`. */
-  readonly after: (delayMs: number) => {
+  readonly after: (delayMs: Duration) => {
     readonly [Name in keyof S['timers']]: (...input: Argument<S['timers'][Name]>) => number;
   };
   /** Cancels a timer, so that it never runs. No error if it has run. */
@@ -261,7 +261,13 @@ export interface VersionOptions<State, Events, Errors> {
   readonly events?: Events;
   /** The schemas of the errors that `fail` takes. */
   readonly errors?: Errors;
-  readonly limits?: Partial<ServiceLimits>;
+  readonly limits?: {
+    readonly [Name in keyof ServiceLimits]?: Name extends `${string}Ms`
+      ? Duration
+      : Name extends `${string}Length`
+        ? Size
+        : ServiceLimits[Name];
+  };
   /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
   readonly topics?: boolean;
 }

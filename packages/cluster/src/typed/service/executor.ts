@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
-import { AeronError, AgentTerminationError } from '@aeron/core';
+import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
 import type { Cluster } from '../../service/cluster.ts';
 import { withMemoryLimits } from '../definition/memory-limits.ts';
 import { type Handler, type HandlerKind, type Permission, type Rules, usesValue } from '../definition/rules.ts';
@@ -82,7 +82,7 @@ export class Executor {
     this.#queryContext = contextOf({ ...common, fail }, { caller, checkpoint: () => checkpointOf(state) });
     const effects = {
       emit: (name: string, data: unknown, options?: { key?: string }) => this.#emit(name, data, options?.key),
-      after: (delayMs: number) => this.#after(delayMs),
+      after: (delayMs: Duration) => this.#after(millisecondsOf('delayMs', delayMs)),
       cancel: (timerId: number) => this.#cancel(timerId),
     };
     this.#context = contextOf({ ...common, ...effects, fail }, { caller, nowMs: values.nowMs });

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The settings that the programs of a node accept, as their help lists them. */
+import { archiveSettings } from '@aeron/archive/internal';
+import type { SettingRows, SettingsTable } from '@aeron/core/internal';
+import { driverSettings } from '@aeron/driver/internal';
+import { consensusModuleSettings } from '../config/consensus-module-config.ts';
+import { containerSettings } from '../service/container-settings.ts';
+import { type NodeSources, PROTECTION_DEFAULTS, SNAPSHOT_DEFAULTS } from './node-defaults.ts';
+
+/**
+ * The tables of all parts of a node, with the defaults that a launcher gives them.
+ *
+ * @param replaced properties for which the program has options of its own. They are not basic there.
+ */
+export function nodeSettings(
+  ownDefaults: NodeSources['properties'] = {},
+  replaced: readonly string[] = [],
+): SettingsTable[] {
+  const defaults: NodeSources['properties'] = {
+    ...SNAPSHOT_DEFAULTS,
+    ...PROTECTION_DEFAULTS,
+    'aeron.cluster.storage.reserve': '(the archive’s threshold and four segments)',
+    ...ownDefaults,
+  };
+  const adjusted = (rows: SettingRows): SettingRows =>
+    Object.fromEntries(
+      Object.entries(rows).map(([key, row]) => {
+        const { property = '', isBasic = false, defaultText } = row;
+        const own = defaults[property];
+        return [
+          key,
+          {
+            ...row,
+            defaultText: own === undefined ? defaultText : (row.format(row.parse(own).value) ?? own),
+            isBasic: isBasic && !replaced.includes(property),
+          },
+        ];
+      }),
+    );
+  return [driverSettings, archiveSettings, consensusModuleSettings, containerSettings].map(({ rows, groups }) => ({
+    rows,
+    groups: groups.map(({ title, rows: own }) => ({ title, rows: adjusted(own) })),
+  }));
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Keeps a channel valid for Java, which does not know the units `m`, `h` and `d` of a duration (ADR 249). */
+import { formatDurationNs, parseDurationNs } from '@aeron/core/internal';
+import { URI_PARAMETERS } from './uri-parameters.ts';
+
+const DURATION_NAMES = Object.values(URI_PARAMETERS).flatMap(({ name, kind }) =>
+  kind.name === 'duration' ? [name] : [],
+);
+/** The value of a parameter that is a duration, or the timeout within `fc`. */
+const LONG_DURATION = new RegExp(
+  `(?<=[?|](?:(?:${DURATION_NAMES.join('|')})=|fc=[^|]*,t:))\\d+[mhdMHD](?=[|,]|$)`,
+  'g',
+);
+const CHANNEL_FIELD = /(channel|destination)$/i;
+
+/** Writes `linger=1m` as `linger=60s`, and leaves everything else as it is. */
+function withReferenceUnits(channel: string): string {
+  return channel.replace(LONG_DURATION, (text) => {
+    const durationNs = parseDurationNs(text);
+    return durationNs === undefined ? text : formatDurationNs(durationNs); // the driver refuses it, and says why
+  });
+}
+
+/** Does the same for each field of a message that holds a channel. @returns `fields` itself if none has changed. */
+export function channelsWithReferenceUnits<Fields extends object>(fields: Fields): Fields {
+  let result = fields;
+  for (const name in fields) {
+    const given = fields[name];
+    const channel = typeof given === 'string' && CHANNEL_FIELD.test(name) ? withReferenceUnits(given) : given;
+    if (channel !== given) {
+      result = { ...result, [name]: channel };
+    }
+  }
+  return result;
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands of a program, described as data. The help text and the check of the arguments follow from the rows. */
+import { ConfigurationError } from '../base/aeron-error.ts';
+import { wrapWords } from '../config/settings-text.ts';
+import { nearestName } from './nearest-name.ts';
+
+const DOC_COLUMN = 32;
+
+export interface CommandFacts {
+  /** The task that the command belongs to. It is a heading in the help text. */
+  readonly group: string;
+  /** `<name>` is required, `[name]` is optional, `[name...]` takes any number, and `[--name]` is an option. */
+  readonly usage?: string;
+  readonly doc: string;
+}
+
+/** Lists the commands by task, in the order of the rows. */
+export function commandsText(commands: Readonly<Record<string, CommandFacts>>): string {
+  const rows = Object.entries(commands);
+  const linesOf = ([name, { usage = '', doc }]: (typeof rows)[number]): string[] => {
+    const head = `  ${name} ${usage}`.trimEnd();
+    const [first = '', ...rest] = wrapWords(doc, DOC_COLUMN);
+    return head.length + 2 > DOC_COLUMN ? [head, first, ...rest] : [head + first.slice(head.length), ...rest];
+  };
+  return [...new Set(rows.map(([, { group }]) => group))]
+    .map((title) => [`${title}:`, ...rows.filter(([, { group }]) => group === title).flatMap(linesOf)].join('\n'))
+    .join('\n\n');
+}
+
+/** @throws ConfigurationError if there is no such command, or if it takes another number of arguments. */
+export function findCommand<Row extends CommandFacts>(
+  commands: Readonly<Record<string, Row>>,
+  name: string,
+  args: readonly string[],
+): Row {
+  const row = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (row === undefined) {
+    const nearest = nearestName(name, Object.keys(commands));
+    throw new ConfigurationError(
+      `unknown command '${name}'${nearest === undefined ? '' : ` (Did you mean ${nearest}?)`}`,
+    );
+  }
+  const { usage = '' } = row;
+  const words = (usage.match(/\[[^\]]*\]|<[^>]*>/g) ?? []).filter((word) => !word.startsWith('[-'));
+  const missing = words.filter((word) => word.startsWith('<'))[args.length];
+  const excess = words.at(-1)?.includes('...') ? undefined : args[words.length];
+  if (missing !== undefined || excess !== undefined) {
+    const problem = missing === undefined ? `unexpected argument '${excess}'` : `missing argument ${missing}`;
+    throw new ConfigurationError(`${problem}. Expected: ${name} ${usage}`.trimEnd());
+  }
+  return row;
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds misspelt names of properties and commands. Programs ignore properties that they do not know, as the reference does, because one properties
+// file can serve a driver, a client and an archive. A name that differs from a known one by a letter or two is a mistake.
+
+/** Number of letters that may be missing, added or replaced. */
+const MAX_DISTANCE = 2;
+
+export interface MisspeltName {
+  readonly given: string;
+  readonly known: string;
+}
+
+export function findMisspeltNames(given: readonly string[], known: readonly string[]): readonly MisspeltName[] {
+  return given
+    .filter((name) => !known.includes(name))
+    .flatMap((name) => {
+      const nearest = nearestName(name, known);
+      return nearest === undefined ? [] : [{ given: name, known: nearest }];
+    });
+}
+
+export function nearestName(name: string, known: readonly string[]): string | undefined {
+  let best: string | undefined;
+  let bestDistance = MAX_DISTANCE + 1;
+  for (const candidate of known) {
+    if (Math.abs(candidate.length - name.length) < bestDistance) {
+      const distance = editDistance(name, candidate);
+      if (distance < bestDistance) {
+        best = candidate;
+        bestDistance = distance;
+      }
+    }
+  }
+  return best;
+}
+
+/** Levenshtein distance. */
+function editDistance(a: string, b: string): number {
+  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i++) {
+    const next = [i];
+    for (let j = 1; j <= b.length; j++) {
+      const replaced = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      next.push(Math.min(replaced, (row[j] as number) + 1, (next[j - 1] as number) + 1));
+    }
+    row = next;
+  }
+  return row[b.length] as number;
+}

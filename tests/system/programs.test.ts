@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What all programs agree on (docs/reference/PROGRAMS.md). They come from the package.json files, so a new one needs a row here. */
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ArchiveClient } from '@aeron/archive';
+import { readPackages } from '../../tools/bootstrap/packages.cjs';
+import type { Child } from '../support/child.ts';
+import { Stage } from '../support/stage.ts';
+import { until } from '../support/until.ts';
+import { variants } from '../support/variants.ts';
+
+const ROOT = join(__dirname, '..', '..');
+const PROGRAMS: Record<string, string> = Object.fromEntries(
+  readPackages(ROOT).flatMap(({ folder }) => {
+    const { bin = {} } = JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8'));
+    return Object.entries<string>(bin).map(([name, path]) => [name, join(ROOT, folder, path)]);
+  }),
+);
+const STACK_FRAME = /^\s+at .*:\d+/m;
+
+/** Command lines. A word in capitals is a path of the stage: see `PATHS`. */
+interface Row {
+  readonly badValue: string;
+  /** A missing directory, a damaged file, or no driver. */
+  readonly failures: readonly string[];
+  /** Each prints JSON. A text says which test covers that instead. Absent for a server whose output is only a log. */
+  readonly reports?: readonly string[] | string;
+  /** One basic setting, and one other. */
+  readonly settings?: readonly [string, string];
+}
+
+const driverTool = (more = ''): Row => ({
+  badValue: `-t soon${more}`,
+  failures: [`-d MISSING${more}`],
+  reports: [`-d DRIVER${more}`],
+});
+const NODE_SETTINGS = ['aeron.cluster.snapshot.interval', 'aeron.cluster.election.timeout'] as const;
+
+const ROWS: Record<string, Row> = {
+  aeronmd: {
+    badValue: '-Daeron.mtu.length=soon',
+    failures: ['-Daeron.dir=BELOW_A_FILE'],
+    settings: ['aeron.mtu.length', 'aeron.timer.interval'],
+  },
+  'aeron-archive': {
+    badValue: '-Daeron.archive.retention.max.age=soon',
+    failures: ['--existing-driver -Daeron.dir=DRIVER -Daeron.archive.dir=BELOW_A_FILE'],
+    settings: ['aeron.archive.dir', 'aeron.archive.scrub.rate'],
+  },
+  'aeron-cluster': {
+    badValue: 'dev --nodes soon',
+    failures: ['node --parts driver -Daeron.dir=BELOW_A_FILE'],
+    reports: [
+      'config doctor -Daeron.cluster.members=0,a.invalid:1,a.invalid:2,a.invalid:3,a.invalid:4,a.invalid:5 -Daeron.cluster.member.id=7',
+    ],
+    settings: NODE_SETTINGS,
+  },
+  'aeron-topics': {
+    badValue: 'list --timeout soon',
+    failures: ['serve --directory BELOW_A_FILE'],
+    reports: 'tests/cluster/topics.test.ts',
+    settings: NODE_SETTINGS,
+  },
+  'aeron-view': {
+    badValue: '--port soon',
+    failures: [],
+    reports: 'the test of servers below',
+    settings: ['aeron.view.token', 'aeron.view.port'],
+  },
+  'aeron-agent': { badValue: 'status -t soon', failures: ['status -d MISSING'], reports: 'event-log.test.ts' },
+  'aeron-key': {
+    badValue: 'new MISSING --role soon',
+    failures: ['list --peers DAMAGED/cnc.dat'],
+    reports: ['new NEW.key --role client'],
+  },
+  'aeron-sbe': {
+    badValue: 'SCHEMA NEW --int64 soon',
+    failures: ['MISSING NEW', 'DAMAGED/cnc.dat NEW'],
+    reports: ['SCHEMA NEW'],
+  },
+  'archive-tool': {
+    badValue: 'ARCHIVE retain --max-age soon',
+    failures: ['MISSING describe', 'DAMAGED describe'],
+    reports: ['ARCHIVE describe-all', 'ARCHIVE dump', 'ARCHIVE errors', 'ARCHIVE retain --max-age 7d'],
+  },
+  'cluster-tool': {
+    badValue: 'DAMAGED members --timeout soon',
+    failures: ['MISSING members', 'DAMAGED describe'],
+    reports: 'tests/sim/cluster-nodes/backup/member-commands.test.ts',
+  },
+  'aeron-stat': { ...driverTool(' watch=false'), failures: ['-d MISSING', '-d DAMAGED'] },
+  'backlog-stat': driverTool(),
+  'driver-tool': driverTool(),
+  'error-stat': driverTool(),
+  'loss-stat': driverTool(),
+  'stream-stat': driverTool(),
+  'set-controllable-idle-strategy': driverTool(' 1'),
+  'log-inspector': { badValue: 'MISSING soon', failures: ['DAMAGED/cnc.dat'], reports: 'tools.test.ts' },
+};
+
+const stage = new Stage();
+const PATHS = {
+  MISSING: join(stage.folder, 'missing'),
+  DAMAGED: join(stage.folder, 'damaged'),
+  BELOW_A_FILE: join(stage.folder, 'damaged', 'cnc.dat', 'below'),
+  NEW: join(stage.folder, 'new'),
+  DRIVER: stage.newDirectory(),
+  ARCHIVE: join(stage.folder, 'archive'),
+  SCHEMA: join(ROOT, 'tests', 'support', 'sbe', 'car.xml'),
+};
+let archive: Child;
+
+function start(name: string, line: string): Child {
+  const paths = new RegExp(Object.keys(PATHS).join('|'));
+  const args = line.split(' ').map((word) => word.replace(paths, (key) => PATHS[key as keyof typeof PATHS]));
+  return stage.start(PROGRAMS[name] as string, args);
+}
+
+async function expectUsageError(name: string, line: string, word: string): Promise<void> {
+  const stderr = expect.stringMatching(new RegExp(`^${name}: .*${word}.*\n--help shows what is expected.\n$`));
+  expect(await start(name, line).ended).toMatchObject({ code: 2, stdout: '', stderr });
+}
+
+jest.setTimeout(180_000);
+
+beforeAll(async () => {
+  mkdirSync(PATHS.DAMAGED);
+  for (const name of ['cnc.dat', 'archive-mark.dat', 'cluster-mark.dat']) {
+    writeFileSync(join(PATHS.DAMAGED, name), 'damaged '.repeat(600));
+  }
+  const settings =
+    'dir=DRIVER archive.dir=ARCHIVE archive.control.channel.enabled=false archive.segment.file.length=64k ipc.term.buffer.length=64k shared.idle.strategy=controllable';
+  archive = start('aeron-archive', settings.replace(/\S+/g, '-Daeron.$&'));
+  await until(() => archive.stdout.includes('Archive is ready'), 'the archive');
+  await using client = await ArchiveClient.connect({
+    aeronDirectoryName: PATHS.DRIVER,
+    controlRequestChannel: 'aeron:ipc',
+  });
+  const { publication, recording } = await client.addRecordedPublication('aeron:ipc', 1001);
+  await client.awaitRecorded(recording.recordingId, await publication.offerAsync('Hello'));
+});
+
+afterAll(() => stage.close());
+
+it('every program has a row', () => {
+  expect(Object.keys(ROWS).sort()).toEqual(Object.keys(PROGRAMS).sort());
+});
+
+describe.each(Object.entries(ROWS))('%s', (name, { badValue, failures, reports, settings }) => {
+  it('offers --json and --stack-trace, and shows the basic settings first', async () => {
+    const { code, stdout } = await start(name, '--help').ended;
+    expect([code, stdout.includes('  --json '), stdout.includes('  --stack-trace ')]).toEqual([
+      0,
+      reports !== undefined,
+      true,
+    ]);
+    expect(stdout.includes('--help-all')).toBe(settings !== undefined);
+    if (settings !== undefined) {
+      const listed = (text: string): boolean[] => settings.map((property) => text.includes(`\n  ${property}=`));
+      expect([listed(stdout), listed((await start(name, '--help-all').ended).stdout)]).toEqual([
+        [true, false],
+        [true, true],
+      ]);
+    }
+  });
+
+  it('names a wrong value, and ends with status 2', () => expectUsageError(name, badValue, 'soon'));
+
+  it('names the file of a failure without a stack, and ends with status 1', async () => {
+    for (const line of failures) {
+      const { code, stderr } = await start(name, line).ended;
+      expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`^${name}: .*${stage.folder}`, 'm'))]);
+      expect(stderr).not.toMatch(STACK_FRAME);
+    }
+  });
+
+  if (Array.isArray(reports)) {
+    it.each(reports)('prints one JSON object on each line, and nothing else: %s', async (line) => {
+      const { code, stdout, stderr } = await start(name, `${line} --json`).ended;
+      expect([code, stderr]).toEqual([name === 'aeron-cluster' ? 1 : 0, '']); // the doctor finds an error
+      expect(stdout).toMatch(/^(\{.*\}\n)+$/);
+      expect(() =>
+        stdout
+          .trimEnd()
+          .split('\n')
+          .map((text) => JSON.parse(text)),
+      ).not.toThrow();
+    });
+  }
+});
+
+// The help of each program has shown that `runProgram` runs it, and these two are its work alone.
+describe.each(variants(Object.entries(ROWS), ([name]) => ['aeronmd', 'cluster-tool'].includes(name)))(
+  '%s',
+  (name, { badValue }) => {
+    it('names a wrong option, and ends with status 2', () =>
+      expectUsageError(name, `${badValue.replace('soon', '1s')} --nonsense`, '--nonsense'));
+
+    it('ends quietly if nobody reads its output', async () => {
+      const child = start(name, '--help');
+      child.process.stdout?.destroy();
+      expect(await child.ended).toMatchObject({ code: 0, stderr: '' });
+    });
+  },
+);
+
+it('--stack-trace adds the stack to an error', async () => {
+  const { code, stderr } = await start('aeron-key', 'list --peers MISSING --stack-trace').ended;
+  expect([code, stderr]).toEqual([1, expect.stringMatching(STACK_FRAME)]);
+});
+
+it('a duration without a unit is refused, because 7 ns would delete everything', async () => {
+  const ended = await start('archive-tool', 'ARCHIVE retain --max-age 7 --yes').ended;
+  expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('Expected a duration') });
+});
+
+it('a signal interrupts a tool with 128 and its number, and ends a server with 0', async () => {
+  const tool = start('aeron-stat', '-d DRIVER --json');
+  const view = start('aeron-view', 'DRIVER --json');
+  await until(() => tool.stdout.includes('\n') && view.stdout.includes('\n'), 'the output of both');
+  expect(JSON.parse(view.stdout)).toEqual({ url: expect.stringMatching(/^http:/) });
+  for (const [child, code] of [
+    [tool, 143],
+    [view, 0],
+    [archive, 0],
+  ] as const) {
+    child.signal('SIGTERM');
+    expect(await child.ended).toMatchObject({ code });
+  }
+});
