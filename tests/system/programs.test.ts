@@ -147,51 +147,57 @@ it('every program has a row', () => {
   expect(Object.keys(ROWS).sort()).toEqual(Object.keys(PROGRAMS).sort());
 });
 
-describe.each(Object.entries(ROWS))('%s', (name, { badValue, failures, reports, settings }) => {
-  it('offers --json and --stack-trace, and shows the basic settings first', async () => {
+it.each(Object.entries(ROWS))(
+  '%s offers --json and --stack-trace, and shows only basic settings',
+  async (name, { reports, settings }) => {
     const { code, stdout } = await start(name, '--help').ended;
-    expect([code, stdout.includes('  --json '), stdout.includes('  --stack-trace ')]).toEqual([
-      0,
-      reports !== undefined,
-      true,
-    ]);
-    expect(stdout.includes('--help-all')).toBe(settings !== undefined);
+    const offered = ['--json', '--stack-trace', '--help-all'].map((flag) => stdout.includes(`\n  ${flag} `));
+    expect([code, offered]).toEqual([0, [reports !== undefined, true, settings !== undefined]]);
+    expect(settings?.map((property) => stdout.includes(`\n  ${property}=`))).toEqual(settings && [true, false]);
+  },
+);
+
+/** Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night. */
+const IN_CI = ['aeron-archive', 'aeron-key', 'aeron-sbe', 'archive-tool', 'cluster-tool'];
+
+describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(
+  '%s',
+  (name, { badValue, failures, reports, settings }) => {
     if (settings !== undefined) {
-      const listed = (text: string): boolean[] => settings.map((property) => text.includes(`\n  ${property}=`));
-      expect([listed(stdout), listed((await start(name, '--help-all').ended).stdout)]).toEqual([
-        [true, false],
-        [true, true],
-      ]);
+      it('shows all settings on request', async () => {
+        const { stdout } = await start(name, '--help-all').ended;
+        expect(settings.filter((property) => !stdout.includes(`\n  ${property}=`))).toEqual([]);
+      });
     }
-  });
 
-  it('names a wrong value, and ends with status 2', () => expectUsageError(name, badValue, 'soon'));
+    it('names a wrong value, and ends with status 2', () => expectUsageError(name, badValue, 'soon'));
 
-  it('names the file of a failure without a stack, and ends with status 1', async () => {
-    for (const line of failures) {
-      const { code, stderr } = await start(name, line).ended;
-      expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`^${name}: .*${stage.folder}`, 'm'))]);
-      expect(stderr).not.toMatch(STACK_FRAME);
-    }
-  });
-
-  if (Array.isArray(reports)) {
-    it.each(reports)('prints one JSON object on each line, and nothing else: %s', async (line) => {
-      const { code, stdout, stderr } = await start(name, `${line} --json`).ended;
-      expect([code, stderr]).toEqual([name === 'aeron-cluster' ? 1 : 0, '']); // the doctor finds an error
-      expect(stdout).toMatch(/^(\{.*\}\n)+$/);
-      expect(() =>
-        stdout
-          .trimEnd()
-          .split('\n')
-          .map((text) => JSON.parse(text)),
-      ).not.toThrow();
+    it('names the file of a failure without a stack, and ends with status 1', async () => {
+      for (const line of failures) {
+        const { code, stderr } = await start(name, line).ended;
+        expect([code, stderr]).toEqual([1, expect.stringMatching(new RegExp(`^${name}: .*${stage.folder}`, 'm'))]);
+        expect(stderr).not.toMatch(STACK_FRAME);
+      }
     });
-  }
-});
+
+    if (Array.isArray(reports)) {
+      it.each(reports)('prints one JSON object on each line, and nothing else: %s', async (line) => {
+        const { code, stdout, stderr } = await start(name, `${line} --json`).ended;
+        expect([code, stderr]).toEqual([name === 'aeron-cluster' ? 1 : 0, '']); // the doctor finds an error
+        expect(stdout).toMatch(/^(\{.*\}\n)+$/);
+        expect(() =>
+          stdout
+            .trimEnd()
+            .split('\n')
+            .map((text) => JSON.parse(text)),
+        ).not.toThrow();
+      });
+    }
+  },
+);
 
 // The help of each program has shown that `runProgram` runs it, and these two are its work alone.
-describe.each(variants(Object.entries(ROWS), ([name]) => ['aeronmd', 'cluster-tool'].includes(name)))(
+describe.each(variants(Object.entries(ROWS), ([name]) => name === 'aeronmd' || name === 'aeron-key'))(
   '%s',
   (name, { badValue }) => {
     it('names a wrong option, and ends with status 2', () =>
