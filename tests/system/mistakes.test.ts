@@ -63,7 +63,7 @@ describe('finding the driver', () => {
     expect(said).toContain(`Other driver directories: ${directory}`);
   });
 
-  mistake('two drivers on one directory', async () => {
+  mistake('two drivers use the same directory', async () => {
     const said = await refusal(MediaDriver.launch({ aeronDirectoryName: directory }));
     expect(said).toMatch(
       /^ACTIVE_DRIVER active media driver detected: pid=\d+ path=\S+cnc.dat: stop it \(driver-tool terminate\)/,
@@ -98,7 +98,7 @@ describe('channels and streams', () => {
     expect(said).toMatch(/^REGISTRATION .*EADDRNOTAVAIL.*Cannot assign requested address/);
   });
 
-  mistake('an MTU larger than the socket buffer', async () => {
+  mistake('the packet length (MTU) is larger than the socket buffer', async () => {
     const said = await refusal(
       aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20301|term-length=1m|mtu=65504|so-sndbuf=8k', 1),
     );
@@ -106,7 +106,7 @@ describe('channels and streams', () => {
     expect(said).toContain('reduce the mtu, or increase so-sndbuf (aeron.socket.so_sndbuf)');
   });
 
-  mistake('a window larger than the socket buffer', async () => {
+  mistake('the receiver window is larger than the socket buffer', async () => {
     const said = await refusal(aeron.addSubscription('aeron:udp?endpoint=127.0.0.1:20302|rcv-wnd=32k|so-rcvbuf=8k', 1));
     expect(said).toContain('Initial window greater than SO_RCVBUF for channel: rcv-wnd=32768 so-rcvbuf=8192');
     expect(said).toContain('reduce rcv-wnd, or increase so-rcvbuf (aeron.socket.so_rcvbuf)');
@@ -134,7 +134,7 @@ describe('channels and streams', () => {
     expect(nowhere).toMatch(/Unable to find multicast or loopback interface matching criteria: 203\.0\.113\.7/);
   });
 
-  mistake('many destinations without a control address', async () => {
+  mistake('a channel with control-mode=dynamic has no control address', async () => {
     const said = await refusal(aeron.addPublication('aeron:udp?control-mode=dynamic', 1));
     expect(said).toContain('explicit control expected with dynamic control mode, for example control=localhost:40456');
   });
@@ -148,14 +148,14 @@ describe('channels and streams', () => {
 });
 
 describe('publishing', () => {
-  mistake('offering before a subscriber is connected', async () => {
+  mistake('sending before a subscriber is connected', async () => {
     const publication = await aeron.addPublication('aeron:ipc', 100);
     const result = publication.offer('too early');
     expect([errorString(result), isRetryable(result)]).toEqual(['NOT_CONNECTED', true]);
     publication.close();
   });
 
-  mistake('a firewall, or no receiver', async () => {
+  mistake('a firewall blocks the packets, or no subscriber runs', async () => {
     const publication = await aeron.addPublication('aeron:udp?endpoint=127.0.0.1:20306', 101);
     const said = await refusal(publication.offerAsync('into the dark', { timeoutMs: SHORT_MS }));
     expect(said).toMatch(/^TIMEOUT offer timed out: lastResult=NOT_CONNECTED channel=\S+:20306 streamId=101: /);
@@ -184,7 +184,7 @@ describe('publishing', () => {
     subscription.close();
   });
 
-  mistake('a subscriber that does not poll, a publisher that ignores back-pressure', async () => {
+  mistake('the subscriber has stopped reading, and the publisher keeps sending', async () => {
     const publication = await aeron.addPublication('aeron:ipc', 104);
     const subscription = await aeron.addSubscription('aeron:ipc', 104);
     await publication.waitForSubscriber({ timeoutMs: 10_000 });
