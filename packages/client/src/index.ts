@@ -57,6 +57,8 @@ export {
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   NULL_COUNTER_ID,
+  type OpenOnce,
+  openOnce,
   ReadableCounter,
 } from '@aeron/core';
 export type { AeronProgram } from './api/aeron.ts';

@@ -5,6 +5,7 @@
  *
  * @packageDocumentation
  */
+export { type OpenOnce, openOnce } from '@aeron/core';
 export { type ConnectOptions, connect, type KeyFileOptions, type StandbyConnectOptions } from './launcher/connect.ts';
 export { type ServedMember, type ServeOptions, serve } from './launcher/serve.ts';
 export type { CallOptions, CommandOptions } from './typed/client/calls.ts';

@@ -13,6 +13,7 @@ export {
   type ErrorCategory,
   isAeronError,
 } from './base/aeron-error.ts';
+export * from './base/open-once.ts';
 export { parseDurationNs, parseSize } from './base/quantities.ts';
 export * from './buffer/atomic-buffer.ts';
 export {

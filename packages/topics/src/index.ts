@@ -22,6 +22,7 @@ export {
   type TopicOptions,
   type WorkOptions,
 } from '@aeron/cluster/typed';
+export { type OpenOnce, openOnce } from '@aeron/core';
 export {
   type Connection,
   connect,

@@ -76,6 +76,11 @@ export class ArchivingMediaDriver implements AsyncDisposable {
     return this.driver.aeronDirectoryName;
   }
 
+  /** Whether the driver has closed. The archive closes with it. */
+  get isClosed(): boolean {
+    return this.driver.isClosed;
+  }
+
   /** Stops all recordings and replays, and ends the archive and then the driver. Idempotent. */
   async close(): Promise<void> {
     try {

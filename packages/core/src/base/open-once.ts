@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again. See ADR 248. */
+import { AeronError } from './aeron-error.ts';
+
+/** A client, a driver or anything else that {@link openOnce} can close. */
+export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
+
+/** What {@link openOnce} returns. */
+export interface OpenOnce<Value> {
+  /**
+   * Gives the value, and opens it first if it is not open. If a resource of the value has closed, for example because its driver was lost,
+   * this call closes the other resources and opens the value again.
+   *
+   * @throws what the function that opens has thrown. The next call tries again.
+   */
+  get(): Promise<Value>;
+  /** Closes the resources, the last one first. A later `get` opens them again. @throws the first error of a resource, after all were closed. */
+  close(): Promise<void>;
+}
+
+/** Each copy of this package in a thread reads these entries, so they are plain data. */
+interface Entry {
+  readonly value: Promise<unknown>;
+  readonly resources: OpenResource[];
+  isOpen: boolean;
+  closing: Promise<void> | undefined;
+}
+
+/** A bundler evaluates this module again, too. Only the global object outlives that. */
+const ENTRIES = Symbol.for('aeron.open-once.1');
+
+/**
+ * Opens clients or drivers once in a process, however often a hot reload evaluates the calling module. All calls with the same name share one
+ * value. A worker thread has its own.
+ *
+ * @example
+ * export const orders = openOnce('orders', async (use) => {
+ *   const aeron = use(await Aeron.connect());
+ *   return await aeron.addPublication('aeron:ipc', 1001);
+ * });
+ * await (await orders.get()).offerAsync('order 17');
+ * @param open runs at the first `get`. It passes each client and driver to `use`, which returns its argument. If `open` throws, those are closed.
+ * @throws AeronError INVALID_ARGUMENT.
+ */
+export function openOnce<Value>(
+  name: string,
+  open: (use: <Resource extends OpenResource>(resource: Resource) => Resource) => Value | Promise<Value>,
+): OpenOnce<Value> {
+  if (typeof name !== 'string' || name === '' || typeof open !== 'function') {
+    throw new AeronError('INVALID_ARGUMENT', `openOnce needs a name and a function: name=${name} open=${typeof open}`);
+  }
+  const shared = globalThis as { [ENTRIES]?: Map<string, Entry> };
+  shared[ENTRIES] ??= new Map();
+  const entries = shared[ENTRIES];
+
+  async function openAfter(previous: Entry | undefined, resources: OpenResource[]): Promise<Value> {
+    // The previous resources may hold a directory or a port that the new ones need.
+    await (previous && closeEntry(previous).catch(report));
+    try {
+      return await open((resource) => {
+        resources.push(checked(name, resource));
+        return resource;
+      });
+    } catch (error) {
+      await closeAll(resources).catch(report);
+      throw error;
+    }
+  }
+
+  return {
+    get() {
+      const previous = entries.get(name);
+      if (previous !== undefined && isUsable(previous)) {
+        return previous.value as Promise<Value>;
+      }
+      const resources: OpenResource[] = [];
+      const value = openAfter(previous, resources);
+      const entry: Entry = { value, resources, isOpen: false, closing: undefined };
+      entries.set(name, entry);
+      value.then(
+        () => {
+          entry.isOpen = true;
+        },
+        () => {
+          entry.closing ??= Promise.resolve();
+        },
+      );
+      return value;
+    },
+    async close() {
+      const entry = entries.get(name);
+      await (entry && closeEntry(entry));
+    },
+  };
+}
+
+function isUsable({ resources, isOpen, closing }: Entry): boolean {
+  return closing === undefined && !(isOpen && resources.some(({ isClosed }) => isClosed === true));
+}
+
+function checked(name: string, resource: OpenResource): OpenResource {
+  if (typeof resource?.[Symbol.asyncDispose] !== 'function') {
+    const advice = resource instanceof Promise ? '; await the promise first' : '';
+    throw new AeronError('INVALID_ARGUMENT', `use needs a client or a driver: name=${name} got=${resource}${advice}`);
+  }
+  return resource;
+}
+
+function closeEntry(entry: Entry): Promise<void> {
+  const close = (): Promise<void> => closeAll(entry.resources);
+  entry.closing ??= entry.value.then(close, close);
+  return entry.closing;
+}
+
+async function closeAll(resources: OpenResource[]): Promise<void> {
+  const errors: unknown[] = [];
+  for (const resource of resources.splice(0).reverse()) {
+    try {
+      await resource[Symbol.asyncDispose]();
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  if (errors.length > 0) {
+    throw errors[0];
+  }
+}
+
+/** The caller waits for something else, and must get the result of that. */
+function report(error: unknown): void {
+  console.error(error);
+}
