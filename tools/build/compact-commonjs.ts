@@ -9,8 +9,8 @@ import { transform } from 'esbuild';
 /** Node prints the whole line of an uncaught error. */
 const LINE_LENGTH = 160;
 /** What tsup makes of `import(name)`. Unlike `import`, `require` takes no file URL, and that is how settings name the user's modules. */
-const DYNAMIC_IMPORT = /(?<=_interopRequireWildcard\(require\()\w+(?=\)\))/g;
-const asPath = (name: string): string =>
+const DYNAMIC_IMPORT = /(?<=_interopRequireWildcard\(require\()(?:\s|\/\*.*?\*\/)*(\w+)\s*(?=\)\))/g;
+const asPath = (_argument: string, name: string): string =>
   `/^file:/.test(${name}) ? require("node:url").fileURLToPath(${name}) : ${name}`;
 
 /** What tsup makes of a class field that has the name of an export. Each new object would then replace that export. */

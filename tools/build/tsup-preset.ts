@@ -2,12 +2,13 @@
 /** The build options of all packages: ESM and CommonJS with shared chunks. A package's `devDependencies` are bundled. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { transform } from 'esbuild';
 import type { Options } from 'tsup';
 import { writeBundledLicences } from './bundled-licences.ts';
 import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
+import { loadsFiles, writeTracedFiles } from './traced-files.ts';
 
 /** The options for a folder of programs that nobody imports, such as the samples. @param entry output name → source file. */
 export function programBuild(entry: Record<string, string>): Options {
@@ -47,7 +48,7 @@ export function packageBuild(entry: Record<string, string>): Options {
         options.banner = { js: 'const ownModuleUrl = require("node:url").pathToFileURL(__filename).href;' };
       }
     },
-    plugins: [constants, docstrings, compaction],
+    plugins: [constants, docstrings, finishing(entry)],
     esbuildPlugins: [licences],
     define: { AERON_BUILD_COMMIT: JSON.stringify(commit()) },
   };
@@ -78,14 +79,19 @@ const docstrings: NonNullable<Options['plugins']>[number] = {
   },
 };
 
-const compaction: NonNullable<Options['plugins']>[number] = {
-  name: 'compaction',
-  async buildEnd({ writtenFiles }) {
-    await Promise.all(
-      writtenFiles.filter(({ name }) => name.endsWith('.cjs')).map(({ name }) => compactCommonJs(name)),
-    );
-  },
-};
+/** The list for file tracers comes last, because tracers can't read it after the steps that make CommonJS. */
+function finishing(entry: Record<string, string>): NonNullable<Options['plugins']>[number] {
+  return {
+    name: 'finishing',
+    async buildEnd({ writtenFiles }) {
+      const paths = writtenFiles.map(({ name }) => name);
+      const loaders = paths.filter((path) => loadsFiles(path, readFileSync(path, 'utf8')));
+      await Promise.all(paths.filter((path) => path.endsWith('.cjs')).map(compactCommonJs));
+      const threads = Object.keys(entry).filter((name) => /^[^/]+-thread$/.test(name));
+      writeTracedFiles(this.format === 'cjs' ? 'cjs' : 'esm', threads, loaders);
+    },
+  };
+}
 
 const licences: NonNullable<Options['esbuildPlugins']>[number] = {
   name: 'licences',

@@ -54,7 +54,6 @@ function forLongRanges(name: ChecksumName, table: Int32Array): Checksum {
 
 /** @returns undefined if there is no build for this machine. */
 function loadNative(name: ChecksumName): NativeCrc | undefined {
-  const here = import.meta.url ?? __filename;
-  const { module } = loadOptionalModule('@node-rs/crc32', here);
+  const { module } = loadOptionalModule('@node-rs/crc32', import.meta.url);
   return (module as Partial<Record<string, NativeCrc>> | undefined)?.[NATIVE_NAMES[name]];
 }

@@ -89,7 +89,7 @@ function withoutThreads(
   dependencies: ArchiveDependencies,
   notice: ArchiveHooks['notice'],
 ): ArchiveDependencies {
-  const reason = 'a bundle lacks the modules of its threads: mark @aeron/archive as external to get them';
+  const reason = 'a bundle lacks the modules of its threads: mark @aeron/* as external to get them';
   if (threadingMode === 'DEDICATED') {
     throw new ConfigurationError(`the archive can't have threadingMode=DEDICATED, because ${reason}`);
   }

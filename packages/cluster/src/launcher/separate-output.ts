@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
+import * as os from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 
@@ -17,7 +17,7 @@ const EXIT_BY_SIGNAL = 128;
 
 /** Runs this program again, with the same arguments. @returns its exit status, or undefined if it was aborted. */
 export async function runInChild(scratchRoot: string | undefined, signal: AbortSignal): Promise<number | undefined> {
-  const root = scratchRoot ?? tmpdir();
+  const root = scratchRoot ?? os.tmpdir();
   mkdirSync(root, { recursive: true });
   const scratch = mkdtempSync(join(root, 'cluster-tool-'));
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
@@ -33,7 +33,7 @@ export async function runInChild(scratchRoot: string | undefined, signal: AbortS
   });
   (child.stdio[OUTPUT_DESCRIPTOR] as Readable).pipe(process.stdout, { end: false });
   const [status, signalName] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
-  return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + constants.signals[signalName]);
+  return signal.aborted ? undefined : (status ?? EXIT_BY_SIGNAL + os.constants.signals[signalName]);
 }
 
 /** In the child of `runInChild`, the options that connect the tool to its parent. Printing waits for the reader. */

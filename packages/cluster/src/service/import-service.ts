@@ -5,14 +5,14 @@ const TYPESCRIPT_FILE = /^file:.*\.[cm]?ts$/;
 
 export async function importService(specifier: string): Promise<Readonly<Record<string, unknown>>> {
   if (!TYPESCRIPT_FILE.test(specifier)) {
-    return import(specifier);
+    return importByName(specifier);
   }
   const { createJiti } = await importByName<typeof import('jiti')>('jiti');
   // A cache in the directory for temporary files would let other users of the machine plant code.
   return createJiti(specifier, { fsCache: false }).import(specifier);
 }
 
-/** Bundlers do not follow a name that is a parameter. So the compiler stays out of bundles. */
+/** Bundlers leave this import to Node. So the compiler stays out of bundles. */
 function importByName<Module>(name: string): Promise<Module> {
-  return import(name);
+  return import(/* webpackIgnore: true */ name);
 }

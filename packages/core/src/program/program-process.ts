@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Signals and output of the process of a program. */
 import { once } from 'node:events';
-import { constants } from 'node:os';
+import * as os from 'node:os';
 
 export const EXIT_FAILURE = 1;
 const EXIT_BY_SIGNAL = 128;
@@ -13,7 +13,7 @@ export type ProgramText = AsyncIterable<string> | Iterable<string>;
 
 /** Ctrl-C is the usual way to end a tool that runs until it is stopped, so that is a success. */
 export function toolSignalStatus(signalNumber: number): number {
-  return signalNumber === constants.signals.SIGINT ? 0 : EXIT_BY_SIGNAL + signalNumber;
+  return signalNumber === os.constants.signals.SIGINT ? 0 : EXIT_BY_SIGNAL + signalNumber;
 }
 
 /**
@@ -27,9 +27,9 @@ export function stopOnSignals(stopping: AbortController, statusOf: (signalNumber
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (stopping.signal.aborted) {
-        process.exit(EXIT_BY_SIGNAL + constants.signals[signal]);
+        process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       }
-      process.exitCode = statusOf(constants.signals[signal]);
+      process.exitCode = statusOf(os.constants.signals[signal]);
       stopping.abort();
     });
   }

@@ -21,7 +21,7 @@ export async function importConfigured(
   property: string,
   module: string,
   exportName: string,
-  load: Importer = (specifier) => import(specifier),
+  load: Importer = (specifier) => import(/* webpackIgnore: true */ specifier),
 ): Promise<unknown> {
   const specifier = FILE_PATH.test(module) ? pathToFileURL(resolve(module)).href : module;
   let loaded: Readonly<Record<string, unknown>>;

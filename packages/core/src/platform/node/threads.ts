@@ -8,6 +8,7 @@ import type { ThreadContext, ThreadHandle, Threads } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
+import { installedUrl } from './native/installed-file.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -19,7 +20,8 @@ class NodeThread implements ThreadHandle {
   constructor(name: string, module: string, data: unknown) {
     this.name = name;
     isDebugged(); // the new thread inherits the answer
-    this.#worker = new Worker(entryOf(module), { name, workerData: data });
+    // Turbopack takes the argument of `new Worker` for a pattern of files to bundle, and fails on this one.
+    this.#worker = Reflect.construct(Worker, [entryOf(module), { name, workerData: data }]);
     this.exited = new Promise((resolve) => {
       this.#worker.once('exit', resolve);
     });
@@ -134,10 +136,10 @@ function isError(value: unknown): value is Error {
  */
 export function threadModule(name: string, sourceFolder: string, callerUrl: string | undefined): string {
   const entry = callerUrl?.endsWith('.ts') ? `${sourceFolder}/${name}.ts` : `./${name}.js`;
-  return new URL(entry, callerUrl ?? pathToFileURL(__filename)).href;
+  return new URL(entry, installedUrl(callerUrl)).href;
 }
 
-/** False in a bundle, because bundlers leave out the modules that nobody imports. */
+/** False in a bundle that has kept no trace of the installed files, as those of esbuild. */
 export function isModulePresent(url: string): boolean {
   return url.startsWith('file:') && existsSync(new URL(url));
 }

@@ -6,7 +6,7 @@
  * @hot
  * @source aeron-driver/UdpChannelTransport
  */
-import { constants } from 'node:os';
+import * as os from 'node:os';
 import {
   type DatagramHandler,
   type DatagramOptions,
@@ -47,7 +47,7 @@ const RUN_LIMIT = 64;
 export const BURST_LENGTH = 64 * 1024;
 
 /** Errors if the kernel, the path or the device can't split a message. */
-const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = constants.errno;
+const { EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT } = os.constants.errno;
 const NOT_CUT: ReadonlySet<number> = new Set([EINVAL, EIO, EMSGSIZE, EOPNOTSUPP, ENOPROTOOPT]);
 
 export class BatchSocket implements DatagramSocket {

@@ -3,7 +3,7 @@
  * Temporary errors of a socket, and errors caused by the peer. The datagram counts as not sent. Does not include an unreachable network: sending is tried again
  * then, too, but the error is reported.
  */
-import { constants } from 'node:os';
+import * as os from 'node:os';
 
 export const TRANSIENT_CODES: ReadonlySet<string> = new Set([
   'EAGAIN',
@@ -17,7 +17,7 @@ export const TRANSIENT_CODES: ReadonlySet<string> = new Set([
 ]);
 
 const NUMBERS: ReadonlySet<number> = new Set(
-  Object.entries(constants.errno)
+  Object.entries(os.constants.errno)
     .filter(([code]) => TRANSIENT_CODES.has(code))
     .map(([, number]) => number),
 );

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createRequire } from 'node:module';
+import { installedUrl } from './installed-file.ts';
 
 /**
  * Binds functions of the C library with koffi.
@@ -8,7 +9,7 @@ import { createRequire } from 'node:module';
  * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such function.
  */
 export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
-  const { module, error } = loadOptionalModule('koffi');
+  const { module, error } = loadKoffi();
   if (error !== undefined) {
     return error;
   }
@@ -17,6 +18,19 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
   } catch (cause) {
     return cause instanceof Error ? cause : new Error(String(cause));
   }
+}
+
+/**
+ * A traced deployment has only the package with the binary, which has all functions of koffi. The package `koffi` merely chooses the binary,
+ * with code that makes @vercel/nft fail in a project of pnpm (ADR 247).
+ */
+function loadKoffi(): OptionalModule {
+  const koffi = loadOptionalModule('koffi');
+  if (koffi.error === undefined) {
+    return koffi;
+  }
+  const binary = loadOptionalModule(`@koromix/koffi-${process.platform}-${process.arch}`);
+  return binary.error === undefined ? binary : koffi;
 }
 
 const bindings: (() => unknown)[] = [];
@@ -44,20 +58,20 @@ export function bindAllNow(): void {
 
 // Loads a module that may be missing, or may not support this machine. Works in ESM and CommonJS.
 
-const here = import.meta.url ?? __filename;
-
 /** The exports of a module, or why it can't be loaded. */
 export type OptionalModule =
   | { readonly module: unknown; readonly error?: undefined }
   | { readonly module?: undefined; readonly error: Error };
 
 /**
+ * File tracers can't follow this call. `tools/build/traced-files.ts` names the native modules for them.
+ *
  * @param name package name or absolute path.
- * @param from file or URL of the module that depends on the package; default: this one.
+ * @param from `import.meta.url` of the module that depends on the package; default: this one.
  */
-export function loadOptionalModule(name: string, from: string = here): OptionalModule {
+export function loadOptionalModule(name: string, from: string | undefined = import.meta.url): OptionalModule {
   try {
-    return { module: createRequire(from)(name) as unknown };
+    return { module: createRequire(installedUrl(from))(name) as unknown };
   } catch (error) {
     return { error: error instanceof Error ? error : new Error(String(error)) };
   }

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+import { movedUrl } from './installed-file.ts';
+
+const NPM = 'node_modules/@aeron/core/dist/';
+const PNPM = `node_modules/.pnpm/@aeron+core@0.1.0/${NPM}`;
+const BUNDLE = 'file:///srv/web/.next/server/route.js';
+
+describe('the file of a module that webpack has bundled', () => {
+  it.each([
+    ['has moved with the bundle', `/build/${NPM}`, [`/srv/web/${NPM}`], `/srv/web/${NPM}`],
+    ['is in the root of a workspace', `/build/${PNPM}`, [`/srv/${PNPM}`], `/srv/${PNPM}`],
+    ['is not taken from the build', `/build/${NPM}`, [`/build/${NPM}`, `/srv/${NPM}`], `/srv/${NPM}`],
+    ['is the nearest one', `/build/${NPM}`, [`/srv/${NPM}`, `/srv/web/${NPM}`], `/srv/web/${NPM}`],
+    ['stays in a cache outside of the project', `/cache/core.zip/${NPM}`, [], `/cache/core.zip/${NPM}`],
+    ['stays in a linked package', '/work/core/dist/', [`/srv/${NPM}`], '/work/core/dist/'],
+  ])('%s', (_, built, folders: string[], expected) => {
+    const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => folders.includes(pathname));
+    expect(url).toBe(`file://${expected}chunk.js`);
+  });
+});

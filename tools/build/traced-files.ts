@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tells file tracers which files a package loads at run time: native modules, and the scripts of threads with all that those import.
+ * A bundler must not see these files as imports, and a tracer must find them all the same. So they are named in a function that never runs (ADR 247).
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+
+/** In place of any text in a pattern. */
+const ANY = '*';
+
+interface NativeModule {
+  /** What nft must be told. */
+  readonly requests: readonly string[];
+  /** What Turbopack must be told: all files, relative to a folder `node_modules`. */
+  readonly patterns: readonly string[];
+}
+
+/** The packages with the binaries of koffi; `loadKoffi` says why koffi itself is left out. On Linux they compute the name of their binary. */
+const KOFFI_BINARIES = ['x64', 'arm64'].flatMap((cpu) => [
+  ...['linux', 'darwin', 'win32'].map((system) => `@koromix/koffi-${system}-${cpu}`),
+  ...['linux', 'musl'].map((libc) => `@koromix/koffi-linux-${cpu}/${libc}_${cpu}/koffi.node`),
+]);
+
+/** mmap-io is left out, because koffi can do all that it does. */
+const NATIVE_MODULES: Readonly<Record<string, NativeModule>> = {
+  koffi: { requests: KOFFI_BINARIES, patterns: ['@koromix/koffi-*'] },
+  '@node-rs/crc32': { requests: ['@node-rs/crc32'], patterns: ['@node-rs/crc32*'] },
+};
+
+/** Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares. */
+const DEPENDENCY_FOLDERS = ['../node_modules', '../../..', '../../../../../node_modules'];
+
+const NAME = 'traced-files';
+const IMPORTS = ['fs', 'module', 'path', 'url'];
+/** Only code that asks for its own URL loads files. In CommonJS, the first use of the name declares it. */
+const ASKS_FOR_URL = /\bimport\.meta\.url\b|\bownModuleUrl\b[\s\S]*\bownModuleUrl\b/;
+/** No bundler knows that this is never true, so none removes the call. */
+const CALL = 'if (globalThis.AERON_NEVER_SET) nameTracedFiles(globalThis.AERON_NEVER_SET);';
+
+/** @returns whether a built file can load other files at run time. Ask before the names in it are shortened. */
+export function loadsFiles(path: string, code: string): boolean {
+  return basename(dirname(path)) === 'dist' && ASKS_FOR_URL.test(code);
+}
+
+/** Writes the list of the package in the working directory, and makes the `loaders` refer to it. @param threads names of entries. */
+export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string[], loaders: readonly string[]): void {
+  const natives = dependenciesOf('.').filter((name) => name in NATIVE_MODULES);
+  if (threads.length + natives.length === 0) {
+    return;
+  }
+  const isEsm = format === 'esm';
+  const file = `${NAME}.${isEsm ? 'js' : 'cjs'}`;
+  const folder = isEsm ? 'path.dirname(url.fileURLToPath(import.meta.url))' : '__dirname';
+  const patterns = threads.length === 0 ? natives.flatMap(filesOf) : closureOf('.').flatMap(filesOf);
+  const lines = [
+    '// Never runs. File tracers read here which files this package loads at run time.',
+    ...(isEsm ? IMPORTS.map((name) => `import * as ${name} from 'node:${name}';`) : []),
+    'function nameTracedFiles(any) {',
+    ...(isEsm ? [] : IMPORTS.map((name) => `  const ${name} = require('node:${name}');`)),
+    '  // For @vercel/nft, which follows the imports of these files. In a bundle, the first line leads back to this file.',
+    ...[`${NAME}.js`, ...threads.map((name) => `${name}.js`)].map(
+      (name) => `  fs.existsSync(path.join(${folder}, '${name}'));`,
+    ),
+    '  const load = module.createRequire(any);',
+    ...natives.flatMap((name) => NATIVE_MODULES[name]?.requests ?? []).map((request) => `  load('${request}');`),
+    '  // For Turbopack, which copies the files that match, but does not follow their imports.',
+    ...[
+      '../package.json',
+      ...(threads.length === 0 ? [] : ['./*.js']),
+      ...DEPENDENCY_FOLDERS.flatMap((base) => patterns.map((pattern) => `${base}/${pattern}`)),
+    ].map((pattern) => `  fs.existsSync(\`${pattern.replace(ANY, `\${any}`)}\`);`),
+    '}',
+    isEsm ? 'export { nameTracedFiles };' : 'exports.nameTracedFiles = nameTracedFiles;',
+  ];
+  writeFileSync(join('dist', file), `${lines.join('\n')}\n`);
+  const imported = isEsm
+    ? `import { nameTracedFiles } from "./${file}";`
+    : `const { nameTracedFiles } = require("./${file}");`;
+  for (const loader of loaders) {
+    writeFileSync(loader, `${readFileSync(loader, 'utf8')}${imported}\n${CALL}\n`);
+  }
+}
+
+function dependenciesOf(folder: string): string[] {
+  const { dependencies = {} } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  return Object.keys(dependencies);
+}
+
+/** The direct and indirect dependencies, as far as they are those of our packages. */
+function closureOf(folder: string): string[] {
+  const withOwn = (name: string): string[] => [name, ...(isSister(name) ? closureOf(join('..', basename(name))) : [])];
+  return [...new Set(dependenciesOf(folder).flatMap(withOwn))];
+}
+
+/** Threads run ES modules. Only programs use the other libraries. */
+function filesOf(name: string): readonly string[] {
+  return isSister(name) ? [`${name}/package.json`, `${name}/dist/*.js`] : (NATIVE_MODULES[name]?.patterns ?? []);
+}
+
+function isSister(name: string): boolean {
+  return name.startsWith('@aeron/');
+}
