@@ -11,7 +11,12 @@ import { readPackages } from './packages.cjs';
 const USUAL_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';
-const OTHER_LOCK_FILES = ['yarn.lock', 'bun.lock'];
+/** These would ask the public registry for the sister packages, and install whatever has their names there. `override` prevents that. */
+const OTHER_MANAGERS = [
+  { name: 'pnpm', lockFile: 'pnpm-lock.yaml', override: overrideInPnpm },
+  { name: 'yarn', lockFile: 'yarn.lock', override: overrideInYarn },
+];
+const UNSUPPORTED_LOCK_FILE = 'bun.lock';
 
 /** @returns the exit status. */
 export async function installInto(root, [folder, ...chosen]) {
@@ -38,14 +43,19 @@ export async function installInto(root, [folder, ...chosen]) {
   if (status !== 0) {
     return status;
   }
-  if (!usesPnpm(project)) {
+  const manager = otherManagerOf(project);
+  if (manager === undefined) {
     return npm(project, ['install', '--no-audit', '--no-fund', '--loglevel=error', ...needed.map(tarballOf)]);
   }
-  await overrideInPnpm(project, needed, tarballOf);
+  await manager.override(project, needed, tarballOf);
   const options = { cwd: project, stdio: 'inherit', shell: process.platform === 'win32' };
-  const result = spawnSync('pnpm', ['add', ...needed.map(tarballOf)], options);
+  const result = spawnSync(
+    manager.name,
+    ['add', ...needed.map((name) => `@aeron/${name}@${tarballOf(name)}`)],
+    options,
+  );
   if (result.error !== undefined) {
-    console.error(`the project uses pnpm, which can't be started: ${result.error.message}`);
+    console.error(`the project uses ${manager.name}, which can't be started: ${result.error.message}`);
   }
   return result.status ?? 1;
 }
@@ -58,16 +68,28 @@ function problemOf(root, project, names, packages) {
   if (unknown !== undefined) {
     return `no such package: ${unknown}`;
   }
-  const lockFile = OTHER_LOCK_FILES.find((name) => existsSync(join(project, name)));
-  return lockFile === undefined ? undefined : `only projects of npm and pnpm are supported: found=${lockFile}`;
+  return existsSync(join(project, UNSUPPORTED_LOCK_FILE))
+    ? `only projects of npm, pnpm and Yarn are supported: found=${UNSUPPORTED_LOCK_FILE}`
+    : undefined;
 }
 
-function usesPnpm(project) {
+function otherManagerOf(project) {
   const { packageManager = '' } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
-  return packageManager.startsWith('pnpm') || existsSync(join(project, 'pnpm-lock.yaml'));
+  return OTHER_MANAGERS.find(
+    ({ name, lockFile }) => packageManager.startsWith(name) || existsSync(join(project, lockFile)),
+  );
 }
 
-/** pnpm would ask the public registry for the sister packages, and install whatever has their names there. */
+function overrideInYarn(project, names, tarballOf) {
+  const path = join(project, 'package.json');
+  const manifest = JSON.parse(readFileSync(path, 'utf8'));
+  const own = Object.fromEntries(names.map((name) => [`@aeron/${name}`, tarballOf(name)]));
+  writeFileSync(
+    path,
+    `${JSON.stringify({ ...manifest, resolutions: { ...manifest.resolutions, ...own } }, null, 2)}\n`,
+  );
+}
+
 async function overrideInPnpm(project, names, tarballOf) {
   const { parseDocument } = await import('yaml');
   const path = join(project, 'pnpm-workspace.yaml');
