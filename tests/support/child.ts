@@ -18,6 +18,7 @@ export interface ChildOptions {
   readonly command?: readonly string[];
   /** In a process group of its own, as in a terminal. */
   readonly detached?: boolean;
+  readonly cwd?: string;
 }
 
 export class Child {
@@ -31,10 +32,10 @@ export class Child {
   constructor(
     script: string,
     args: readonly string[] = [],
-    { execArgv = [], command = [], env = process.env, detached = false }: ChildOptions = {},
+    { execArgv = [], command = [], env = process.env, detached = false, cwd }: ChildOptions = {},
   ) {
     const [program = process.execPath, ...all] = [...command, process.execPath, ...execArgv, script, ...args];
-    this.process = spawn(program, all, { env, detached, stdio: ['pipe', 'pipe', 'pipe'] });
+    this.process = spawn(program, all, { env, detached, cwd, stdio: ['pipe', 'pipe', 'pipe'] });
     this.process.stdout?.on('data', (chunk) => {
       this.#stdout += chunk;
     });

@@ -37,7 +37,9 @@ const title = ({ line, language, mode }: Block): string => `line ${line} ${langu
 /** The blocks of a page that can run here. */
 function blocksOf(page: string): readonly Block[] {
   const isInFreshClone = ({ text }: Block): boolean => page === 'README.md' && IN_A_FRESH_CLONE.test(text);
-  return readBlocks(join(root, page)).filter((block) => block.notRun === undefined && !isInFreshClone(block));
+  return readBlocks(join(root, page)).filter(
+    (block) => (block.notRun ?? block.project) === undefined && !isInFreshClone(block),
+  );
 }
 
 /** A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must share one. */
@@ -90,7 +92,7 @@ function describePage(page: string): void {
 function checkTypes(topicPages: readonly string[]): void {
   const files = topicPages.flatMap((page) =>
     readBlocks(join(root, page))
-      .filter(({ language }) => language === 'ts')
+      .filter(({ language, project }) => language === 'ts' && project === undefined)
       .map(({ line, text }) => {
         // Next to the files of the page, which the program can import.
         const name = join(page.replaceAll(/\W+/g, '-'), `types-${line}.ts`);

@@ -9,6 +9,7 @@
  *     ```sh terminal             long-running commands: the reader keeps them running in a separate terminal
  *     ```text output             output of the blocks above, with `…` for varying parts; plain `text` is not tested
  *     ```sh not-run="reason"     not run, with the reason
+ *     ```ts project="nest"       a file or a command of a project that needs more packages; tests/deployment runs it
  */
 import { readFileSync } from 'node:fs';
 import MarkdownIt from 'markdown-it';
@@ -16,8 +17,11 @@ import MarkdownIt from 'markdown-it';
 const LANGUAGES = ['ts', 'js', 'xml', 'sh', 'text', 'yaml', 'mermaid'] as const;
 const MODES: Readonly<Record<string, readonly string[]>> = { sh: ['terminal'], text: ['output'] };
 const NOT_RUN = /^not-run="([^"]+)"$/;
+const PROJECT = /^project="([a-z]+)"$/;
 const FILE_NAMES: Readonly<Partial<Record<Language, RegExp>>> = {
-  js: /^\/\/ ([\w-]+\.[cm]?js)(?::.*)?$/,
+  js: /^\/\/ ([\w./-]+\.[cm]?js)(?::.*)?$/,
+  ts: /^\/\/ ([\w./-]+\.ts)$/,
+  yaml: /^# ([\w.-]+\.ya?ml)$/,
   xml: /^<!-- ([\w-]+\.xml) -->$/,
 };
 
@@ -30,6 +34,8 @@ export interface Block {
   readonly mode: 'terminal' | 'output' | undefined;
   /** Reason for not running it. */
   readonly notRun: string | undefined;
+  /** The project of tests/deployment that it belongs to. */
+  readonly project?: string | undefined;
   /** File name in its first line. */
   readonly fileName: string | undefined;
   readonly text: string;
@@ -50,12 +56,13 @@ export function parseBlocks(page: string): Block[] {
       throw new Error(`line ${line}: a block is of one of ${LANGUAGES.join(', ')}: \`\`\`${info}`);
     }
     const notRun = NOT_RUN.exec(words)?.[1];
+    const project = PROJECT.exec(words)?.[1];
     const mode = MODES[language]?.find((known) => known === words) as Block['mode'];
-    if (words !== '' && notRun === undefined && mode === undefined) {
+    if (words !== '' && notRun === undefined && project === undefined && mode === undefined) {
       throw new Error(`line ${line}: nothing is known of a block that is \`\`\`${info}`);
     }
     const fileName = FILE_NAMES[language]?.exec(text.split('\n')[0] ?? '')?.[1];
-    return { line, language, mode, notRun, fileName, text };
+    return { line, language, mode, notRun, project, fileName, text };
   });
 }
 

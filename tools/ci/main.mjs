@@ -79,6 +79,7 @@ const NIGHTLY_STEPS = [
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
+  ['deployment', 'npm run script -- tests/deployment/main.ts'],
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
   ['topics-scale', 'npm run script -- tests/cluster/topics-scale/main.ts'],

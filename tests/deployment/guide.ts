@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The files and commands of docs/guides/deploying.md, so that the tests run the very text that readers copy. */
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { root } from '../packaging/support/packages.ts';
+import { readBlocks } from '../support/markdown.ts';
+
+export const PROGRAMS = join(root, 'tests', 'deployment', 'programs');
+const blocks = readBlocks(join(root, 'docs', 'guides', 'deploying.md'));
+
+/** Writes the files that belong to no project, those of this project, and the programs of the tests. */
+export function writeGuide(folder: string, project: string): void {
+  cpSync(PROGRAMS, folder, { recursive: true });
+  for (const block of blocks) {
+    if (block.fileName !== undefined && (block.project ?? project) === project) {
+      writeFile(folder, block.fileName, block.text);
+    }
+  }
+}
+
+export function writeFile(folder: string, name: string, text: string): void {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
+  writeFileSync(join(folder, name), text);
+}
+
+/** @throws Error unless the guide has exactly one command for the project. */
+export function commandOf(project: string): string {
+  const [first, ...others] = blocks.filter((block) => block.language === 'sh' && block.project === project);
+  if (first === undefined || others.length > 0) {
+    throw new Error(`the guide must have one command for a project: project=${project}`);
+  }
+  return first.text.trim();
+}

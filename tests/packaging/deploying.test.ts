@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The recipes of docs/guides/deploying.md that need no framework. tests/deployment/main.ts runs the others at night. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildSync } from 'esbuild';
+import { commandOf, writeFile, writeGuide } from '../deployment/guide.ts';
+import { Scene } from '../deployment/scene.ts';
+import { MINUTE_MS, packedPackages, temporaryFolder } from './support/packages.ts';
+import { Project } from './support/project.ts';
+
+/** Next.js has a copy of an older nft, which fails on code that the newer one can read. */
+const TRACERS = ['@vercel/nft@1.11.23', 'older-nft@npm:@vercel/nft@0.29.4'];
+const LIMIT_MS = 5 * MINUTE_MS;
+
+describe('a deployed program', () => {
+  const folder = temporaryFolder();
+  const shipped = { folder: join(folder, 'shipped') };
+  let project: Project;
+
+  beforeAll(() => {
+    project = new Project(join(folder, 'built'), packedPackages(), { npmOptions: ['--ignore-scripts', ...TRACERS] });
+    writeGuide(project.path, 'nft');
+    writeFile(project.path, 'both.mjs', "export * from './orders.mjs';\nexport * from './prices.mjs';");
+    bundle('both.mjs', 'reloaded.mjs');
+    const others = 'producer.mjs consumer.mjs use-everything.mjs';
+    execFileSync('sh', ['-c', `${commandOf('nft')} ${others}`], { cwd: project.path });
+    // No folder above the shipped one has a node_modules.
+    mkdirSync(shipped.folder);
+    renameSync(join(project.path, 'out'), shipped.folder);
+  }, LIMIT_MS);
+
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it(
+    'runs with only the files that nft finds, and loses nothing at SIGTERM',
+    () =>
+      Scene.run(async (scene) => {
+        await scene.checkEverything(shipped);
+        await scene.checkSender(shipped);
+        await scene.checkProducerAndConsumer(shipped);
+      }),
+    LIMIT_MS,
+  );
+
+  it(
+    'gets its native modules and threads also from an older nft, with require, and in a bundle',
+    () => {
+      writeFile(project.path, 'client.cjs', "require('@aeron/client');");
+      writeFile(project.path, 'client.mjs', "import { Aeron } from '@aeron/client';\nawait Aeron.connect();");
+      writeFile(project.path, 'topics.mjs', "import '@aeron/topics';");
+      bundle('client.mjs', 'bundle.mjs');
+      const koffi = [`koffi-linux-${process.arch}/index.js`, `linux_${process.arch}/koffi.node`];
+      const threads = ['driver', 'agent', 'archive', 'archive-agent', 'node'].map((name) => `/${name}-thread.js`);
+      const cases = [
+        ['older-nft', 'client.cjs', koffi],
+        ['older-nft', 'topics.mjs', [...koffi, ...threads, 'cluster/dist/health-thread.js', 'crc32/index.js']],
+        ['@vercel/nft', 'bundle.mjs', koffi],
+      ];
+      const program = `for (const [tracer, entry, needed] of ${JSON.stringify(cases)}) {
+        const files = [...(await (await import(tracer)).nodeFileTrace([entry], { mixedModules: true })).fileList];
+        console.log(entry, needed.filter((end) => !files.some((file) => file.endsWith(end))));
+      }`;
+      expect(project.run('trace.mjs', program)).toBe('client.cjs []\ntopics.mjs []\nbundle.mjs []');
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'opens nothing more when its modules are evaluated again, and leaves nothing open',
+    () =>
+      Scene.run(async (scene) => {
+        const { code, stdout, stderr } = await scene.start({ folder: project.path }, 'reloads.mjs').ended;
+        expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+        const { before, usages, closed } = JSON.parse(stdout);
+        expect(usages[0]).toMatchObject({ drivers: 2, threads: 2 });
+        expect(usages).toEqual(Array(6).fill(usages[0]));
+        expect(closed).toEqual(before);
+        await scene.arrived('stored', ['order 0', 'order 5']);
+        await scene.arrived('received', ['price 0', 'price 5']);
+      }),
+    LIMIT_MS,
+  );
+
+  function bundle(entry: string, outfile: string): void {
+    const format = 'esm';
+    buildSync({ absWorkingDir: project.path, entryPoints: [entry], outfile, bundle: true, platform: 'node', format });
+  }
+});
