@@ -23,13 +23,20 @@ const NEST = [
   ...['reflect-metadata@0.2.2', 'rxjs@7.8.2', 'typescript@5.9.3', '@types/node@20.19.0'],
 ];
 const NFT = '@vercel/nft@1.11.23';
-const EXTERNALS = ['client', 'driver', 'archive', 'cluster', 'topics'].map((name) => `@aeron/${name}`);
 const BUNDLERS = ['turbopack', 'webpack'] as const;
 const NEXT_PROGRAM = 'node_modules/next/dist/bin/next';
 const RELOADS = 5;
 /** Several requests are running when SIGTERM arrives. */
 const CALLERS = 4;
 
+/** What the route that uses all packages answers. docs/platforms.md names the two exceptions. */
+const OUTCOMES = {
+  complete: /^everything works$/,
+  slowChecksums: /^the native checksums are missing$/,
+  noThreads: /a bundle lacks the modules of its threads: .*serverExternalPackages/,
+};
+
+type Outcome = keyof typeof OUTCOMES;
 type Bundler = (typeof BUNDLERS)[number];
 type Manager = 'npm' | 'pnpm' | 'yarn';
 
@@ -51,10 +58,10 @@ const TRIALS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   ...Object.fromEntries(
     BUNDLERS.flatMap((bundler) => [
       [`next-dev-${bundler}`, (scene: Scene) => tryNextDev(scene, bundler)],
-      [`next-npm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, [])],
-      [`next-npm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, EXTERNALS)],
-      [`next-pnpm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, [])],
-      [`next-pnpm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, EXTERNALS)],
+      [`next-npm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, false)],
+      [`next-npm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'npm', bundler, true)],
+      [`next-pnpm-${bundler}`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, false)],
+      [`next-pnpm-${bundler}-external`, (scene: Scene) => tryNextBuild(scene, 'pnpm', bundler, true)],
     ]),
   ),
 };
@@ -103,38 +110,38 @@ async function tryNest(scene: Scene): Promise<void> {
   assert.deepEqual(billed().sort(), orders.sort());
 }
 
-async function tryNextBuild(scene: Scene, manager: Manager, bundler: Bundler, externals: string[]): Promise<void> {
+async function tryNextBuild(scene: Scene, manager: Manager, bundler: Bundler, isExternal: boolean): Promise<void> {
   const project = nextProject(manager);
-  if (externals.length > 0) {
-    const config = { output: 'standalone', serverExternalPackages: externals };
-    writeFile(project, 'next.config.mjs', `export default ${JSON.stringify(config)};`);
+  if (!isExternal) {
+    writeFile(project, 'next.config.mjs', "export default { output: 'standalone' };");
   }
   assert.doesNotMatch(shell(project, `${commandOf('next')} ${flagsOf(bundler)} 2>&1`), /warning|critical/i);
-  await shipped(project, '.next/standalone', (place) => tryNextServer(scene, place, 'server.js'));
+  const lacksLinks = manager === 'pnpm' && bundler === 'turbopack';
+  const outcome = lacksLinks ? (isExternal ? 'slowChecksums' : 'noThreads') : 'complete';
+  await shipped(project, '.next/standalone', (place) => tryNextServer(scene, place, outcome, 'server.js'));
   if (manager === 'npm') {
-    await tryNextServer(scene, { folder: project, environment }, NEXT_PROGRAM, 'start');
+    await tryNextServer(scene, { folder: project, environment }, 'complete', NEXT_PROGRAM, 'start');
   }
 }
 
-async function tryNextServer(scene: Scene, place: Place, ...words: string[]): Promise<void> {
+async function tryNextServer(scene: Scene, place: Place, outcome: Outcome, ...words: string[]): Promise<void> {
   const { server, url } = await serve(scene, place, /Ready/, ...words);
-  const describe = (error: Error) => `${error}\n${server.stdout}${server.stderr}`;
-  assert.equal(
-    await post(`${url}/everything`, JSON.stringify(await scene.everything())).catch(describe),
-    'everything works',
-  );
+  assert.match(await post(`${url}/everything`, JSON.stringify(await scene.everything())), OUTCOMES[outcome]);
   const isPrice = (id: number): boolean => id % 2 === 0;
   const textOf = (id: number): string => `${server.pid}-${id}`;
   const ids = await callUntilTerminated(server, (id) =>
     post(`${url}/${isPrice(id) ? 'prices' : 'orders'}`, textOf(id)),
   );
-  assert.doesNotMatch(server.stderr, /event loop|Error/);
+  assert.doesNotMatch(server.stderr, /Error/);
+  assert.equal(server.stderr.includes('runs in this event loop'), outcome === 'noThreads', server.stderr);
   await scene.arrived('received', ids.filter(isPrice).map(textOf));
   await scene.arrived('stored', ids.filter((id) => !isPrice(id)).map(textOf));
 }
 
 async function tryNextDev(scene: Scene, bundler: Bundler): Promise<void> {
   const project = nextProject('npm');
+  // Without externals, a reload can evaluate our packages again, too.
+  writeFile(project, 'next.config.mjs', 'export default {};');
   const route = (edit: number) => `import { orders } from '../../orders.mjs';
     import { prices, edit${edit} } from '../../prices.mjs';
     import { usage } from '../../usage.mjs';
@@ -176,7 +183,7 @@ function nextProject(manager: Manager): string {
   rmSync(join(project, '.next'), { recursive: true, force: true });
   rmSync(join(project, 'app', 'usage'), { recursive: true, force: true });
   const route = `import { useEverything } from '../../everything.mjs';
-    export const POST = async (request) => new Response(await useEverything(await request.json()));`;
+    export const POST = async (request) => new Response(await useEverything(await request.json()).catch(String));`;
   writeFile(project, 'app/everything/route.js', route);
   return project;
 }

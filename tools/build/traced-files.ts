@@ -25,7 +25,7 @@ const KOFFI_BINARIES = ['x64', 'arm64'].flatMap((cpu) => [
 /** mmap-io is left out, because koffi can do all that it does. */
 const NATIVE_MODULES: Readonly<Record<string, NativeModule>> = {
   koffi: { requests: KOFFI_BINARIES, patterns: ['@koromix/koffi-*'] },
-  '@node-rs/crc32': { requests: ['@node-rs/crc32'], patterns: ['@node-rs/crc32*'] },
+  '@node-rs/crc32': { requests: ['@node-rs/crc32'], patterns: ['@node-rs/crc32/*', '@node-rs/crc32-*'] },
 };
 
 /** Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares. */
@@ -33,6 +33,8 @@ const DEPENDENCY_FOLDERS = ['../node_modules', '../../..', '../../../../../node_
 
 const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
+/** In a chunk of webpack, nft no longer knows what `fs` and `path` are. webpack turns this name into a plain `require`. */
+const FOR_WEBPACK = ["  __non_webpack_require__(__non_webpack_require__('node:url').fileURLToPath(import.meta.url));"];
 /** Only code that asks for its own URL loads files. In CommonJS, the first use of the name declares it. */
 const ASKS_FOR_URL = /\bimport\.meta\.url\b|\bownModuleUrl\b[\s\S]*\bownModuleUrl\b/;
 /** No bundler knows that this is never true, so none removes the call. */
@@ -58,10 +60,11 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     ...(isEsm ? IMPORTS.map((name) => `import * as ${name} from 'node:${name}';`) : []),
     'function nameTracedFiles(any) {',
     ...(isEsm ? [] : IMPORTS.map((name) => `  const ${name} = require('node:${name}');`)),
-    '  // For @vercel/nft, which follows the imports of these files. In a bundle, the first line leads back to this file.',
+    '  // For @vercel/nft, which follows the imports of these files. From a bundle, they lead back to this file.',
     ...[`${NAME}.js`, ...threads.map((name) => `${name}.js`)].map(
       (name) => `  fs.existsSync(path.join(${folder}, '${name}'));`,
     ),
+    ...(isEsm ? FOR_WEBPACK : []),
     '  const load = module.createRequire(any);',
     ...natives.flatMap((name) => NATIVE_MODULES[name]?.requests ?? []).map((request) => `  load('${request}');`),
     '  // For Turbopack, which copies the files that match, but does not follow their imports.',

@@ -89,7 +89,8 @@ function withoutThreads(
   dependencies: ArchiveDependencies,
   notice: ArchiveHooks['notice'],
 ): ArchiveDependencies {
-  const reason = 'a bundle lacks the modules of its threads: mark @aeron/* as external to get them';
+  const reason =
+    'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
   if (threadingMode === 'DEDICATED') {
     throw new ConfigurationError(`the archive can't have threadingMode=DEDICATED, because ${reason}`);
   }

@@ -28,7 +28,7 @@ export async function startNodeThread(
   // The driver can fall back to the event loop. A member can't: application code would delay its heartbeats and votes.
   if (!isModulePresent(module)) {
     throw new ConfigurationError(
-      `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external in your bundler`,
+      `a bundle lacks the script of the member's thread: url=${module}; mark @aeron/* as external (Next.js: serverExternalPackages)`,
     );
   }
   const onFailure = (failure: Error, hasClosed: boolean): void => (hasClosed ? undefined : onError(failure));

@@ -103,7 +103,8 @@ export function planLaunch(options: MediaDriverOptions): LaunchPlan {
   };
 }
 
-const BUNDLED = 'a bundle lacks the modules of its threads: mark @aeron/* as external to get them';
+const BUNDLED =
+  'a bundle lacks the modules of its threads: mark @aeron/* as external (Next.js: serverExternalPackages)';
 
 /** @throws ConfigurationError if the settings ask for several threads, and there can't be any. */
 function mustBeGuest(config: DriverConfig, { callingThread }: DriverDependencies): boolean {

@@ -8,7 +8,7 @@ import type { ThreadContext, ThreadHandle, Threads } from '../ports.ts';
 import { NS_PER_MS } from '../time-units.ts';
 import { isDebugged } from './host.ts';
 import { bindAllNow } from './native/bind-koffi.ts';
-import { installedUrl } from './native/installed-file.ts';
+import { hasLinks, installedUrl } from './native/installed-file.ts';
 
 class NodeThread implements ThreadHandle {
   readonly name: string;
@@ -139,7 +139,7 @@ export function threadModule(name: string, sourceFolder: string, callerUrl: stri
   return new URL(entry, installedUrl(callerUrl)).href;
 }
 
-/** False in a bundle that has kept no trace of the installed files, as those of esbuild. */
+/** False in a bundle that has kept no trace of the installed files, as those of esbuild, or if the module could not import its dependencies. */
 export function isModulePresent(url: string): boolean {
-  return url.startsWith('file:') && existsSync(new URL(url));
+  return url.startsWith('file:') && existsSync(new URL(url)) && hasLinks(url);
 }

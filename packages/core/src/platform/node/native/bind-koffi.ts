@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createRequire } from 'node:module';
-import { installedUrl } from './installed-file.ts';
+import { installedUrl, unlinkedPackage } from './installed-file.ts';
 
 /**
  * Binds functions of the C library with koffi.
@@ -29,7 +29,8 @@ function loadKoffi(): OptionalModule {
   if (koffi.error === undefined) {
     return koffi;
   }
-  const binary = loadOptionalModule(`@koromix/koffi-${process.platform}-${process.arch}`);
+  const name = `@koromix/koffi-${process.platform}-${process.arch}`;
+  const binary = loadOptionalModule(unlinkedPackage(name, installedUrl(import.meta.url)) ?? name);
   return binary.error === undefined ? binary : koffi;
 }
 

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { movedUrl } from './installed-file.ts';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { hasLinks, movedUrl, unlinkedPackage } from './installed-file.ts';
 
 const NPM = 'node_modules/@aeron/core/dist/';
 const PNPM = `node_modules/.pnpm/@aeron+core@0.1.0/${NPM}`;
@@ -17,4 +21,24 @@ describe('the file of a module that webpack has bundled', () => {
     const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => folders.includes(pathname));
     expect(url).toBe(`file://${expected}chunk.js`);
   });
+});
+
+it('a store of pnpm without links has its packages, but no threads', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'aeron-store-'));
+  try {
+    const scope = join(folder, 'node_modules/.pnpm/@aeron+driver@0.1.0/node_modules/@aeron');
+    const binary = join(folder, 'node_modules/.pnpm/@a+b@1.0.0/node_modules/@a/b');
+    const url = pathToFileURL(join(scope, 'driver/dist/driver-thread.js')).href;
+    expect(unlinkedPackage('@a/b', url)).toBeUndefined();
+    mkdirSync(binary, { recursive: true });
+    expect([unlinkedPackage('@a/b', url), unlinkedPackage('@a/c', url), hasLinks(url)]).toEqual([
+      binary,
+      undefined,
+      false,
+    ]);
+    mkdirSync(join(scope, 'core'), { recursive: true });
+    expect([hasLinks(url), hasLinks(BUNDLE), unlinkedPackage('@a/b', BUNDLE)]).toEqual([true, true, undefined]);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 });

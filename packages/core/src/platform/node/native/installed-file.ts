@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the installed file of a module, also when a bundler has copied its code. Native modules and the scripts of threads lie there. See ADR 247. */
-import { existsSync } from 'node:fs';
-import { isAbsolute } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { existsSync, readdirSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const INSTALLED = '/node_modules/';
 
@@ -40,4 +40,24 @@ export function movedUrl(builtUrl: string, bundleUrl: string, exists: (folder: U
       return builtUrl;
     }
   }
+}
+
+// From a project of pnpm, Turbopack copies the packages that we name, but not the links between them.
+
+const PNPM_STORE = '/node_modules/.pnpm/';
+
+/** @returns whether the module of one of our packages can import the others. */
+export function hasLinks(moduleUrl: string): boolean {
+  return !moduleUrl.includes(PNPM_STORE) || existsSync(new URL('../../core', moduleUrl));
+}
+
+/** @returns the folder of a package in the store of pnpm that also holds this module, if there is one. */
+export function unlinkedPackage(name: string, moduleUrl: string): string | undefined {
+  const start = moduleUrl.indexOf(PNPM_STORE);
+  const store = start < 0 ? undefined : fileURLToPath(moduleUrl.slice(0, start + PNPM_STORE.length));
+  if (store === undefined || !existsSync(store)) {
+    return undefined;
+  }
+  const entry = readdirSync(store).find((each) => each.startsWith(`${name.replace('/', '+')}@`));
+  return entry && join(store, entry, 'node_modules', name);
 }
