@@ -91,8 +91,14 @@ async function tryPrograms(scene: Scene, place: Place): Promise<void> {
 async function tryNest(scene: Scene): Promise<void> {
   const project = install('nest', 'npm', NEST);
   const compilerOptions = {
-    ...{ module: 'nodenext', target: 'es2023', lib: ['es2023', 'esnext.disposable'], outDir: 'dist' },
-    ...{ strict: true, skipLibCheck: true, experimentalDecorators: true, emitDecoratorMetadata: true },
+    module: 'nodenext',
+    target: 'es2023',
+    lib: ['es2023', 'esnext.disposable'],
+    outDir: 'dist',
+    strict: true,
+    skipLibCheck: true,
+    experimentalDecorators: true,
+    emitDecoratorMetadata: true,
   };
   writeFile(project, 'tsconfig.json', JSON.stringify({ compilerOptions, include: ['src'] }));
   shell(project, 'npx --no-install tsc');
