@@ -33,8 +33,18 @@ const DEPENDENCY_FOLDERS = ['../node_modules', '../../..', '../../../../../node_
 
 const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
-/** In a chunk of webpack, nft no longer knows what `fs` and `path` are. webpack turns this name into a plain `require`. */
-const FOR_WEBPACK = ["  __non_webpack_require__(__non_webpack_require__('node:url').fileURLToPath(import.meta.url));"];
+/**
+ * With webpack, Next.js drops what only the chunks in its folder `chunks` need. So a small module gets a chunk outside of that folder.
+ * Without layers, which Next.js has and other users of webpack rarely have, webpack removes this import.
+ */
+const WEBPACK_FILE = 'traced-by-webpack.js';
+const WEBPACK_IMPORT = `  if (__webpack_layer__) import(/* webpackChunkName: "../aeron-${NAME}" */ './${WEBPACK_FILE}');`;
+/** In a chunk, nft does not know what an import is. webpack turns `__non_webpack_require__` into a plain `require`. */
+const WEBPACK_MODULE = `// Never runs. It leads @vercel/nft from a chunk of webpack back to ${NAME}.js.
+export function leadBack() {
+  __non_webpack_require__(__non_webpack_require__('node:url').fileURLToPath(import.meta.url + '/../${NAME}.js'));
+}
+`;
 /** Only code that asks for its own URL loads files. In CommonJS, the first use of the name declares it. */
 const ASKS_FOR_URL = /\bimport\.meta\.url\b|\bownModuleUrl\b[\s\S]*\bownModuleUrl\b/;
 /** No bundler knows that this is never true, so none removes the call. */
@@ -64,7 +74,7 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     ...[`${NAME}.js`, ...threads.map((name) => `${name}.js`)].map(
       (name) => `  fs.existsSync(path.join(${folder}, '${name}'));`,
     ),
-    ...(isEsm ? FOR_WEBPACK : []),
+    ...(isEsm ? [WEBPACK_IMPORT] : []),
     '  const load = module.createRequire(any);',
     ...natives.flatMap((name) => NATIVE_MODULES[name]?.requests ?? []).map((request) => `  load('${request}');`),
     '  // For Turbopack, which copies the files that match, but does not follow their imports.',
@@ -77,6 +87,9 @@ export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string
     isEsm ? 'export { nameTracedFiles };' : 'exports.nameTracedFiles = nameTracedFiles;',
   ];
   writeFileSync(join('dist', file), `${lines.join('\n')}\n`);
+  if (isEsm) {
+    writeFileSync(join('dist', WEBPACK_FILE), WEBPACK_MODULE);
+  }
   const imported = isEsm
     ? `import { nameTracedFiles } from "./${file}";`
     : `const { nameTracedFiles } = require("./${file}");`;
