@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Faults of the network that the operating system does not report. Sender and receiver name them in the same words. See ADR 251. */
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
+import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
 
 // A path that drops long datagrams without notice, which is called an MTU black hole.
 
@@ -11,14 +12,6 @@ const USUAL_MTU_LENGTHS = [1408, 1184];
 /** A warning is repeated while it is true, so that tools can tell a present fault from a past one. */
 export const PATH_WARNING_INTERVAL_NS = 10_000_000_000;
 
-const LONG_DATAGRAMS = 'the network seems to drop long datagrams';
-const LONG_DATAGRAMS_PATTERN = new RegExp(`${LONG_DATAGRAMS}.*? mtu=(\\d+).*? streamId=(-?\\d+) sessionId=(-?\\d+)`);
-
-export interface DroppedStream {
-  readonly streamId: number;
-  readonly sessionId: number;
-}
-
 /** @param lostLength of the datagram that does not arrive, or an upper bound. */
 export function longDatagramsWarning(stream: DroppedStream, lostLength: number, channel: string): AeronError {
   const mtuLength = USUAL_MTU_LENGTHS.find((length) => length < lostLength) ?? SHORT_DATAGRAM_LENGTH;
@@ -27,12 +20,6 @@ export function longDatagramsWarning(stream: DroppedStream, lostLength: number, 
     `Add the publication again with mtu=${mtuLength} in its channel, or repair the path: ` +
     `streamId=${stream.streamId} sessionId=${stream.sessionId} lostLength=${lostLength} channel=${channel}`;
   return new AeronError('AERON', text, { category: 'WARN' });
-}
-
-/** Reads such a warning back from an error log. @returns undefined for any other text. */
-export function parseLongDatagramsWarning(text: string): (DroppedStream & { readonly mtuLength: number }) | undefined {
-  const [mtuLength, streamId, sessionId] = LONG_DATAGRAMS_PATTERN.exec(text)?.slice(1).map(Number) ?? [];
-  return mtuLength === undefined ? undefined : { mtuLength, streamId: Number(streamId), sessionId: Number(sessionId) };
 }
 
 // When an interface is deleted and made anew, as by a VPN or a container runtime, its multicast sockets stay open and mute.

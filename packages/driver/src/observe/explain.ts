@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The table "What each symptom means" of docs/guides/operating.md, as rules. */
-import { parseLongDatagramsWarning } from '../channels/path-problems.ts';
+import { parseLongDatagramsWarning } from '../channels/long-datagrams-text.ts';
 import {
   type ArchiveState,
   type Diagnosis,
