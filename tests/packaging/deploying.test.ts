@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { commandOf, writeFile, writeGuide } from '../deployment/guide.ts';
 import { Scene } from '../deployment/scene.ts';
-import { MINUTE_MS, packedPackages, temporaryFolder } from './support/packages.ts';
+import { variants } from '../support/variants.ts';
+import { closureOf, MINUTE_MS, packedPackages, temporaryFolder } from './support/packages.ts';
 import { Project } from './support/project.ts';
 
 /** Next.js has a copy of an older nft, which fails on code that the newer one can read. */
@@ -19,7 +20,8 @@ describe('a deployed program', () => {
   let project: Project;
 
   beforeAll(() => {
-    project = new Project(join(folder, 'built'), packedPackages(), { npmOptions: ['--ignore-scripts', ...TRACERS] });
+    const needed = packedPackages().filter((each) => closureOf('topics').some((one) => one.folder === each.folder));
+    project = new Project(join(folder, 'built'), needed, { npmOptions: ['--ignore-scripts', ...TRACERS] });
     writeGuide(project.path, 'nft');
     writeFile(project.path, 'both.mjs', "export * from './orders.mjs';\nexport * from './prices.mjs';");
     bundle('both.mjs', 'reloaded.mjs');
@@ -52,16 +54,18 @@ describe('a deployed program', () => {
       bundle('client.mjs', 'bundle.mjs');
       const koffi = [`koffi-linux-${process.arch}/index.js`, `linux_${process.arch}/koffi.node`];
       const threads = ['driver', 'agent', 'archive', 'archive-agent', 'node'].map((name) => `/${name}-thread.js`);
-      const cases = [
+      const allCases = [
         ['older-nft', 'client.cjs', koffi],
+        ['older-nft', 'client.mjs', koffi],
         ['older-nft', 'topics.mjs', [...koffi, ...threads, 'cluster/dist/health-thread.js', 'crc32/index.js']],
         ['@vercel/nft', 'bundle.mjs', koffi],
       ];
+      const cases = variants(allCases, ([, entry]) => entry !== 'topics.mjs');
       const program = `for (const [tracer, entry, needed] of ${JSON.stringify(cases)}) {
         const files = [...(await (await import(tracer)).nodeFileTrace([entry], { mixedModules: true })).fileList];
         console.log(entry, needed.filter((end) => !files.some((file) => file.endsWith(end))));
       }`;
-      expect(project.run('trace.mjs', program)).toBe('client.cjs []\ntopics.mjs []\nbundle.mjs []');
+      expect(project.run('trace.mjs', program)).toBe(cases.map(([, entry]) => `${entry} []`).join('\n'));
     },
     LIMIT_MS,
   );
