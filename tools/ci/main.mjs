@@ -80,6 +80,7 @@ const NIGHTLY_STEPS = [
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],
+  ['deployment', 'npm run script -- tests/deployment/main.ts'],
   ['kubernetes', 'npm run script -- tests/kubernetes/main.ts'],
   ['kubernetes-topics', 'npm run script -- tests/kubernetes/main.ts --topics'],
   ['topics-scale', 'npm run script -- tests/cluster/topics-scale/main.ts'],

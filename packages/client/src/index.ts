@@ -15,6 +15,8 @@ export {
   type Duration,
   type ErrorHandler,
   isAeronError,
+  type OpenOnce,
+  openOnce,
   type Size,
 } from '@aeron/core';
 export type { AeronProgram } from './api/aeron.ts';

@@ -13,6 +13,7 @@ export {
   type ErrorCategory,
   isAeronError,
 } from './base/aeron-error.ts';
+export * from './base/open-once.ts';
 export {
   bytesOf,
   DURATION_FORMS,

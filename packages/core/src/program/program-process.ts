@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Signals and output of the process of a program. */
 import { once } from 'node:events';
-import { constants } from 'node:os';
+import * as os from 'node:os';
 import { EXIT_BY_SIGNAL, EXIT_FAILURE, EXIT_SUCCESS } from './exit-status.ts';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
@@ -21,9 +21,9 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
   for (const signal of SIGNALS) {
     process.on(signal, () => {
       if (stopping.signal.aborted) {
-        process.exit(EXIT_BY_SIGNAL + constants.signals[signal]);
+        process.exit(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       }
-      onSignal(EXIT_BY_SIGNAL + constants.signals[signal]);
+      onSignal(EXIT_BY_SIGNAL + os.constants.signals[signal]);
       stopping.abort();
     });
   }
