@@ -61,7 +61,7 @@ export const namingSettings = settingsTable(
     reResolutionCheckIntervalNs: duration({
       property: 'aeron.driver.reresolution.check.interval',
       default: '1s',
-      doc: 'Interval at which the driver searches for silent endpoints, to resolve their names again. 0: never.',
+      doc: 'Interval at which the driver resolves the names of silent endpoints again, and renews its multicast memberships. 0: never.',
     }),
   },
   'Name resolution',
