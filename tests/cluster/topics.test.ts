@@ -87,6 +87,13 @@ it('refuses bad input with one clear line', async () => {
   }
 });
 
+it('a client that no member answers says that it has no key', async () => {
+  const nobody = await freeAddress();
+  await expect(connect({ peers: [nobody], connectTimeoutMs: '1s' })).rejects.toThrow(
+    new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
+  );
+});
+
 it('shows lag and dead letters in the tool, the metrics and the view, and sends the letters back', async () => {
   const stop = new AbortController();
   const seen: number[] = [];
@@ -154,7 +161,7 @@ it('a standby that joins and a restored backup have the messages and the consume
     'backup',
     self.replace(/\d+$/, (port) => String(Number(port) + 3)),
   );
-  await clusterTool(backup, 'verify-backup', join(PACKAGES, 'topics/dist/index.js'));
+  await clusterTool(backup, 'verify-backup', '@aeron/topics');
   await clusterTool(backup, 'restore', join(root, 'copy', 'cluster'), join(root, 'copy', 'archive'), other);
   serve('copy', '--self', other);
   expect(await tool(`tail trips --end now --json --peers ${other}`)).toBe(messages);

@@ -9,7 +9,7 @@ import { ALERTS_FILE, alertRules, dashboardQueries } from './shipped.ts';
 
 const WORK = join(import.meta.dirname, '..', '..', '.build', 'monitoring');
 const GIB = 1024 ** 3;
-const MINUTES = 60;
+const MINUTES = 120;
 
 /** The samples of one healthy member, in the notation of promtool: `first+stepxcount`. */
 const HEALTHY: Readonly<Record<string, string>> = {
@@ -21,6 +21,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
   aeron_cluster_pauses_total: '0+1',
   aeron_cluster_service_pauses_total: '0+1',
   aeron_cluster_errors_total: '5+0',
+  aeron_cluster_elections_total: '1+0',
   aeron_disk_free_bytes: `${50 * GIB}-1000`,
   aeron_shared_memory_free_bytes: `${GIB}+0`,
   'aeron_service_used name="tableMemoryLength"': '50+0',
@@ -51,7 +52,8 @@ const FAULTS: Readonly<Record<string, Record<string, string>>> = {
 function testOf(name: string, fault: Record<string, string>, firing: readonly string[]) {
   const inputSeries = Object.entries({ ...HEALTHY, ...fault }).map(([key, values]) => {
     const [metric, labels = ''] = key.split(' ');
-    return { series: `${metric}{job="aeron",instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
+    const job = labels.includes('job=') ? '' : 'job="aeron",';
+    return { series: `${metric}{${job}instance="a:9100",${labels}}`, values: `${values}x${MINUTES}` };
   });
   const query = {
     expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
@@ -95,6 +97,8 @@ assert.deepEqual(
 run('check', 'rules', ALERTS_FILE);
 const tests = [
   testOf('healthy', {}, []),
+  testOf('a lost leader is no error', { aeron_cluster_errors_total: '5+1', aeron_cluster_elections_total: '1+1' }, []),
+  testOf('no backup yet', { 'up job="aeron-backup"': '1+0' }, ['AeronBackupOld']),
   ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),
 ];
 run('test', 'rules', write('tests.yaml', { rule_files: [ALERTS_FILE], evaluation_interval: '1m', tests }));

@@ -172,7 +172,7 @@ describe('file sender and receiver', () => {
     expect(await missing.ended).toBe(1);
     expect(missing.output).toMatch(/file-sender: .*ENOENT/);
     const none = startNear('file-sender');
-    expect(await none.ended).toBe(1);
+    expect(await none.ended).toBe(2);
     expect(none.output).toMatch(/^file-sender: missing required argument 'file'$/m);
     const nowhere = startNear('file-receiver', join(folder, 'nothing'));
     expect(await nowhere.ended).toBe(1);

@@ -38,8 +38,9 @@ groups:
         annotations:
           summary: 'The member {{ $labels.instance }} pauses more often than every 10 seconds, so some calls are slow.'
           description: 'The lines with "has paused" in its output name the cause.'
+      # A member counts the loss of its leader as an error. The other alerts cover that.
       - alert: AeronErrors
-        expr: 'increase(aeron_cluster_errors_total[5m]) > 0 or increase(aeron_cluster_service_errors_total[5m]) > 0 or increase(aeron_archive_errors_total[5m]) > 0'
+        expr: '(increase(aeron_cluster_errors_total[5m]) > 0 unless increase(aeron_cluster_elections_total[10m]) > 0) or increase(aeron_cluster_service_errors_total[5m]) > 0 or increase(aeron_archive_errors_total[5m]) > 0'
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has logged an error in the last 5 minutes.'
@@ -54,7 +55,7 @@ groups:
           summary: 'The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free. At 640 MiB, a cluster refuses commands.'
           description: 'Enlarge the disk, or lower the retention of a topic.'
       - alert: AeronDiskFillsUp
-        expr: 'predict_linear(aeron_disk_free_bytes[6h], 24 * 3600) < 0'
+        expr: 'predict_linear(aeron_disk_free_bytes[6h], 24 * 3600) < 0 and aeron_disk_free_bytes offset 1h'
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -75,10 +76,10 @@ groups:
           summary: 'The service in {{ $labels.job }} uses more than 80 % of its limit {{ $labels.name }}.'
           description: 'Delete data that is no longer needed, or raise the limit with setLimit.'
       - alert: AeronBackupOld
-        expr: 'time() - aeron_backup_success_timestamp_seconds > 3600'
+        expr: 'time() - aeron_backup_success_timestamp_seconds > 3600 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
         labels: { severity: critical }
         annotations:
-          summary: 'The last successful backup on {{ $labels.instance }} is more than an hour old.'
+          summary: 'The last successful backup on {{ $labels.instance }} is more than an hour old, or there has been none.'
           description: 'Run the backup command by hand, and read its error.'
   - name: aeron-topics
     rules:

@@ -10,7 +10,7 @@ import { CONTROL_ACTIONS, type ControlAction, type ControlAnswer } from '../cont
 const settings = settingsTable({
   aeronDirectoryName: text({
     property: 'aeron.dir',
-    doc: 'Directory of the driver. Default: that of the current user.',
+    doc: 'Directory of a driver, an archive or a cluster member. Default: that of the current user’s driver.',
   }),
   component: text({
     default: 'driver',

@@ -37,7 +37,10 @@ export function* findSource(dependencies: BackupDependencies, endpoints: readonl
       problems.push(toError(error).message);
     }
   }
-  throw new AeronError('CLUSTER', `no member serves the backup: ${problems.join('; ')}`, { category: 'WARN' });
+  const advice = 'Check the endpoints. If the members have keys, the backup needs one with the role replica';
+  throw new AeronError('CLUSTER', `no member serves the backup: ${problems.join('; ')}. ${advice}`, {
+    category: 'WARN',
+  });
 }
 
 function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSource> {

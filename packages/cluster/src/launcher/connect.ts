@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { randomAeronDirectory } from '@aeron/codecs/internal';
-import { ConfigurationError } from '@aeron/core';
+import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
@@ -111,13 +111,36 @@ export async function connect(
     ...(driver && { aeronDirectoryName: driver.aeronDirectoryName }),
   };
   return openClient(service.rules, {
-    open: (attempt) => ClusterClient.connect({ ...clientOptions, ...attempt }),
+    open: (attempt) =>
+      ClusterClient.connect({ ...clientOptions, ...attempt }).catch((error) =>
+        Promise.reject(driver === undefined ? error : explainSilence(error, driver, peers ?? endpoints)),
+      ),
     nowMs: () => performance.now(),
     timeoutMs,
     signal,
     batchLength: BATCH_LENGTH,
     onClose: () => driver?.close(),
   });
+}
+
+/** A member is silent towards a client that it does not trust. Only here is it known whether this client has a key. */
+function explainSilence(error: unknown, { config }: MediaDriver, peers: readonly string[]): unknown {
+  if (!isAeronError(error, 'TIMEOUT') || !error.message.includes('step=AWAIT_INGRESS_CONNECTED')) {
+    return error;
+  }
+  const aboutKeys =
+    config.securityKeyFile === undefined
+      ? 'This client has no key, so members with keys ignore it'
+      : `Also check that their peers file lists the key ${config.securityKeyFile}`;
+  const text = `no member has answered: peers=${peers}. Check that they run at these addresses. ${aboutKeys}.`;
+  return new AeronError('TIMEOUT', `${text}\nIn detail: ${error.message}`, { cause: error });
+}
+
+/** The members log the keys that they accept. In the output of a client, those lines would only be noise. */
+function printNotice(stream: 'stdout' | 'stderr', text: string): void {
+  if (!text.startsWith('key accepted')) {
+    console[stream === 'stdout' ? 'log' : 'error'](text);
+  }
 }
 
 function launchDriver({ securityKeyFile, securityPeersFile, properties, errorHandler }: ConnectOptions) {
@@ -127,6 +150,7 @@ function launchDriver({ securityKeyFile, securityPeersFile, properties, errorHan
   const termLength = typedTermDefaults(files.totalSpace(aeronDirectoryName))['aeron.term.buffer.length'];
   return MediaDriver.launch({
     aeronDirectoryName,
+    notice: printNotice,
     ...(securityKeyFile !== undefined && { securityKeyFile }),
     ...(securityPeersFile !== undefined && { securityPeersFile }),
     properties: { 'aeron.dir.delete.on.shutdown': 'true', 'aeron.term.buffer.length': termLength, ...properties },

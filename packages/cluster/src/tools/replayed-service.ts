@@ -39,9 +39,17 @@ export interface PastCall extends Call, Pick<Execution, 'outcome' | 'isRepeated'
   readonly resultHash: number;
 }
 
+/** `NAME` or `@SCOPE/NAME`, without the dot of a file name. */
+const PACKAGE_NAME = /^(@[\w-]+\/)?[\w-]+$/;
+
+/** An argument names a file, or else an installed package such as `@aeron/topics`. */
+export function serviceModuleOf({ platform: { files } }: ClusterToolCall, argument: string): string {
+  return PACKAGE_NAME.test(argument) && files.kind(argument) !== 'file' ? argument : files.canonical(argument);
+}
+
 /** The newest version of the service that a module exports. @throws AeronError INVALID_ARGUMENT. */
-export async function importRules({ platform }: ClusterToolCall, path: string): Promise<Rules> {
-  const file = platform.files.canonical(path);
+export async function importRules(call: ClusterToolCall, path: string): Promise<Rules> {
+  const file = serviceModuleOf(call, path);
   const load = async (specifier: string) => ({ all: await importService(specifier) });
   const all = (await importConfigured('service', file, 'all', load)) as { readonly default?: object };
   // A CommonJS module may be seen as its default export alone.

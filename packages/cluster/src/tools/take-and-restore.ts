@@ -53,7 +53,10 @@ export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readon
     return EXIT_SUCCESS;
   }
   if (logPosition === undefined) {
-    return fail(call, 'backup is incomplete: run the command again to continue it');
+    const advice = call.signal.aborted
+      ? 'run the command again to continue it'
+      : 'remove the cause that is printed above, and run the command again to continue it';
+    return fail(call, `backup is incomplete: ${advice}`);
   }
   const snapshotPosition = latestSnapshots(readRecordingLog(platform.files, directory))?.[0].logPosition ?? 'none';
   print(`backup is complete: snapshotPosition=${snapshotPosition} logPosition=${logPosition}`);

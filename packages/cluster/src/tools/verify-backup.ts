@@ -10,6 +10,7 @@ import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
 import { type BackupContents, contentsText, inspectBackup, readBackupFiles } from './inspect-backup.ts';
 import { uniqueName, withOwnArchive } from './own-archive.ts';
+import { serviceModuleOf } from './replayed-service.ts';
 import { copyBackup } from './take-and-restore.ts';
 import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
 
@@ -64,7 +65,7 @@ async function runServices(
         properties,
         serviceId,
         environment: {},
-        serviceModule: platform.files.canonical(path),
+        serviceModule: serviceModuleOf(call, path),
         appVersion: contents.appVersion,
         aeronDirectoryName: node.aeronDirectoryName,
         clusterDirectoryName: node.scratch,

@@ -9,7 +9,7 @@ export const toolSettings = settingsTable({
   peers: list({
     property: 'aeron.topics.peers',
     isBasic: true,
-    doc: 'The members, as host:port with commas between them. A client needs only one. Default: this machine.',
+    doc: 'The members, as host:port with commas between them. A client needs only one that runs. Default: this machine.',
   }),
   self: text({
     property: 'aeron.topics.self',
