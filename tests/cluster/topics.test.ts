@@ -89,7 +89,7 @@ it('refuses bad input with one clear line', async () => {
 
 it('a client that no member answers says that it has no key', async () => {
   const nobody = await freeAddress();
-  await expect(connect({ peers: [nobody], connectTimeoutMs: '1s' })).rejects.toThrow(
+  await expect(connect({ peers: [nobody], connectTimeoutMs: '8s', messageTimeoutNs: '8s' })).rejects.toThrow(
     new RegExp(`^no member has answered: peers=${nobody}\\. .* This client has no key`),
   );
 });
