@@ -76,10 +76,10 @@ groups:
           summary: 'The service in {{ $labels.job }} uses more than 80 % of its limit {{ $labels.name }}.'
           description: 'Delete data that is no longer needed, or raise the limit with setLimit.'
       - alert: AeronBackupOld
-        expr: 'time() - aeron_backup_success_timestamp_seconds > 3600 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
+        expr: 'time() - aeron_backup_success_timestamp_seconds > 900 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
         labels: { severity: critical }
         annotations:
-          summary: 'The last successful backup on {{ $labels.instance }} is more than an hour old, or there has been none.'
+          summary: 'The last successful backup on {{ $labels.instance }} is more than 15 minutes old, or there has been none.'
           description: 'Run the backup command by hand, and read its error.'
   - name: aeron-topics
     rules:
