@@ -137,6 +137,7 @@ const CONNECT = none('it makes a new client, and its timeout is covered by the t
 const OPERATOR = none('it is a command of an operator to a running member, with its own timeout');
 
 export const CALLS: Readonly<Record<string, Row>> = {
+  ...each('OpenOnce.get OpenOnce.close', none('it only passes on the calls of the user, whose rows apply')),
   ...each('Aeron.connect Aeron.run ArchiveClient.connect ClusterClient.connect connect ServedMember.connect', CONNECT),
   'DriverDirectory.isDriverActive': none('a missing driver is its answer, and it needs no client'),
   'Aeron.addPublication': call((scene) => () => scene.aeron.addPublication(IPC, 2)),

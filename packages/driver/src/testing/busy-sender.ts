@@ -19,8 +19,10 @@ const RETRANSMIT_LINGER_NS = 10_000_000;
 const FEEDBACK_LENGTH = 64;
 /** The group tag of the receiver, sent in each status message. */
 export const GROUP_TAG = 7n;
-/** The range that the NAK requests: the first of the two messages. */
+/** The range that the NAK requests: one of the two messages. */
 const LOST_LENGTH = 1056;
+/** The NAK changes to the other message every 3 s. One range that is requested for ever is a fault, which the sender reports. */
+const PASSES_PER_RANGE = 150;
 
 /** A socket that discards everything. It can deliver a status message and a NAK at each poll. */
 function feedbackSocket(frames: AtomicBuffer, isAsked: () => boolean): DatagramSocket {
@@ -78,6 +80,8 @@ function feedbackFrames(): AtomicBuffer {
 export function busySender(channel: UdpChannel, termCount: number, flowControl?: string) {
   let isAsked = false;
   const frames = feedbackFrames();
+  const nak = new NakFlyweight().wrap(frames, FEEDBACK_LENGTH);
+  let feedbackCount = 0;
   const datagrams = { open: () => feedbackSocket(frames, () => isAsked) } as never;
   let nowNs = 2 ** 40;
   const clock = { nanoTime: () => nowNs, epochMs: () => 1_700_000_000_000 };
@@ -109,6 +113,8 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
     /** A pass that receives a NAK and retransmits. */
     feedback: () => {
       nowNs += 2 * RETRANSMIT_LINGER_NS;
+      feedbackCount = (feedbackCount + 1) % (2 * PASSES_PER_RANGE);
+      nak.termOffset = feedbackCount < PASSES_PER_RANGE ? 0 : LOST_LENGTH;
       isAsked = true;
       harness.sender.doWork();
       isAsked = false;
