@@ -35,7 +35,7 @@ const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
 /**
  * With webpack, Next.js drops what only the chunks in its folder `chunks` need. So a small module gets a chunk outside of that folder.
- * Without layers, which Next.js has and other users of webpack rarely have, webpack removes this import.
+ * The import takes effect only in a build that uses webpack's layers, as Next.js does. In other builds, webpack removes it.
  */
 const WEBPACK_FILE = 'traced-by-webpack.js';
 const WEBPACK_IMPORT = `  if (__webpack_layer__) import(/* webpackChunkName: "../aeron-${NAME}" */ './${WEBPACK_FILE}');`;

@@ -123,7 +123,7 @@ describe('a call that waits', () => {
     flush: async (scene, timeoutMs) => {
       const { publication } = await scene.stream();
       while (publication.offer(new Uint8Array(1000)) > 0) {} // until the subscriber holds it back
-      publication.offerAsync('x').catch(() => undefined);
+      publication.offerAsync('x').catch(() => undefined); // it only gives `flush` something to wait for
       return publication.flush({ timeoutMs });
     },
     request: async (scene, timeoutMs) => {

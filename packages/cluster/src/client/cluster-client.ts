@@ -357,7 +357,7 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * The call below `request` and `query`: it has no defaults, and gives timers and I/O no turn. With an
+   * `request` and `query` are built on this call. It has no defaults, and does not yield to the event loop. With an
    * `itemLength`, the message is an item for the envelope, and the answer is what that has unpacked.
    * @internal
    */

@@ -101,7 +101,10 @@ function isUsable({ resources, isOpen, closing }: Entry): boolean {
 function checked(name: string, resource: OpenResource): OpenResource {
   if (typeof resource?.[Symbol.asyncDispose] !== 'function') {
     const advice = resource instanceof Promise ? '; await the promise first' : '';
-    throw new AeronError('INVALID_ARGUMENT', `use needs a client or a driver: name=${name} got=${resource}${advice}`);
+    throw new AeronError(
+      'INVALID_ARGUMENT',
+      `the function use() of openOnce needs a client or a driver: name=${name} got=${resource}${advice}`,
+    );
   }
   return resource;
 }

@@ -16,7 +16,7 @@ describe('the file of a module that webpack has bundled', () => {
     ['is not taken from the build', `/build/${NPM}`, [`/build/${NPM}`, `/srv/${NPM}`], `/srv/${NPM}`],
     ['is the nearest one', `/build/${NPM}`, [`/srv/${NPM}`, `/srv/web/${NPM}`], `/srv/web/${NPM}`],
     ['stays in a cache outside of the project', `/cache/core.zip/${NPM}`, [], `/cache/core.zip/${NPM}`],
-    ['stays in a linked package', '/work/core/dist/', [`/srv/${NPM}`], '/work/core/dist/'],
+    ['stays in a linked package', '/code/core/dist/', [`/srv/${NPM}`], '/code/core/dist/'],
   ])('%s', (_, built, folders: string[], expected) => {
     const url = movedUrl(`file://${built}chunk.js`, BUNDLE, ({ pathname }) => folders.includes(pathname));
     expect(url).toBe(`file://${expected}chunk.js`);
