@@ -11,7 +11,7 @@ COPY . .
 RUN npm run build
 RUN mkdir -p /packed/recordings && npm pack --pack-destination /packed --loglevel=error \
     -w packages/core -w packages/codecs -w packages/client -w packages/driver -w packages/agent -w packages/archive \
-    -w packages/cluster -w packages/topics -w packages/view -w samples
+    -w packages/services -w packages/cluster -w packages/topics -w packages/view -w samples
 
 # The published packages, without sources, compiler and development dependencies.
 FROM node:${NODE_VERSION}-slim AS driver-files
@@ -26,7 +26,8 @@ RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
 
 FROM archive-files AS samples-files
 RUN npm install --ignore-scripts --no-audit --no-fund --no-package-lock \
-    /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz /packed/aeron-view-*.tgz /packed/aeron-samples-*.tgz
+    /packed/aeron-services-*.tgz /packed/aeron-cluster-*.tgz /packed/aeron-topics-*.tgz \
+    /packed/aeron-view-*.tgz /packed/aeron-samples-*.tgz
 
 FROM node:${NODE_VERSION}-slim AS driver
 COPY --from=driver-files /opt/aeron /opt/aeron

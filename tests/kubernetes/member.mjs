@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The application of a pod, as in the guide. On purpose, it does not handle signals.
-import { defineService, serve, table } from '@aeron/cluster/typed';
+import { createTypedService, defineService, serve, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 
 const counter = defineService({ version: 1, state: { counts: table() } }).command('add', v.void(), ({ state }) => {
@@ -9,7 +9,7 @@ const counter = defineService({ version: 1, state: { counts: table() } }).comman
 });
 
 // `aeron-cluster node` loads this module too.
-export const { createService } = counter;
+export const createService = () => createTypedService(counter);
 
 if (process.argv[2] === 'serve') {
   const { MEMBER_SELF, MEMBER_DIRECTORY, MEMBER_HEALTH } = process.env;

@@ -3,9 +3,7 @@
 import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
-import { NO_RULES } from '../../packages/cluster/src/typed/definition/rules.ts';
-import { MAX_CONSUMERS, MAX_TOPICS } from '../../packages/cluster/src/typed/state/topics.ts';
-import { MAX_LIST_COUNT } from '../../packages/cluster/src/typed/wire/envelope.ts';
+import { MAX_CONSUMERS, MAX_TOPICS } from '../../packages/cluster/src/topics/store/topics.ts';
 import {
   LIMIT_COUNTER_TYPE_ID,
   LIMITS,
@@ -16,6 +14,8 @@ import {
   limitLabel,
 } from '../../packages/codecs/src/status/limits.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
+import { NO_RULES } from '../../packages/services/src/definition/rules.ts';
+import { MAX_LIST_COUNT } from '../../packages/services/src/wire/envelope.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# What a peer can make a node spend

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The typed services of the benchmark. */
-import { defineService, table } from '@aeron/cluster/typed';
+import { createTypedService, defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 
 /** Each call is validated, and changes one row. */
@@ -14,7 +14,7 @@ export const counters = defineService({ version: 1, state: { counts: table<numbe
   },
 );
 
-export const { createService } = counters;
+export const createService = () => createTypedService(counters);
 
 /** Its rows are like those of the ledger sample. */
 export const accounts = defineService({ version: 1, state: { accounts: table<{ balance: bigint; held: bigint }>() } })

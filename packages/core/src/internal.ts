@@ -17,6 +17,7 @@ export * from './base/error-data.ts';
 export * from './base/hex-dump.ts';
 export * from './base/is-approved.ts';
 export * from './base/quantities.ts';
+export * from './base/replicated-hashes.ts';
 export * from './base/state-machine.ts';
 export * from './base/version.ts';
 export * from './buffer/copy.ts';

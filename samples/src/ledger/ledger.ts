@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rules of a ledger: accounts, transfers, and holds that expire. Version 2 charges a fee. */
-import { type ContextOf, defineService, table } from '@aeron/cluster/typed';
+import { type ContextOf, createTypedService, defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 
 const Name = v.pipe(v.string(), v.regex(/^[\w-]{1,64}$/));
@@ -92,4 +92,4 @@ export const v2 = v1.upgrade({ version: 2 }).command('transfer', Transfer, (cont
 });
 
 /** For `aeron-cluster dev ledger.ts`. */
-export const { createService } = v2;
+export const createService = () => createTypedService(v2);

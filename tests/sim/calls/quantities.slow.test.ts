@@ -10,10 +10,10 @@ import { ArchiveProxy } from '../../../packages/archive/src/client/control/archi
 import { replayFields, replicationFields } from '../../../packages/archive/src/client/control/replay-params.ts';
 import { retentionFields } from '../../../packages/archive/src/client/control/retention.ts';
 import { MessageWriter } from '../../../packages/cluster/src/protocol/message-writer.ts';
-import { boundedBytes, boundedMs } from '../../../packages/cluster/src/typed/client/topic-link.ts';
 import { parseProperties } from '../../../packages/core/src/config/properties.ts';
 import { parseFlowControl } from '../../../packages/driver/src/strategies/create-flow-control.ts';
 import { parseStatArguments } from '../../../packages/driver/src/tools/aeron-stat.ts';
+import { boundedBytes, boundedMs } from '../../../packages/services/src/topics/topic-link.ts';
 import { parsePlace } from '../../../packages/topics/src/tool/texts.ts';
 import { pay } from '../typed/bank.ts';
 import { type CallScene, IPC, openScene } from './call-scene.ts';

@@ -17,13 +17,13 @@ import { memoryOfResponse } from '../../../packages/client/src/api/waiting-respo
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
-import { NO_RULES } from '../../../packages/cluster/src/typed/definition/rules.ts';
+import { TopicQueries } from '../../../packages/cluster/src/topics/service/topic-queries.ts';
+import { memoryFiles } from '../../../packages/cluster/src/topics/store/fixtures/memory-files.ts';
+import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/topics/store/topics.ts';
 import { Executor } from '../../../packages/cluster/src/typed/service/executor.ts';
-import { TopicQueries } from '../../../packages/cluster/src/typed/service/topic-queries.ts';
-import { memoryFiles } from '../../../packages/cluster/src/typed/state/fixtures/memory-files.ts';
 import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
-import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/typed/state/topics.ts';
-import { decode, encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
+import { NO_RULES } from '../../../packages/services/src/definition/rules.ts';
+import { decode, encode } from '../../../packages/services/src/wire/encoding.ts';
 
 const MIB = 1024 ** 2;
 /** For what the test runner allocates meanwhile. */

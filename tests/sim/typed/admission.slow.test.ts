@@ -4,7 +4,7 @@ import type { ClusterClient } from '@aeron/cluster';
 import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
-import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
+import { encode } from '../../../packages/services/src/wire/encoding.ts';
 import {
   Batch,
   commitPositionOf,

@@ -4,8 +4,8 @@ import type { Authenticator } from '@aeron/client/low-level';
 import { type SimulatedNode, simulateService } from '@aeron/cluster/testing';
 import { ChannelUri } from '@aeron/codecs/internal';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
-import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
-import { QUERY } from '../../../packages/cluster/src/typed/wire/envelope.ts';
+import { encode } from '../../../packages/services/src/wire/encoding.ts';
+import { QUERY } from '../../../packages/services/src/wire/envelope.ts';
 import { bankV1, bankV2, pay } from './bank.ts';
 
 /** Only ends a test that hangs. */

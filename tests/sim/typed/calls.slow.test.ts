@@ -4,7 +4,7 @@ import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
-import { openClient } from '../../../packages/cluster/src/typed/client/service-client.ts';
+import { openClient } from '../../../packages/cluster/src/typed/open-client.ts';
 import { bankV1, bankWith, pay } from './bank.ts';
 
 /** Only ends a test that hangs. */

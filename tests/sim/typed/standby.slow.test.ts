@@ -14,8 +14,8 @@ import { ChannelUri } from '@aeron/codecs/internal';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import * as v from 'valibot';
 import { newSessionHeader, QUERY_MARK } from '../../../packages/cluster/src/protocol/session-header.ts';
-import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
-import { QUERY } from '../../../packages/cluster/src/typed/wire/envelope.ts';
+import { encode } from '../../../packages/services/src/wire/encoding.ts';
+import { QUERY } from '../../../packages/services/src/wire/envelope.ts';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';
 
 const SEED = Number(process.env['SEED'] ?? 1);

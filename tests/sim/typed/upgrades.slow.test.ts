@@ -2,8 +2,8 @@
 import { type SimulatedCluster, type SimulatedNode, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
-import { encode } from '../../../packages/cluster/src/typed/wire/encoding.ts';
-import { ANNOUNCE } from '../../../packages/cluster/src/typed/wire/envelope.ts';
+import { encode } from '../../../packages/services/src/wire/encoding.ts';
+import { ANNOUNCE } from '../../../packages/services/src/wire/envelope.ts';
 import { bankV1, bankV2, bankV2Alone, bankWith, pay } from './bank.ts';
 import { runRandomBank } from './random-bank.ts';
 

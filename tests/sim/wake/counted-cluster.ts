@@ -12,7 +12,7 @@ import { MediaDriver } from '@aeron/driver';
 import * as v from 'valibot';
 import { countFunctionCalls } from '../../../bench/src/function-calls.ts';
 import { NodeAgent } from '../../../packages/cluster/src/launcher/cluster-node.ts';
-import { createTypedService } from '../../../packages/cluster/src/typed/service/typed-service.ts';
+import { serviceOfRules } from '../../../packages/cluster/src/typed/service/typed-service.ts';
 import { SleepyWorld } from './sleepy-world.ts';
 
 const HOSTS = ['a', 'b', 'c'];
@@ -76,7 +76,7 @@ async function startNode(host: string, clusterMemberId: number): Promise<void> {
   node.add('archive', (await world.within(100, Archive.launch({ ...invoked, controlChannel }))).invoker);
   const module = ConsensusModule.launch({ ...common, clusterMemberId, callingThread: 'invoked' });
   node.add('module', (await world.within(100, module)).invoker);
-  const service = createTypedService({ rules: () => echo.rules });
+  const service = serviceOfRules({ rules: () => echo.rules });
   await world.within(100, ClusteredServiceContainer.launch({ ...world.server(host), service }));
 }
 

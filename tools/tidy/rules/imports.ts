@@ -35,7 +35,8 @@ const MAY_TOUCH_SYSTEM = [
   /^packages\/driver\/src\/health\/health-(server|endpoint)\.ts$/,
   /^packages\/view\/src\/(http\/|snapshot\/snapshot-schema\.ts$)/,
   // Use libraries that only compute: MessagePack, B-trees, checksums and hashes.
-  /^packages\/cluster\/src\/typed\/(wire\/(encoding|frozen-copier)|state\/(ordered-map|topic-log|topics))\.ts$/,
+  /^packages\/services\/src\/wire\/(encoding|frozen-copier)\.ts$/,
+  /^packages\/cluster\/src\/(typed\/state\/ordered-map|topics\/store\/(topic-log|topics))\.ts$/,
   /^packages\/cluster\/src\/files\/service-file-list\.ts$/,
   // Parse XML and format code, where users build their programs.
   /^packages\/sbe\/src\/(schema\/element|emit\/format)\.ts$/,

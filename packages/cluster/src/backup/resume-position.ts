@@ -7,12 +7,11 @@
 import type { RecordingDescriptor } from '@aeron/archive';
 import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, type AtomicBuffer, type Task, watchProgress, within } from '@aeron/core/internal';
+import { AeronError, type AtomicBuffer, fnv1a, type Task, watchProgress, within } from '@aeron/core/internal';
 import { describeRecording, recordedPosition, stopRecording } from '../recordings/archive-calls.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 
 const FRAGMENT_LIMIT = 1000;
-const FNV_PRIME = 0x01000193;
 const ADVICE = 'keep this backup, and begin a new one in an empty directory';
 
 /** A log in an archive. */
@@ -87,9 +86,7 @@ function* hash(
   );
   let value = 0;
   const onFragment = ({ bytes }: AtomicBuffer, offset: number, length: number): void => {
-    for (let index = offset; index < offset + length; index++) {
-      value = Math.imul(value ^ (bytes[index] ?? 0), FNV_PRIME);
-    }
+    value = fnv1a(value, bytes, offset, offset + length);
   };
   try {
     const { image } = replay;

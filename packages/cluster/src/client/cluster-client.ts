@@ -27,6 +27,7 @@ import {
   NS_PER_MS,
   parseDurationMs,
 } from '@aeron/core/internal';
+import type { Envelope, RequestLimits } from '@aeron/services/internal';
 import type { ClusterMemberInfo, MemberRequest } from '../protocol/member-request.ts';
 import { AdminRequests } from './admin-requests.ts';
 import {
@@ -40,7 +41,7 @@ import { type ConnectTurn, connectTurnsOf } from './connect-turns.ts';
 import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import type { RequestKey } from './pending-requests.ts';
-import { type Envelope, PendingRequests, type RequestLimits } from './pending-requests.ts';
+import { PendingRequests } from './pending-requests.ts';
 
 /** The timeout and the abort signal of a call that waits for the cluster. */
 export interface ClusterWaitOptions {

@@ -5,6 +5,7 @@
 import type { MessageBytes, MessageParts } from '@aeron/client';
 import { type PendingCall, PendingCalls } from '@aeron/client/internal';
 import { AeronError, type Clock, type ErrorHandler, NS_PER_MS, toError } from '@aeron/core/internal';
+import type { Envelope, RequestLimits } from '@aeron/services/internal';
 import { AnswerProgress } from './answer-progress.ts';
 import type { ClusterMessage } from './egress-stream.ts';
 
@@ -12,16 +13,6 @@ import type { ClusterMessage } from './egress-stream.ts';
 const CLOSE_LIMIT = 3;
 /** The stream to a dead leader stays connected for 5 s. A leader whose service blocks lives for 10 s or more. */
 const SUSPECT_AFTER_NS = 7e9;
-
-/** A protocol in which one message can carry several requests or answers. */
-export interface Envelope {
-  /** The greatest sum of the lengths of items that share a message. */
-  readonly maxListLength: number;
-  /** Makes one message of the items. It is valid until the next call. */
-  pack(items: unknown[]): MessageBytes;
-  /** Calls `onAnswer` for each answer in a message. */
-  unpack(data: Buffer, onAnswer: (key: RequestKey, answer: unknown) => void): void;
-}
 
 interface RequestPort {
   readonly clock: Clock;
@@ -32,24 +23,6 @@ interface RequestPort {
   leaderSeenNs(): number;
   /** Describes why answers don't arrive, as the end of an error text. Empty if the cause is unknown. */
   obstacle(): string;
-}
-
-/** The options of `ClusterClient.addRequest`. See `ClusterRequestOptions`. */
-export interface RequestLimits {
-  readonly signal: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
-  readonly isPatient: boolean;
-  readonly isRepeatable: boolean;
-  readonly isQuery: boolean;
-  /** Called each time that the request has been sent. */
-  readonly onSent: (() => void) | undefined;
-  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
-  readonly itemLength: number;
-  /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
-  readonly outlivesHistory?: boolean;
-  /** Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service. */
-  readonly waitsForNews?: boolean;
 }
 
 export class PendingRequests {
@@ -225,7 +198,9 @@ export class PendingRequests {
       const requests = this.#sharingMessage(first);
       try {
         const message =
-          first.itemLength > 0 ? this.envelope?.pack(requests.map((each) => each.message)) : first.message;
+          first.itemLength > 0
+            ? this.envelope?.pack(requests.map((each) => each.message as Uint8Array))
+            : first.message;
         if (this.#port.offer(message as MessageBytes | MessageParts, first.isQuery) < 0) {
           break;
         }

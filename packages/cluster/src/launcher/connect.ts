@@ -7,13 +7,11 @@ import { randomAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, isAeronError } from '@aeron/core';
 import { type Duration, millisecondsOf, nodePlatform, resolveSettings, settingsTable } from '@aeron/core/internal';
 import { MediaDriver } from '@aeron/driver';
+import { DEFAULT_TIMEOUT_MS, type Definition, type Shape } from '@aeron/services/internal';
 import { ClusterClient, type ClusterConnectOptions } from '../client/cluster-client.ts';
 import { clusterClientSettings } from '../client/cluster-client-settings.ts';
 import { formatIngressEndpoints } from '../config/cluster-members.ts';
-import { DEFAULT_TIMEOUT_MS } from '../typed/client/calls.ts';
-import { openClient, type ServiceClient, type StandbyClient } from '../typed/client/service-client.ts';
-import type { Shape } from '../typed/definition/shape.ts';
-import type { Definition } from '../typed/service-definition.ts';
+import { openClient, type ServiceClient, type StandbyClient } from '../typed/open-client.ts';
 import { typedTermDefaults } from './node-defaults.ts';
 import { DEFAULT_ADDRESS, membersOf } from './port-plan.ts';
 

@@ -11,19 +11,17 @@ import { DriverShutdownError } from '@aeron/client/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
 import { AeronError, ConfigurationError, type ErrorHandler } from '@aeron/core';
 import { nodePlatform, type SettingsTable } from '@aeron/core/internal';
+import type { Definition, Shape } from '@aeron/services/internal';
 import { formatClusterMembers, memberAt } from '../config/cluster-members.ts';
 import { readCopies } from '../files/member-record.ts';
 import { consoleText } from '../protocol/console-text.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
-import type { ServiceClient } from '../typed/client/service-client.ts';
-import type { Shape } from '../typed/definition/shape.ts';
+import type { ServiceClient } from '../typed/open-client.ts';
 import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
-import type { Definition } from '../typed/service-definition.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
-import type { NodeSources } from './node-defaults.ts';
-import { SNAPSHOT_DEFAULTS, typedTermDefaults } from './node-defaults.ts';
+import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
 import { nodeSettings } from './node-settings.ts';
 import { startNodeThread } from './node-thread.ts';
@@ -126,7 +124,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
       ...sources,
-      service: createTypedService({ rules: () => service.rules, credentialsSupplier }),
+      service: createTypedService(service, { credentialsSupplier }),
       errorHandler: (error) => {
         if (!followsFromShutdown(error)) {
           errorHandler(error);

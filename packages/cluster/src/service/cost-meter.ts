@@ -2,8 +2,8 @@
 /** Measures what each session costs the service, and tells the consensus module, whose admission waits for it. See ADR 220. */
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
+import { kindOf } from '@aeron/services/internal';
 import { ENTRY_OVERHEAD_LENGTH } from '../protocol/session-header.ts';
-import { kindOf } from '../protocol/typed-calls.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';

@@ -5,6 +5,7 @@
  * entry of each period of cluster time, at each snapshot and failure, and where the log pauses.
  */
 
+import { digestBytes, digestLong, digestWord } from '@aeron/core/internal';
 import type { ServiceDigest } from '../divergence/service-digest.ts';
 import { UNITS_PER_MS } from '../state/cluster-clock.ts';
 import type { LogState } from '../state/service-log-state.ts';
@@ -62,20 +63,30 @@ export class DigestBuilder {
       this.#periodEndPosition = nextMultiple(logPosition, PERIOD_LENGTH);
     }
     this.#logPosition = logPosition;
-    this.#entryHash = mixBytes(mix64(mix64(mix(this.#entryHash, logPosition | 0), time), id), bytes, offset, length);
+    this.#entryHash = digestBytes(
+      digestLong(digestLong(digestWord(this.#entryHash, logPosition | 0), time), id),
+      bytes,
+      offset,
+      length,
+    );
     if (role === 'LEADER') {
-      this.#roleHash = mix(this.#roleHash, logPosition | 0);
+      this.#roleHash = digestWord(this.#roleHash, logPosition | 0);
     }
   }
 
   onOutput(kind: OutputKind, id: number | bigint, bytes: Uint8Array, offset: number, length: number): void {
     // The first letter is enough to tell apart the kinds that share a hash.
-    const hash = mixBytes(mix64(mix(this.#logPosition | 0, kind.charCodeAt(0)), id), bytes, offset, length);
+    const hash = digestBytes(
+      digestLong(digestWord(this.#logPosition | 0, kind.charCodeAt(0)), id),
+      bytes,
+      offset,
+      length,
+    );
     // Sums, because the order within an entry may follow that of a Map, which loading a snapshot can change.
     if (kind === 'send' || kind === 'closeSession') {
       this.#answerHash = (this.#answerHash + hash) | 0;
     } else {
-      this.#actionHash = kind === 'offer' ? mix(this.#actionHash, hash) : (this.#actionHash + hash) | 0;
+      this.#actionHash = kind === 'offer' ? digestWord(this.#actionHash, hash) : (this.#actionHash + hash) | 0;
     }
   }
 
@@ -93,7 +104,7 @@ export class DigestBuilder {
   }
 
   onSnapshotMessage(bytes: Uint8Array): void {
-    this.#snapshotHash = (this.#snapshotHash + mixBytes(0, bytes, 0, bytes.length)) | 0;
+    this.#snapshotHash = (this.#snapshotHash + digestBytes(0, bytes, 0, bytes.length)) | 0;
   }
 
   onSnapshotEnd(hasSnapshot: boolean): void {
@@ -156,57 +167,4 @@ export class DigestBuilder {
 
 function nextMultiple(value: number, step: number): number {
   return (Math.floor(value / step) + 1) * step;
-}
-
-// The hash of the divergence check. Members of all versions must use the same functions.
-
-const MULTIPLIER = 0x9e3779b1;
-const TWO_POW_32 = 2 ** 32;
-/** From this length on, a DataView saves more than it costs to create. */
-const VIEW_LENGTH = 256;
-
-/** A bijection of `hash`, so two hashes that differ never meet again on equal input. */
-function mix(hash: number, word: number): number {
-  const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
-  return product ^ (product >>> 15);
-}
-
-function mix64(hash: number, value: number | bigint): number {
-  if (typeof value === 'bigint') {
-    return mix(mix(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
-  }
-  // `mix` twice, without the calls.
-  const low = Math.imul((hash ^ value) + 1, MULTIPLIER);
-  const high = Math.imul((low ^ (low >>> 15) ^ Math.floor(value / TWO_POW_32)) + 1, MULTIPLIER);
-  return high ^ (high >>> 15);
-}
-
-export function mixBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
-  const end = offset + length;
-  let result = mix(hash, length);
-  let i = offset;
-  if (length >= VIEW_LENGTH) {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
-    // Two chains, which the processor computes side by side.
-    let second = 0;
-    for (; i + 8 <= end; i += 8) {
-      result = mix(result, view.getInt32(i, true));
-      second = mix(second, view.getInt32(i + 4, true));
-    }
-    result = mix(mix(result, 0), second);
-  }
-  for (; i + 4 <= end; i += 4) {
-    const word =
-      (bytes[i] as number) |
-      ((bytes[i + 1] as number) << 8) |
-      ((bytes[i + 2] as number) << 16) |
-      ((bytes[i + 3] as number) << 24);
-    const product = Math.imul((result ^ word) + 1, MULTIPLIER); // `mix`, without a call for each word
-    result = product ^ (product >>> 15);
-  }
-  for (; i < end; i++) {
-    const product = Math.imul((result ^ (bytes[i] as number)) + 1, MULTIPLIER); // `mix`, without a call for each byte
-    result = product ^ (product >>> 15);
-  }
-  return result;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows. */
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
+import { type Rules, versionsOf } from '@aeron/services/internal';
+import { Replies } from '../machine/replies.ts';
 import type { Cluster } from '../service/cluster.ts';
-import { type Rules, versionsOf } from '../typed/definition/rules.ts';
 import { Executor } from '../typed/service/executor.ts';
-import { Replies } from '../typed/service/replies.ts';
 import { callText, Evidence, jsonOf } from './inspect.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import { StoredHistory } from './stored-history.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `inspect`: the tables of a typed service at any retained position, or its past calls. */
 import { AeronError, ConfigurationError, EXIT_SUCCESS } from '@aeron/core/internal';
-import { readSections } from '../typed/state/sections.ts';
+import { readSections } from '../machine/sections.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
 import { type HistoryStart, StoredHistory } from './stored-history.ts';
 import type { ClusterToolCall } from './tool-call.ts';

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key. */
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
+import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/services/internal';
 import { ClusterClient } from '../client/cluster-client.ts';
-import { Calls } from '../typed/client/calls.ts';
-import { setLimit } from '../typed/client/service-client.ts';
-import { neededHeap } from '../typed/definition/memory-limits.ts';
-import { CallError } from '../typed/wire/call-error.ts';
+import { transportOf } from '../typed/open-client.ts';
 import { withNode } from './live-node.ts';
 import { queryMembers } from './members.ts';
 import { type ClusterToolCall, fail, fieldsText } from './tool-call.ts';
@@ -33,7 +31,8 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
         ingressEndpoints: members.map(({ memberId, ingressEndpoint }) => `${memberId}=${ingressEndpoint}`).join(),
         egressChannel: `aeron:udp?endpoint=${self.ingressEndpoint.replace(/\d+$/, '0')}|${SHORT_TERM}`,
       });
-      const calls = new Calls(client, () => platform.clock.nanoTime() / NS_PER_MS);
+      const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
+      const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));
       const { memoryLimits, tableMemoryUsed } = await setLimit(calls, name, size === 'default' ? null : size, {
         signal,
       });

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The topic server is a typed service that has topics and nothing else. See ADR 239. */
+import type { ClusteredService } from '@aeron/cluster';
 import {
   type ClientBase,
   type ConnectOptions,
   connect as connectService,
+  createTypedService,
   defineService,
   type ServedMember,
   type ServeOptions,
+  type SessionHolder,
   type Shape,
   type StandbyConnectOptions,
   type StandbyTopicCalls,
@@ -21,10 +24,10 @@ const DEFAULT_DIRECTORY = 'aeron-topics-data';
 export const topicService = defineService({ version: 1, topics: true });
 
 /** With this export, `aeron-cluster` and `cluster-tool verify-backup` take this package as the module of a service. */
-export const createService: (typeof topicService)['createService'] = topicService.createService;
+export const createService = (): ClusteredService => createTypedService(topicService);
 
 /** The connection, and how it ends. */
-export type Connection = Pick<ClientBase<Shape>, 'cluster' | 'close' | typeof Symbol.asyncDispose>;
+export type Connection = SessionHolder & Pick<ClientBase<Shape>, 'close' | typeof Symbol.asyncDispose>;
 
 /** A client of a topic server. */
 export type TopicClient = TopicCalls & Connection & Pick<ClientBase<Shape>, 'setLimit'>;

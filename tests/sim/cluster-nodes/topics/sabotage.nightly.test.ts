@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds. */
-import { Producer } from '@aeron/cluster/typed/client/producer';
-import { TopicLink } from '@aeron/cluster/typed/client/topic-link';
-import { Deliveries } from '@aeron/cluster/typed/state/deliveries';
-import { Topics } from '@aeron/cluster/typed/state/topics';
-import { NO_KEY } from '@aeron/cluster/typed/wire/records';
-import type { ReadResult } from '@aeron/cluster/typed/wire/topic-calls';
+
+import { Deliveries } from '@aeron/cluster/topics/store/deliveries';
+import { Topics } from '@aeron/cluster/topics/store/topics';
+import { Producer } from '@aeron/services/topics/producer';
+import { TopicLink } from '@aeron/services/topics/topic-link';
+import { NO_KEY } from '@aeron/services/wire/records';
+import type { ReadResult } from '@aeron/services/wire/topic-calls';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
 

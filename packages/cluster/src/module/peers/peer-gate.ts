@@ -7,6 +7,7 @@ import type { Header, Image } from '@aeron/client';
 import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
 import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type ErrorHandler } from '@aeron/core';
+import { FNV_OFFSET_BASIS, fnv1a } from '@aeron/core/internal';
 import { memberWith } from '../../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { type MemberPolicy, POLICY_NAMES, policyDifference } from '../../config/member-policy.ts';
@@ -235,8 +236,6 @@ export const OTHER_CONFIGURATION = 'another configuration';
 /** Replaces the history id of a member that was restored, so that no member that it calls founds a cluster beside it. */
 const AWAITED_HISTORY = -1;
 const SIGN_BIT = 1 << 31;
-const FNV_OFFSET = 0x811c9dc5;
-const FNV_PRIME = 0x01000193;
 
 /**
  * Says to which cluster the sender of a message belongs. The reference's protocol has no field for that, so the trailer
@@ -395,11 +394,7 @@ function historyFieldOf(buffer: AtomicBuffer, offset: number, length: number): n
   return hasTrailer(buffer, offset, length) ? buffer.getInt64Unaligned(at) : NO_HISTORY;
 }
 
-/** FNV-1a. It finds mistakes, and is no defence against an attacker. */
 function hashOf(values: readonly (string | number)[]): number {
-  let hash = FNV_OFFSET;
-  for (const byte of Buffer.from(values.join())) {
-    hash = Math.imul(hash ^ byte, FNV_PRIME);
-  }
+  const hash = fnv1a(FNV_OFFSET_BASIS, Buffer.from(values.join()));
   return hash === ANY ? 1 : hash;
 }

@@ -9,7 +9,6 @@
 import type { Image } from '@aeron/client';
 import type { ServiceCostsFields } from '@aeron/codecs/cluster';
 import { AtomicBuffer, NS_PER_MS } from '@aeron/core/internal';
-import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import {
   arrayHeaderLength,
   kindAt,
@@ -18,7 +17,8 @@ import {
   NO_KIND,
   putListHeader,
   skipPackedValues,
-} from '../../protocol/typed-calls.ts';
+} from '@aeron/services/internal';
+import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import type { CostListener, ServiceLink } from '../base/service-link.ts';
 import type { SessionDependencies } from '../base/session-dependencies.ts';
 import type { Queries } from './queries.ts';

@@ -3,16 +3,14 @@
 import { ConfigurationError } from '@aeron/core';
 import { millisecondsOf, toError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
+import { CallError, type Definition, type ReadonlyTables, type Shape } from '@aeron/services/internal';
 import type { ClusterConnectOptions } from '../../client/cluster-client.ts';
 import { formatIngressEndpoints, memberAt } from '../../config/cluster-members.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import { openClient, type ServiceClient, type StandbyClient } from '../../typed/client/service-client.ts';
-import type { ReadonlyTables, Shape } from '../../typed/definition/shape.ts';
+import { openClient, type ServiceClient, type StandbyClient } from '../../typed/open-client.ts';
 import type { MemberCredentials } from '../../typed/service/announcer.ts';
-import { createTypedService } from '../../typed/service/typed-service.ts';
-import type { Definition } from '../../typed/service-definition.ts';
+import { serviceOfRules } from '../../typed/service/typed-service.ts';
 import type { TableStore } from '../../typed/state/tables.ts';
-import { CallError } from '../../typed/wire/call-error.ts';
 import type { FaultOptions } from './random-faults.ts';
 import { SimulatedCluster, type SimulationOptions } from './simulated-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -186,7 +184,7 @@ export function simulateService<S extends Shape>(
     }
   };
   const create = () =>
-    createTypedService({
+    serviceOfRules({
       rules: ({ context }) => (releases.get(context.properties['aeron.cluster.member.id']) ?? upgradeFrom).rules,
       onChange: invariant && onChange,
       credentialsSupplier,

@@ -5,15 +5,13 @@
  */
 import type { CredentialsSupplier } from '@aeron/client/low-level';
 import { AeronError, isAeronError } from '@aeron/core';
+import { ANNOUNCE, encode, messageOf, requestFields } from '@aeron/services/internal';
 import { AeronCluster } from '../../client/aeron-cluster.ts';
 import { AsyncConnect } from '../../client/async-connect.ts';
 import { type ClusterClientConfig, resolveClusterClientOptions } from '../../client/cluster-client-options.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import { type Membership, membershipOf } from '../../service/membership.ts';
 import type { ServiceState } from '../state/service-state.ts';
-import { messageOf } from '../wire/call-error.ts';
-import { encode } from '../wire/encoding.ts';
-import { ANNOUNCE, requestFields } from '../wire/envelope.ts';
 import type { NextVersion } from './versions.ts';
 
 const RETRY_DELAY_NS = 1e9;

@@ -1,22 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Runs the handlers of one version. Changes, events and timers take effect together, or not at all. */
 import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from '@aeron/core';
+import { mix, mixText } from '@aeron/core/internal';
+import {
+  checkpointText,
+  currentTracer,
+  EVENTS_TOPIC,
+  encode,
+  encodeRecord,
+  endingWith,
+  type Failure,
+  FrozenCopier,
+  type Handler,
+  type HandlerKind,
+  isName,
+  MAX_DURATION_MS,
+  MAX_KEY_LENGTH,
+  MAX_RECORD_LENGTH,
+  MAX_VALUE_LENGTH,
+  messageOf,
+  NO_HEADERS,
+  type Outcome,
+  type Permission,
+  type Rules,
+  type Schema,
+  usesValue,
+  validate,
+  withMemoryLimits,
+} from '@aeron/services/internal';
+import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../../machine/budgets.ts';
+import type { Replies } from '../../machine/replies.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { withMemoryLimits } from '../definition/memory-limits.ts';
-import { type Handler, type HandlerKind, type Permission, type Rules, usesValue } from '../definition/rules.ts';
-import { type Schema, validate } from '../definition/shape.ts';
-import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../state/budgets.ts';
+import type { Moment } from '../../topics/store/topics.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
-import type { Moment } from '../state/topics.ts';
-import { messageOf } from '../wire/call-error.ts';
-import { encode } from '../wire/encoding.ts';
-import { endingWith, type Failure, isName, MAX_VALUE_LENGTH, type Outcome } from '../wire/envelope.ts';
-import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
-import { encodeRecord, MAX_KEY_LENGTH, MAX_RECORD_LENGTH, NO_HEADERS } from '../wire/records.ts';
-import { checkpointText, EVENTS_TOPIC, MAX_DURATION_MS } from '../wire/topic-calls.ts';
-import { currentTracer } from '../wire/tracing.ts';
-import type { Replies } from './replies.ts';
 
 const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */

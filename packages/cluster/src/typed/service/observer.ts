@@ -2,15 +2,21 @@
 /** What one member shows of its service: metrics, warnings and spans. None of it is replicated. See ADR 202. */
 import type { Counter } from '@aeron/client';
 import { AeronError, AgentTerminationError } from '@aeron/core';
+import {
+  currentTracer,
+  EVENTS_TOPIC,
+  hasContext,
+  heapProblem,
+  isTopicCommand,
+  type Outcome,
+  parentOf,
+  type Rules,
+  SPAN,
+} from '@aeron/services/internal';
+import type { Execution, Usage } from '../../machine/budgets.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { heapProblem } from '../definition/memory-limits.ts';
-import type { Rules } from '../definition/rules.ts';
-import type { Execution, Usage } from '../state/budgets.ts';
+import { deadLetterCountOf } from '../../topics/store/topics.ts';
 import type { Resource, ServiceState } from '../state/service-state.ts';
-import { deadLetterCountOf } from '../state/topics.ts';
-import type { Outcome } from '../wire/envelope.ts';
-import { EVENTS_TOPIC, isTopicCommand } from '../wire/topic-calls.ts';
-import { currentTracer, hasContext, parentOf, SPAN } from '../wire/tracing.ts';
 import type { Call } from './requests.ts';
 import { isJunk } from './screening.ts';
 

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends envelopes as another language would, without the checks of our client. */
+
+import { outlineOf } from '@aeron/services/definition/rules';
+import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { table } from '@aeron/services/definition/shape';
+import { decode, encode } from '@aeron/services/wire/encoding';
+import { bufferOf, decodeRecord } from '@aeron/services/wire/records';
+import type { ReadResult } from '@aeron/services/wire/topic-calls';
 import * as v from 'valibot';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { outlineOf } from '../definition/rules.ts';
-import { table } from '../definition/shape.ts';
-import { type Definition, defineService } from '../service-definition.ts';
-import { memoryFiles } from '../state/fixtures/memory-files.ts';
+import { memoryFiles } from '../../topics/store/fixtures/memory-files.ts';
 import { ServiceState } from '../state/service-state.ts';
-import { decode, encode } from '../wire/encoding.ts';
-import { bufferOf, decodeRecord } from '../wire/records.ts';
-import type { ReadResult } from '../wire/topic-calls.ts';
 import { Requests } from './requests.ts';
 
 const TIME_MS = 1_700_000_000_000;

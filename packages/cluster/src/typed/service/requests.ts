@@ -1,11 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 
-import type { ClientSession } from '../../service/client-session.ts';
-import type { Cluster } from '../../service/cluster.ts';
-import type { StandbyQuery } from '../../service/clustered-service.ts';
-import { limitProblem, memoryLimitsOf } from '../definition/memory-limits.ts';
-import { type HandlerKind, NO_RULES, type Rules } from '../definition/rules.ts';
+import { mixText } from '@aeron/core/internal';
+import {
+  ACTIVATE,
+  type Activate,
+  ANNOUNCE,
+  ANSWER_HEADER_LENGTH,
+  type Announce,
+  type Announcement,
+  agedOutcomeFields,
+  answerFields,
+  COMMAND,
+  type Command,
+  decodeFirstVersion,
+  decodeRequest,
+  encode,
+  type FirstVersion,
+  FrozenCopier,
+  failure,
+  type HandlerCall,
+  type HandlerKind,
+  HELLO,
+  type Hello,
+  idOf,
+  isList,
+  isTopicCommand,
+  isTopicQuery,
+  limitProblem,
+  MAX_LIST_COUNT,
+  MAX_LIST_LENGTH,
+  MAX_VALUE_LENGTH,
+  memoryLimitsOf,
+  messageOf,
+  NO_RULES,
+  type Outcome,
+  PROTOCOL_VERSION,
+  QUERY,
+  type Request,
+  type Rules,
+  SET_LIMIT,
+  type ServiceStatus,
+  type SetLimit,
+  STATUS,
+} from '@aeron/services/internal';
 import {
   type Execution,
   type PackedOutcome,
@@ -16,47 +54,16 @@ import {
   storable,
   unpacked,
   workOfBytes,
-} from '../state/budgets.ts';
+} from '../../machine/budgets.ts';
+import { identityOf, isMember, mayBeMember, Replies, type Reply } from '../../machine/replies.ts';
+import type { ClientSession } from '../../service/client-session.ts';
+import type { Cluster } from '../../service/cluster.ts';
+import type { StandbyQuery } from '../../service/clustered-service.ts';
+import { TOPICS_TIMER_ID, TopicCommands } from '../../topics/service/topic-commands.ts';
+import { TopicQueries } from '../../topics/service/topic-queries.ts';
 import type { Caller, ServiceState } from '../state/service-state.ts';
-import { failure, messageOf } from '../wire/call-error.ts';
-import { ANSWER_HEADER_LENGTH, encode } from '../wire/encoding.ts';
-import {
-  ACTIVATE,
-  type Activate,
-  ANNOUNCE,
-  type Announce,
-  type Announcement,
-  agedOutcomeFields,
-  answerFields,
-  COMMAND,
-  type Command,
-  decodeFirstVersion,
-  decodeRequest,
-  type FirstVersion,
-  type HandlerCall,
-  HELLO,
-  type Hello,
-  idOf,
-  isList,
-  MAX_LIST_COUNT,
-  MAX_LIST_LENGTH,
-  MAX_VALUE_LENGTH,
-  type Outcome,
-  PROTOCOL_VERSION,
-  QUERY,
-  type Request,
-  SET_LIMIT,
-  type ServiceStatus,
-  type SetLimit,
-  STATUS,
-} from '../wire/envelope.ts';
-import { FrozenCopier, mixText } from '../wire/frozen-copier.ts';
-import { isTopicCommand, isTopicQuery } from '../wire/topic-calls.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
-import { identityOf, isMember, mayBeMember, Replies, type Reply } from './replies.ts';
 import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
-import { TOPICS_TIMER_ID, TopicCommands } from './topic-commands.ts';
-import { TopicQueries } from './topic-queries.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */

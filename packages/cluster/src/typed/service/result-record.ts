@@ -6,8 +6,9 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
+import { mix } from '@aeron/core/internal';
+import { messageOf } from '@aeron/services/internal';
 import type { Cluster } from '../../service/cluster.ts';
-import { messageOf } from '../wire/call-error.ts';
 
 export const RESULTS_FILE_NAME = 'typed-results.dat';
 const FILE_LENGTH = 4096;
@@ -100,7 +101,7 @@ export function newestNote(view: DataView): { logPosition: number; time: number;
 function checksumOf(view: DataView, offset: number): number {
   let checksum = 0;
   for (let field = 0; field < CHECKSUM; field += Int32Array.BYTES_PER_ELEMENT) {
-    checksum = (Math.imul(checksum ^ view.getInt32(offset + field, true), 0x9e3779b1) + 1) | 0;
+    checksum = mix(checksum, view.getInt32(offset + field, true));
   }
   return checksum;
 }

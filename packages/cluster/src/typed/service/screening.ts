@@ -3,28 +3,29 @@
  * Refuses requests before they enter the log: those that are malformed, those that their caller may not make, and those
  * that a full disk has no room for. It runs on the leader alone, and changes no replicated state. See ADR 221.
  */
-import type { ClientSession } from '../../service/client-session.ts';
-import { restored, unpacked } from '../state/budgets.ts';
-import { failure } from '../wire/call-error.ts';
+
 import {
   ANNOUNCE,
   COMMAND,
   type Command,
   decodeRequest,
   type Failure,
+  failure,
   idOf,
   isList,
+  isTopicCommand,
   MAX_LIST_COUNT,
   NOT_LOGGED,
   type Outcome,
   QUERY,
   type Request,
   STATUS,
-} from '../wire/envelope.ts';
-import { isTopicCommand } from '../wire/topic-calls.ts';
+} from '@aeron/services/internal';
+import { restored, unpacked } from '../../machine/budgets.ts';
+import { identityOf, mayBeMember } from '../../machine/replies.ts';
+import type { ClientSession } from '../../service/client-session.ts';
+import type { TopicCommands } from '../../topics/service/topic-commands.ts';
 import type { RequestDependencies } from './executor.ts';
-import { identityOf, mayBeMember } from './replies.ts';
-import type { TopicCommands } from './topic-commands.ts';
 
 /** A caller that may call nothing can still connect, because it may get a permission later. */
 const OUTSIDER_INTERVAL_NS = 1e9;

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
 import type { AtomicBuffer } from '@aeron/core';
+import {
+  type Definition,
+  decode,
+  encode,
+  firstVersionFields,
+  MAX_MESSAGE_LENGTH,
+  outlineOf,
+  type Rules,
+} from '@aeron/services/internal';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
-import { outlineOf, type Rules } from '../definition/rules.ts';
 import { ServiceState } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
-import { decode, encode } from '../wire/encoding.ts';
-import { firstVersionFields, MAX_MESSAGE_LENGTH } from '../wire/envelope.ts';
 import { Announcer, type MemberCredentials } from './announcer.ts';
 import { Observer } from './observer.ts';
 import { Requests } from './requests.ts';
@@ -27,7 +33,16 @@ export interface TypedServiceOptions extends MemberCredentials {
   readonly onChange?: ((tables: TableStore, version: number) => void) | undefined;
 }
 
-export function createTypedService(options: TypedServiceOptions): ClusteredService {
+/**
+ * Makes the service that runs a definition in a container. A module for `aeron-cluster` exports it like this:
+ *
+ *     export const createService = () => createTypedService(ledger);
+ */
+export function createTypedService({ rules }: Definition, options: MemberCredentials = {}): ClusteredService {
+  return serviceOfRules({ ...options, rules: () => rules });
+}
+
+export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
   let state: ServiceState;
   let requests: Requests;
   /** Empty if the start has failed. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Decides which rules apply. A member that lacks them stops, because other rules would rewrite history. */
 import { AgentTerminationError } from '@aeron/core';
-import { outlineDifferences, outlineOf, type Rules, versionsOf } from '../definition/rules.ts';
-import type { Announcement } from '../wire/envelope.ts';
+import { type Announcement, outlineDifferences, outlineOf, type Rules, versionsOf } from '@aeron/services/internal';
 
 /** The version that a member announces. */
 export interface NextVersion {

@@ -2,13 +2,13 @@
 /** Compares what the state counts with what V8 really holds, for ordinary data and for data that is chosen to cost more. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { defineService } from '@aeron/services/definition/service-definition';
+import { type Schema, table } from '@aeron/services/definition/shape';
+import { decode, encode } from '@aeron/services/wire/encoding';
+import { packed, storable } from '../../machine/budgets.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { type Schema, table } from '../definition/shape.ts';
+import { memoryFiles } from '../../topics/store/fixtures/memory-files.ts';
 import { Executor } from '../service/executor.ts';
-import { defineService } from '../service-definition.ts';
-import { decode, encode } from '../wire/encoding.ts';
-import { packed, storable } from './budgets.ts';
-import { memoryFiles } from './fixtures/memory-files.ts';
 import { ServiceState } from './service-state.ts';
 
 setFlagsFromString('--expose-gc');

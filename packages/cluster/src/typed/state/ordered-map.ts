@@ -3,8 +3,9 @@
  * A map that behaves as a `Map` does, and has ordered indexes. It consists of B-trees that share their nodes with their
  * copies. So no operation takes longer as it grows by more than the logarithm, not even a copy. See ADR 197.
  */
+
+import type { Bounds, IndexSpec, TableKey } from '@aeron/services/internal';
 import library from 'sorted-btree';
-import type { Bounds, IndexSpec, TableKey } from '../definition/shape.ts';
 
 interface Tree<Key, Value> {
   readonly size: number;

@@ -1,23 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
 import { AeronError } from '@aeron/core';
-import { type MemoryFacts, withMemoryLimits } from '../definition/memory-limits.ts';
-import { NO_RULES, type Rules } from '../definition/rules.ts';
-import type { ServiceLimits } from '../definition/shape.ts';
 import {
   type Announcement,
   announcementFields,
   decodeAnnouncement,
   decodeRequest,
   endingWith,
+  FrozenCopier,
   type Hello,
   MAX_VALUE_LENGTH,
+  type MemoryFacts,
+  NO_RULES,
+  type Rules,
   requestFields,
-} from '../wire/envelope.ts';
-import { FrozenCopier } from '../wire/frozen-copier.ts';
-import { Shares, type Usage, Work } from './budgets.ts';
-import { OrderedMap } from './ordered-map.ts';
-import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
+  type ServiceLimits,
+  withMemoryLimits,
+} from '@aeron/services/internal';
+import { Shares, type Usage, Work } from '../../machine/budgets.ts';
+import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from '../../machine/record-queue.ts';
 import {
   type Pieces,
   type RowLoader,
@@ -25,10 +26,11 @@ import {
   type Section,
   type SectionName,
   writeSections,
-} from './sections.ts';
+} from '../../machine/sections.ts';
+import type { TopicFiles } from '../../topics/store/topic-log.ts';
+import { MAX_CONSUMERS, MAX_TOPICS, type Topic, Topics } from '../../topics/store/topics.ts';
+import { OrderedMap } from './ordered-map.ts';
 import { TableStore } from './tables.ts';
-import type { TopicFiles } from './topic-log.ts';
-import { MAX_CONSUMERS, MAX_TOPICS, type Topic, Topics } from './topics.ts';
 
 export type StoredTimer = readonly [name: string, input?: unknown];
 

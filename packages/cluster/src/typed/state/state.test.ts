@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
+import { NO_RULES, nextRules } from '@aeron/services/definition/rules';
+import { type Bounds, type Table, type TableKey, table } from '@aeron/services/definition/shape';
+import { decode, encode } from '@aeron/services/wire/encoding';
+import type { Outcome } from '@aeron/services/wire/envelope';
+import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
 import fc from 'fast-check';
-import { NO_RULES, nextRules } from '../definition/rules.ts';
-import { type Bounds, type Table, type TableKey, table } from '../definition/shape.ts';
-import { decode, encode } from '../wire/encoding.ts';
-import type { Outcome } from '../wire/envelope.ts';
-import { decodeRecord, encodeRecord } from '../wire/records.ts';
-import { packed, Shares, storable } from './budgets.ts';
-import { Deliveries } from './deliveries.ts';
-import { memoryFiles } from './fixtures/memory-files.ts';
+import { packed, Shares, storable } from '../../machine/budgets.ts';
+import { Deliveries } from '../../topics/store/deliveries.ts';
+import { memoryFiles } from '../../topics/store/fixtures/memory-files.ts';
+import { DEFAULT_SETTINGS } from '../../topics/store/topics.ts';
 import { ServiceState } from './service-state.ts';
-import { DEFAULT_SETTINGS } from './topics.ts';
 
 interface Row {
   readonly a?: number | undefined;

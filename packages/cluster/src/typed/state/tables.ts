@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The tables of the user, and the undo log that makes a command atomic. */
 import { AeronError } from '@aeron/core';
-import type { Bounds, IndexSpec, TableKey, TableSpecs } from '../definition/shape.ts';
-import { FrozenCopier, mix, mixText } from '../wire/frozen-copier.ts';
-import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from './budgets.ts';
+import { mix, mixText } from '@aeron/core/internal';
+import { type Bounds, FrozenCopier, type IndexSpec, type TableKey, type TableSpecs } from '@aeron/services/internal';
+import { LOOKUP_WORK, Rejection, refusal, type Work, WRITE_WORK, workOfBytes } from '../../machine/budgets.ts';
+import type { RowLoader, Section } from '../../machine/sections.ts';
 import { type Entry, Index, OrderedMap } from './ordered-map.ts';
-import type { RowLoader, Section } from './sections.ts';
 
 const MAX_ROW_LENGTH = 16 * 1024 ** 2;
 /** The entry, and its places in the trees, with two indexes. Members can differ in the indexes that refuse nothing. */

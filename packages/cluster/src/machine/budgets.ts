@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What a caller can make a service spend: work for one call, and memory for each identity. Both are counted, not
+ * measured, so all members refuse the same calls.
+ */
+
+import { mixText } from '@aeron/core/internal';
+import {
+  CALL_ERRORS,
+  type CallErrorCode,
+  decode,
+  decodeOutcome,
+  encode,
+  encodeOutcome,
+  failure,
+  LONGEST_MESSAGE,
+  NIL,
+  type Outcome,
+  outcomeFields,
+} from '@aeron/services/internal';
+
+/** The unit of work is one row of a loop over a table. */
+export const LOOKUP_WORK = 4;
+export const WRITE_WORK = 20;
+
+const STORED_REFUSALS = new Map(
+  Object.keys(CALL_ERRORS).map((code) => [code, encode(outcomeFields({ code, message: '' })).slice()]),
+);
+
+export function workOfBytes(length: number): number {
+  return length >>> 4;
+}
+
+export interface StoredOutcome {
+  readonly outcome: Outcome;
+  /** Upper bound of the encoded length. */
+  readonly length: number;
+}
+
+export interface Execution extends StoredOutcome {
+  /** Set if the handler has thrown something other than a declared error. */
+  readonly defect?: { readonly thrown: unknown };
+  /** No handler has run, because an earlier call had the same idempotency key. */
+  readonly isRepeated?: boolean;
+  /** Set if the outcome was packed for an idempotency key. */
+  packed?: PackedOutcome;
+}
+
+export function refusal(code: CallErrorCode, message: string): StoredOutcome {
+  return { outcome: failure(code, message), length: 3 * LONGEST_MESSAGE };
+}
+
+/** The outcome of a command in the form in which it is sent. It is encoded once, for the answer and for the state. */
+export interface PackedOutcome {
+  readonly code: string | null;
+  /** The array of `outcomeFields`. If it was just packed, it is valid until the next one is. */
+  readonly bytes: Uint8Array;
+  /** Upper bound of the length. It is the same on all members, even if the text of a refusal is not. */
+  readonly length: number;
+}
+
+export function packed({ outcome, length }: StoredOutcome): PackedOutcome {
+  const bytes = encodeOutcome(outcomeFields(outcome));
+  const { code } = outcome;
+  return { code, bytes, length: code !== null && STORED_REFUSALS.has(code) ? length : bytes.length };
+}
+
+/** What the state keeps of an outcome. It leaves out the text of a refusal, which can differ between the members. */
+export function storable({ code, bytes }: PackedOutcome): Uint8Array {
+  return code === null ? bytes : (STORED_REFUSALS.get(code) ?? bytes);
+}
+
+/** @param bytes from `storable`. */
+export function restored(bytes: Uint8Array): PackedOutcome {
+  return { code: bytes[1] === NIL ? null : unpacked(bytes).code, bytes, length: bytes.length };
+}
+
+/** @param bytes from `storable`. */
+export function unpacked(bytes: Uint8Array): Outcome {
+  return decodeOutcome(decode(bytes) as unknown[]);
+}
+
+/** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */
+export class Rejection {
+  readonly result: StoredOutcome;
+  readonly hash: number;
+
+  constructor(result: StoredOutcome, dataHash = 0) {
+    this.result = result;
+    this.hash = mixText(dataHash, result.outcome.code as string);
+  }
+}
+
+/** @throws Rejection. */
+export function reject(code: CallErrorCode, message: string): never {
+  throw new Rejection(refusal(code, message));
+}
+
+/** The work of the running handler. */
+export class Work {
+  /** The work of all handlers so far. */
+  total = 0;
+  #limit = Number.POSITIVE_INFINITY;
+  #end = Number.POSITIVE_INFINITY;
+
+  begin(limit: number): void {
+    this.#limit = limit;
+    this.#end = this.total + limit;
+  }
+
+  end(): void {
+    this.#end = Number.POSITIVE_INFINITY;
+  }
+
+  /** @throws Rejection LIMIT_REACHED, also at each later call, so a handler that catches it fails all the same. */
+  spend(amount: number): void {
+    this.total += amount;
+    if (this.total > this.#end) {
+      const advice = 'Use an index, divide the work, or raise the limit. A migration can yield between its rows';
+      const text = `the handler reads or writes too much at once: maxWork=${this.#limit}. ${advice}`;
+      throw new Rejection(refusal('LIMIT_REACHED', text));
+    }
+  }
+}
+
+/** How full something is for the identity that has least room. */
+export interface Usage {
+  /** Undefined for a limit that all share. */
+  readonly identity: string | undefined;
+  readonly used: number;
+  readonly limit: number;
+}
+
+/**
+ * The amount of something that each identity holds. One may hold the limit, less half of what the others hold. So one
+ * that takes all it can get leaves half of the limit to the next, and all together hold less than twice the limit.
+ */
+export class Shares {
+  readonly #amounts = new Map<string, number>();
+  #total = 0;
+
+  add(identity: string, amount: number): void {
+    const sum = (this.#amounts.get(identity) ?? 0) + amount;
+    this.#total += amount;
+    if (sum === 0) {
+      this.#amounts.delete(identity);
+    } else {
+      this.#amounts.set(identity, sum);
+    }
+  }
+
+  isFull(identity: string, limit: number): boolean {
+    const used = this.#amounts.get(identity) ?? 0;
+    return used >= limit - (this.#total - used) / 2;
+  }
+
+  /** Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep. */
+  isCrowded(limit: number): boolean {
+    return this.#total > 1.5 * limit;
+  }
+
+  /** The identity that holds most is the first to reach its limit. */
+  usage(limit: number): Usage {
+    let [identity, used] = ['', 0];
+    for (const [holder, amount] of this.#amounts) {
+      if (amount > used) {
+        identity = holder;
+        used = amount;
+      }
+    }
+    return { identity, used, limit: Math.max(1, Math.ceil(limit - (this.#total - used) / 2)) };
+  }
+}

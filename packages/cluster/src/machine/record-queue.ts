@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Records of bytes that are found by a key, and dropped in the order in which they were added. They lie in pages outside
+ * the object heap, so the garbage collector does not visit them. No step takes longer as the queue grows. See ADR 234.
+ *
+ * The pages are one stream of bytes, and a position counts from its start. The index is a linear hash table: it grows and
+ * shrinks by one bucket at a time. A bucket has the position of its newest record, and each record that of the one before.
+ * A position before the oldest record ends a chain, so dropping a record changes no chain.
+ * The newest records enter the index only when one is looked for. Most answers are dropped before that.
+ */
+
+/** Short, because each caller has a queue, and its first and last page are only partly used. */
+const PAGE_LENGTH = 2048;
+/** The operator `&` keeps the low bits of any safe integer, so this also suits positions beyond 32 bits. */
+const OFFSET_MASK = PAGE_LENGTH - 1;
+/** What a queue takes besides its records: partly used pages, the first buckets, and its objects. */
+export const QUEUE_LENGTH = 4096;
+/** A steady flow of answers reuses pages, and so leaves no garbage. */
+const MAX_FREE_PAGES = 1024;
+const BUCKETS_PER_SEGMENT = 64;
+const MAX_RECORDS_PER_BUCKET = 2;
+const MIN_RECORDS_PER_BUCKET = 0.5;
+/** Bounds the work that a search has to catch up on. */
+const MAX_UNINDEXED_COUNT = 2048;
+const NONE = -1;
+
+// The header of a record. Its key and its value follow, and may span pages. A header never does.
+const PREVIOUS = 0;
+const RANK = 8;
+const HASH = 16;
+const TAG = 20;
+/** The length of the value, and in the low bits that of the key. */
+const LENGTHS = 24;
+const HEADER_LENGTH = 28;
+const KEY_BITS = 10;
+const MAX_KEY_LENGTH = 2 ** KEY_BITS - 1;
+/** Up to this length, a loop copies faster than a view can be made. */
+const SHORT_LENGTH = 64;
+
+/** Secret, so that a client can't choose keys that share a bucket. Nothing that is replicated depends on them. */
+const [SEED = 0, VARIATION = 0] = globalThis.crypto.getRandomValues(new Int32Array(2));
+const MULTIPLIER = 0x9e3779b1 ^ (VARIATION & 0xfffffe);
+
+const freePages: Buffer[] = [];
+const keyBytes = Buffer.alloc(MAX_KEY_LENGTH);
+
+/** A text has at most 255 characters. Bytes are the form in which a row has either kind. */
+export type RecordKey = string | number | Uint8Array;
+
+/** `rank` decides when the record is dropped. `tag` is any 32-bit integer. */
+export type StoredRecord = readonly [rank: number, tag: number, value: Uint8Array];
+
+/** A part of the stream. */
+class Pages {
+  /** Those before the oldest record are undefined. */
+  list: (Buffer | undefined)[] = [];
+  /** The position of the first page of the list. */
+  start = 0;
+
+  at(position: number): Buffer {
+    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] as Buffer;
+  }
+
+  /** @param field of the header of the record at this position. */
+  int(position: number, field: number): number {
+    return this.at(position).readInt32LE((position & OFFSET_MASK) + field);
+  }
+
+  float(position: number, field: number): number {
+    return this.at(position).readDoubleLE((position & OFFSET_MASK) + field);
+  }
+
+  write(position: number, bytes: Uint8Array, length: number): void {
+    for (let done = 0; done < length; ) {
+      const page = this.at(position + done);
+      const offset = (position + done) & OFFSET_MASK;
+      const count = Math.min(length - done, PAGE_LENGTH - offset);
+      if (count === bytes.length) {
+        page.set(bytes, offset);
+      } else if (count > SHORT_LENGTH) {
+        page.set(bytes.subarray(done, done + count), offset);
+      } else {
+        for (let i = 0; i < count; i++) {
+          page[offset + i] = bytes[done + i] as number;
+        }
+      }
+      done += count;
+    }
+  }
+
+  /** @returns a copy. */
+  read(position: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    for (let done = 0; done < length; ) {
+      done += this.at(position + done).copy(bytes, done, (position + done) & OFFSET_MASK);
+    }
+    return bytes;
+  }
+
+  keyAt(position: number): Buffer {
+    return this.read(position + HEADER_LENGTH, this.int(position, LENGTHS) & MAX_KEY_LENGTH);
+  }
+
+  recordAt(position: number): StoredRecord {
+    const lengths = this.int(position, LENGTHS);
+    const value = this.read(position + HEADER_LENGTH + (lengths & MAX_KEY_LENGTH), lengths >>> KEY_BITS);
+    return [this.float(position, RANK), this.int(position, TAG), value];
+  }
+
+  lengthAt(position: number): number {
+    return recordLength(this.int(position, LENGTHS));
+  }
+}
+
+export class RecordQueue {
+  size = 0;
+  /** What the records take in memory, with their share of pages and index. It depends only on them, so it is the same on all members. */
+  memoryLength = 0;
+  /** No record has had a higher rank. */
+  highestRank = Number.NEGATIVE_INFINITY;
+  readonly #pages = new Pages();
+  /** The position of the oldest record, and that behind the newest. */
+  #head = 0;
+  #tail = 0;
+  /** The records before this position are in the index. */
+  #indexedEnd = 0;
+  #indexedCount = 0;
+  /** A frozen copy may still read the pages that begin before this position. */
+  #frozenEnd = 0;
+  readonly #segments = [newSegment()];
+  #bucketCount = BUCKETS_PER_SEGMENT;
+
+  /** @returns a copy. */
+  get(key: RecordKey): StoredRecord | undefined {
+    const pages = this.#pages;
+    while (this.#indexedEnd < this.#tail) {
+      this.#indexNext();
+    }
+    const keyLength = putKey(key);
+    const hash = localHashOf(keyLength);
+    for (let at = this.#newest(this.#bucketOf(hash)); at >= this.#head; at = pages.float(at, PREVIOUS)) {
+      if (pages.int(at, HASH) === hash && pages.keyAt(at).compare(keyBytes, 0, keyLength) === 0) {
+        return pages.recordAt(at);
+      }
+    }
+    return undefined;
+  }
+
+  /** The queue must not have the key. @param value shorter than 2 MiB. It is copied. */
+  add(key: RecordKey, rank: number, tag: number, value: Uint8Array): void {
+    const pages = this.#pages;
+    const keyLength = putKey(key);
+    const hash = localHashOf(keyLength);
+    const length = HEADER_LENGTH + keyLength + value.length;
+    const position = this.#tail;
+    this.#tail = behind(position, length);
+    while (pages.start + pages.list.length * PAGE_LENGTH < this.#tail) {
+      pages.list.push(freePages.pop() ?? Buffer.allocUnsafeSlow(PAGE_LENGTH));
+    }
+    const page = pages.at(position);
+    const offset = position & OFFSET_MASK;
+    page.writeDoubleLE(rank, offset + RANK);
+    page.writeInt32LE(hash, offset + HASH);
+    page.writeInt32LE(tag, offset + TAG);
+    page.writeInt32LE((value.length << KEY_BITS) | keyLength, offset + LENGTHS);
+    pages.write(position + HEADER_LENGTH, keyBytes, keyLength);
+    pages.write(position + HEADER_LENGTH + keyLength, value, value.length);
+    this.memoryLength += memoryOf(length);
+    this.highestRank = Math.max(this.highestRank, rank);
+    if (++this.size - this.#indexedCount > MAX_UNINDEXED_COUNT) {
+      this.#indexNext();
+    }
+  }
+
+  /** @returns false, and drops nothing, unless the oldest record has a lower rank. */
+  dropOldest(belowRank: number): boolean {
+    const position = this.#head;
+    const offset = position & OFFSET_MASK;
+    const page = this.size === 0 ? undefined : this.#pages.at(position);
+    if (page === undefined || page.readDoubleLE(offset + RANK) >= belowRank) {
+      return false;
+    }
+    const length = recordLength(page.readInt32LE(offset + LENGTHS));
+    this.#head = behind(position, length);
+    this.size--;
+    if (position < this.#indexedEnd) {
+      this.#indexedCount--;
+    } else {
+      this.#indexedEnd = this.#head;
+    }
+    this.memoryLength -= memoryOf(length);
+    for (let start = position - offset; start + PAGE_LENGTH <= this.#head; start += PAGE_LENGTH) {
+      this.#release(start);
+    }
+    while (this.#bucketCount > BUCKETS_PER_SEGMENT && this.#indexedCount < MIN_RECORDS_PER_BUCKET * this.#bucketCount) {
+      this.#resize(-1);
+    }
+    return true;
+  }
+
+  /** The records as they are now, whatever changes later. It copies only the list of the pages. */
+  frozen(): Iterable<readonly [key: Uint8Array, record: StoredRecord]> {
+    const pages = new Pages();
+    pages.list = this.#pages.list.slice();
+    pages.start = this.#pages.start;
+    this.#frozenEnd = this.#tail;
+    return rowsOf(pages, this.#head, this.#tail);
+  }
+
+  #release(start: number): void {
+    const pages = this.#pages;
+    const index = (start - pages.start) / PAGE_LENGTH;
+    if (start >= this.#frozenEnd && freePages.length < MAX_FREE_PAGES) {
+      freePages.push(pages.at(start));
+    }
+    pages.list[index] = undefined;
+    if (2 * index >= pages.list.length) {
+      pages.list = pages.list.slice(index + 1);
+      pages.start = start + PAGE_LENGTH;
+    }
+  }
+
+  #indexNext(): void {
+    const position = this.#indexedEnd;
+    this.#indexedEnd = behind(position, this.#pages.lengthAt(position));
+    this.#link(position);
+    if (++this.#indexedCount > MAX_RECORDS_PER_BUCKET * this.#bucketCount) {
+      this.#resize(1);
+    }
+  }
+
+  #bucketOf(hash: number): number {
+    const mask = -1 >>> Math.clz32(this.#bucketCount - 1);
+    return (hash & mask) < this.#bucketCount ? hash & mask : hash & (mask >>> 1);
+  }
+
+  #newest(bucket: number): number {
+    return this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] as number;
+  }
+
+  #segmentOf(bucket: number): Float64Array {
+    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] as Float64Array;
+  }
+
+  #link(position: number): void {
+    const bucket = this.#bucketOf(this.#pages.int(position, HASH));
+    this.#pages.at(position).writeDoubleLE(this.#newest(bucket), (position & OFFSET_MASK) + PREVIOUS);
+    this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = position;
+  }
+
+  /** Adds or removes the last bucket. Its records come from one other bucket, or go there. */
+  #resize(change: 1 | -1): void {
+    const last = change > 0 ? this.#bucketCount : this.#bucketCount - 1;
+    const isFirstOfSegment = last % BUCKETS_PER_SEGMENT === 0;
+    if (isFirstOfSegment && change > 0) {
+      this.#segments.push(newSegment());
+    }
+    const positions: number[] = [];
+    this.#unlink(last, positions);
+    this.#unlink(last ^ (1 << (31 - Math.clz32(last))), positions);
+    if (isFirstOfSegment && change < 0) {
+      this.#segments.pop();
+    }
+    this.#bucketCount += change;
+    for (const position of positions) {
+      this.#link(position);
+    }
+  }
+
+  /** Empties a bucket. @param positions gets its records, and stays sorted. */
+  #unlink(bucket: number, positions: number[]): void {
+    for (let at = this.#newest(bucket); at >= this.#head; at = this.#pages.float(at, PREVIOUS)) {
+      let index = positions.length;
+      for (; index > 0 && (positions[index - 1] as number) > at; index--) {
+        positions[index] = positions[index - 1] as number;
+      }
+      positions[index] = at;
+    }
+    this.#segmentOf(bucket)[bucket % BUCKETS_PER_SEGMENT] = NONE;
+  }
+}
+
+function* rowsOf(pages: Pages, head: number, tail: number): Generator<readonly [Uint8Array, StoredRecord]> {
+  for (let position = head; position < tail; position = behind(position, pages.lengthAt(position))) {
+    yield [pages.keyAt(position), pages.recordAt(position)];
+  }
+}
+
+function recordLength(lengths: number): number {
+  return HEADER_LENGTH + (lengths & MAX_KEY_LENGTH) + (lengths >>> KEY_BITS);
+}
+
+/** The position of the record that follows one of this length. */
+function behind(position: number, length: number): number {
+  const end = position + length;
+  const restLength = PAGE_LENGTH - (end & OFFSET_MASK);
+  return restLength < HEADER_LENGTH ? end + restLength : end;
+}
+
+/** A page costs an eighth more than its bytes, and a record has about one bucket. `heap.slow.test.ts` checks the sum. */
+function memoryOf(length: number): number {
+  return length + (length >> 3) + 16;
+}
+
+function newSegment(): Float64Array {
+  return new Float64Array(BUCKETS_PER_SEGMENT).fill(NONE);
+}
+
+/** Puts the key into `keyBytes`. @returns its length. */
+function putKey(key: RecordKey): number {
+  if (typeof key === 'number') {
+    return keyBytes.writeDoubleLE(key + 0); // -0 is the same key as 0
+  }
+  if (typeof key === 'string') {
+    return keyBytes.write(key);
+  }
+  keyBytes.set(key);
+  return key.length;
+}
+
+/** This hash only chooses a bucket in this process, so it is not replicated. */
+function localHashOf(length: number): number {
+  let hash = SEED;
+  for (let i = 0; i < length; i++) {
+    hash = Math.imul(hash ^ (keyBytes[i] as number), MULTIPLIER);
+    hash ^= hash >>> 15;
+  }
+  return hash;
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * All replicated state is a set of named maps with immutable values. A snapshot takes a cheap copy of each, and
+ * encodes it while the service goes on.
+ */
+import { AeronError } from '@aeron/core';
+import { decodeAll, encode } from '@aeron/services/internal';
+
+const FORMAT = 'aeron-typed-3';
+/** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
+const PIECE_LENGTH = 1024;
+/** Fits a message of the shortest term. */
+const MAX_PIECE_LENGTH = 8000;
+const CONTINUED = Uint8Array.of(0);
+const COMPLETE = Uint8Array.of(1);
+
+export type SectionName = readonly [kind: string, detail?: string | number];
+/** The rows must not change any more. */
+export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
+export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;
+export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
+
+/**
+ * Encodes the rows as the result is read. The values are: the format, for each section that has rows `{ section: name }`
+ * and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
+ */
+export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
+  const piece = new Uint8Array(MAX_PIECE_LENGTH);
+  let length = 0;
+  for (const record of recordsOf(sections)) {
+    let bytes = encode(record);
+    if (length + bytes.length > piece.length) {
+      // A copy, because the service uses the encoder while this waits.
+      bytes = Buffer.concat([piece.subarray(0, length), bytes]);
+      for (length = 0; bytes.length > piece.length; bytes = bytes.subarray(piece.length)) {
+        yield Buffer.concat([CONTINUED, bytes.subarray(0, piece.length)]);
+      }
+    }
+    piece.set(bytes, length);
+    length += bytes.length;
+    if (length >= PIECE_LENGTH || record === null) {
+      yield Buffer.concat([COMPLETE, piece.subarray(0, length)]);
+      length = 0;
+    }
+  }
+}
+
+function* recordsOf(sections: readonly Section[]): Generator<unknown> {
+  yield FORMAT;
+  for (const [section, rows] of sections) {
+    let isFirst = true;
+    for (const row of rows) {
+      if (isFirst) {
+        isFirst = false;
+        yield { section };
+      }
+      yield row;
+    }
+  }
+  yield null;
+}
+
+/** @throws AeronError SNAPSHOT_UNUSABLE unless it is a whole snapshot of a typed service. */
+export async function readSections(
+  pieces: Pieces,
+  loaderOf: (name: SectionName) => RowLoader<never, never>,
+): Promise<void> {
+  const start = Buffer.concat([encode(FORMAT)]);
+  const parts: Uint8Array[] = [];
+  let load: RowLoader<never, never> | undefined;
+  let pieceCount = 0;
+  let isComplete = false;
+  for await (const { data } of pieces) {
+    if (pieceCount++ === 0 && !start.equals(data.subarray(1, 1 + start.length))) {
+      throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot is not from a typed service: expectedFormat=${FORMAT}`);
+    }
+    parts.push(Buffer.from(data.subarray(1)));
+    for (const record of data[0] === COMPLETE[0] ? decodeAll(Buffer.concat(parts.splice(0))) : []) {
+      isComplete = record === null;
+      if (Array.isArray(record)) {
+        load?.(record[0] as never, record[1] as never);
+      } else if (typeof record === 'object' && record !== null) {
+        load = loaderOf((record as { readonly section: SectionName }).section);
+      }
+    }
+  }
+  if (!isComplete) {
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot of the typed service ends early: pieceCount=${pieceCount}`);
+  }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import {
+  countRecords,
+  decodeRecord,
+  encodeRecord,
+  keyHashOf,
+  NO_KEY,
+  withOwnHeaders,
+} from '@aeron/services/wire/records';
+import fc from 'fast-check';
+import { Deliveries, type Delivery } from './deliveries.ts';
+import { memoryFiles } from './fixtures/memory-files.ts';
+import { BlockCache, TopicLog } from './topic-log.ts';
+
+const LIMITS = { maxAgeMs: null, maxBytes: 8 * 200_000 };
+const recordOf = (value: Uint8Array, key?: string) =>
+  encodeRecord({ key, id: undefined, headers: {}, value, isPacked: false });
+
+describe('a record', () => {
+  const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 10 });
+
+  it('comes back as it was, also with the headers of a dead letter', () => {
+    const parts = fc.record({
+      key: fc.option(text, { nil: undefined }),
+      id: fc.option(text, { nil: undefined }),
+      headers: fc.dictionary(text, fc.string(), { noNullPrototype: true }),
+      value: fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      isPacked: fc.boolean(),
+    });
+    fc.assert(
+      fc.property(parts, (given) => {
+        const record = encodeRecord(given);
+        const letter = withOwnHeaders(withOwnHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
+        expect(decodeRecord(record, 0)).toEqual(given);
+        expect(decodeRecord(letter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
+        expect([countRecords(Buffer.concat([record, letter])), countRecords(record.subarray(0, -1))]).toEqual([
+          2,
+          undefined,
+        ]);
+        expect(keyHashOf(record, 0) === NO_KEY).toBe(given.key === undefined);
+      }),
+    );
+  });
+
+  it('is refused if a header reaches into the value', () => {
+    const record = encodeRecord({
+      key: 'k',
+      id: undefined,
+      headers: { a: 'b' },
+      value: Buffer.from('value'),
+      isPacked: false,
+    });
+    record[10] = 2;
+    expect(countRecords(record)).toBeUndefined();
+  });
+});
+
+describe('the log of a topic', () => {
+  const reloaded = (log: TopicLog, files: Map<string, Buffer>) =>
+    new TopicLog(memoryFiles(files), new BlockCache(), { ...log.scalars }, log.segmentRows());
+
+  it('finds each message by offset and by time, across blocks, segments, deletions and restarts', () => {
+    const step = fc.record({
+      lengths: fc.array(fc.constantFrom(1, 100, 30_000), { minLength: 1, maxLength: 4 }),
+      delayMs: fc.nat(2),
+      deletedShare: fc.oneof({ arbitrary: fc.constant(0), weight: 15 }, fc.constantFrom(0.3, 1)),
+    });
+    const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
+      const files = new Map<string, Buffer>();
+      const model: { timeMs: number; length: number; batchOffset: number }[] = [];
+      let log = new TopicLog(memoryFiles(files), new BlockCache(), TopicLog.emptyScalars(1, 7));
+      let [nowMs, firstOffset] = [0, 0];
+      for (const [index, { lengths, delayMs, deletedShare }] of steps.entries()) {
+        const batchOffset = model.length;
+        nowMs += delayMs;
+        const records = lengths.map((length, at) => recordOf(Buffer.alloc(length, batchOffset + at)));
+        log.append(Buffer.concat(records), lengths.length, { nowMs, logPosition: index }, LIMITS);
+        model.push(...lengths.map((length) => ({ timeMs: nowMs, length, batchOffset })));
+        expect(log.batchAt(batchOffset).count).toBe(lengths.length);
+        const cut = Math.floor(deletedShare * model.length);
+        const place = log.placeAt(Math.max(firstOffset, model[cut]?.batchOffset ?? model.length));
+        log.deleteBefore(cut);
+        firstOffset = place.offset;
+        expect(log.placeAt(log.firstOffset)).toEqual(place);
+        log = index % 7 === 0 ? reloaded(log, files) : log;
+      }
+      expect(log.length).toBe([...files.values()].reduce((sum, { length }) => sum + length, 0));
+      expect([...log.batchesFrom(firstOffset)].reduce((sum, { count }) => sum + count, firstOffset)).toBe(model.length);
+      for (let offset = firstOffset; offset < model.length; offset++) {
+        const { timeMs, length } = model[offset] as (typeof model)[0];
+        const { value } = decodeRecord(log.batchAt(offset).recordAt(offset), 0);
+        expect([value.length, value[0]]).toEqual([length, offset % 256]);
+        expect(log.offsetAt(timeMs)).toBe(
+          Math.max(
+            firstOffset,
+            model.findIndex((each) => each.timeMs >= timeMs),
+          ),
+        );
+      }
+    });
+    fc.assert(property, { numRuns: 25 });
+  });
+
+  it('reports each damaged byte, and never returns it', () => {
+    const files = new Map<string, Buffer>();
+    const log = new TopicLog(memoryFiles(files), new BlockCache(), TopicLog.emptyScalars(1, 7));
+    for (let nowMs = 0; nowMs < 4; nowMs++) {
+      log.append(recordOf(Buffer.from('value'), 'key'), 1, { nowMs, logPosition: 0 }, { maxAgeMs: 16, maxBytes: null });
+    }
+    expect(files.size).toBe(2);
+    for (const bytes of files.values()) {
+      for (let at = 0; at < bytes.length; at++) {
+        (bytes[at] as number) ^= 4;
+        expect(() => [...reloaded(log, files).batchesFrom(0)]).toThrow(/is damaged: position=\d+: name=topic-1-/);
+        (bytes[at] as number) ^= 4;
+      }
+    }
+  });
+});
+
+it('deliveries end each message once, in the order of its key, and never give a key to two workers', () => {
+  const action = fc.tuple(
+    fc.constantFrom('add', 'add', 'hold', 'done', 'failed', 'returned', 'late', 'wait', 'load'),
+    fc.nat(),
+  );
+  const property = fc.property(fc.array(action, { size: 'large' }), (actions) => {
+    const keys: number[] = [];
+    const ended: number[] = [];
+    const held = new Map<number, number>();
+    const policy = { maxDeliveries: 2, backoffMs: 1, maxBackoffMs: 5 };
+    const bury = ({ item }: Delivery) => (ended.push(item) > 0 ? 'stored' : 'gone');
+    const none = { done: [], failed: [], returned: [], extended: [] };
+    let deliveries = new Deliveries();
+    let [nowMs, lease] = [0, 0];
+    const apply = (kind: string, choice: number): void => {
+      const ready = [...deliveries.ready][choice % deliveries.ready.size];
+      const [item, itemLease] = [...held][choice % held.size] ?? [0, 0];
+      if (kind === 'add') {
+        deliveries.add(keys.push(choice % 4) - 1, choice % 4);
+      } else if (kind === 'hold' && ready !== undefined) {
+        expect(ready.keyHash !== NO_KEY && [...held.keys()].some((each) => keys[each] === ready.keyHash)).toBe(false);
+        deliveries.hold(ready, ++lease, nowMs + 10);
+        held.set(ready.item, lease);
+      } else if (kind === 'late') {
+        deliveries.settle({ ...none, done: [[item, itemLease - 1]] }, { policy, nowMs, bury });
+      } else if (kind === 'wait') {
+        nowMs += 10;
+        held.clear();
+        deliveries.expire({ policy, nowMs, bury }, () => true);
+      } else if (kind === 'load') {
+        deliveries = new Deliveries(deliveries.rows());
+      } else if (kind !== 'hold' && held.delete(item)) {
+        ended.push(...(kind === 'done' ? [item] : []));
+        deliveries.settle({ ...none, [kind]: [[item, itemLease, 'error']] }, { policy, nowMs, bury });
+      }
+      expect(deliveries.lowestOffset).toBe(Math.min(...[...keys.keys()].filter((each) => !ended.includes(each))));
+    };
+    for (const [kind, choice] of actions) {
+      apply(kind, choice);
+    }
+    while (deliveries.count > 0) {
+      ['wait', 'hold', 'done'].forEach((kind) => void apply(kind, 0));
+    }
+    expect([deliveries.memoryLength, [...ended].sort((a, b) => a - b)]).toEqual([0, [...keys.keys()]]);
+    for (const key of [1, 2, 3]) {
+      expect(ended.filter((item) => keys[item] === key)).toEqual([...keys.keys()].filter((item) => keys[item] === key));
+    }
+  });
+  fc.assert(property, { numRuns: 30 });
+});

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The hashes that the members of a cluster store, or compare with each other. They find mistakes, and are no defence
+ * against an attacker.
+ *
+ * A change of any result splits a cluster of two builds, and makes a member refuse its own log. The test beside this
+ * file has vectors for each function.
+ */
+
+const MULTIPLIER = 0x9e3779b1;
+const INCREMENT = 0x7f4a7c15;
+const FNV_PRIME = 0x01000193;
+const TWO_POW_32 = 2 ** 32;
+/** From this length on, a DataView saves more than it costs to create. */
+const VIEW_LENGTH = 256;
+
+/** The usual start value of `fnv1a`. */
+export const FNV_OFFSET_BASIS = 0x811c9dc5;
+
+/** Continues the 32-bit FNV-1a hash with the bytes from `start` to `end`. */
+export function fnv1a(hash: number, bytes: Uint8Array, start = 0, end = bytes.length): number {
+  let result = hash;
+  for (let i = start; i < end; i++) {
+    result = Math.imul(result ^ (bytes[i] as number), FNV_PRIME);
+  }
+  return result;
+}
+
+// Typed services and topics use the following hashes for results, outlines, fingerprints and the keys of messages.
+
+/** Adds a 32-bit word to a hash. */
+export function mix(hash: number, word: number): number {
+  const mixed = Math.imul(hash ^ word, MULTIPLIER);
+  return ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
+}
+
+/** Adds the length of a text and its UTF-16 code units to a hash. */
+export function mixText(hash: number, text: string): number {
+  let result = hash;
+  for (let i = -1; i < text.length; i++) {
+    // This is `mix`, without a call for each character.
+    const mixed = Math.imul(result ^ (i < 0 ? text.length : text.charCodeAt(i)), MULTIPLIER);
+    result = ((mixed ^ (mixed >>> 15)) + INCREMENT) | 0;
+  }
+  return result;
+}
+
+/** A hash from 1 to 2^52 of the bytes from `start` to `end`. */
+export function hashOfKey(bytes: Uint8Array, start: number, end: number): number {
+  let low = 1;
+  let high = 2;
+  for (let i = start; i < end; i++) {
+    low = mix(low, bytes[i] as number);
+    high = mix(high, low);
+  }
+  return 1 + (high >>> 12) * TWO_POW_32 + (low >>> 0);
+}
+
+// The divergence check uses the following hashes for the entries and the outputs of all services.
+
+/** One step of a digest. It is a bijection of `hash`, so two hashes that differ never meet again on equal input. */
+export function digestWord(hash: number, word: number): number {
+  const product = Math.imul((hash ^ word) + 1, MULTIPLIER);
+  return product ^ (product >>> 15);
+}
+
+export function digestLong(hash: number, value: number | bigint): number {
+  if (typeof value === 'bigint') {
+    return digestWord(digestWord(hash, Number(BigInt.asIntN(32, value))), Number(value >> 32n));
+  }
+  // `digestWord` twice, without the calls.
+  const low = Math.imul((hash ^ value) + 1, MULTIPLIER);
+  const high = Math.imul((low ^ (low >>> 15) ^ Math.floor(value / TWO_POW_32)) + 1, MULTIPLIER);
+  return high ^ (high >>> 15);
+}
+
+export function digestBytes(hash: number, bytes: Uint8Array, offset: number, length: number): number {
+  const end = offset + length;
+  let result = digestWord(hash, length);
+  let i = offset;
+  if (length >= VIEW_LENGTH) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
+    // Two chains, which the processor computes side by side.
+    let second = 0;
+    for (; i + 8 <= end; i += 8) {
+      result = digestWord(result, view.getInt32(i, true));
+      second = digestWord(second, view.getInt32(i + 4, true));
+    }
+    result = digestWord(digestWord(result, 0), second);
+  }
+  for (; i + 4 <= end; i += 4) {
+    const word =
+      (bytes[i] as number) |
+      ((bytes[i + 1] as number) << 8) |
+      ((bytes[i + 2] as number) << 16) |
+      ((bytes[i + 3] as number) << 24);
+    const product = Math.imul((result ^ word) + 1, MULTIPLIER); // `digestWord`, without a call
+    result = product ^ (product >>> 15);
+  }
+  for (; i < end; i++) {
+    const product = Math.imul((result ^ (bytes[i] as number)) + 1, MULTIPLIER);
+    result = product ^ (product >>> 15);
+  }
+  return result;
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The object that has a function for each command and query of a service. */
+
+import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
+import { limitProblem } from '../definition/memory-limits.ts';
+import type { Rules } from '../definition/rules.ts';
+import type { Definition } from '../definition/service-definition.ts';
+import type { InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
+import type { CallTransport, ClientHost } from '../session/call-transport.ts';
+import { type CallOptions, Calls, type CommandOptions, durationOf, invalid, resultOf } from '../session/calls.ts';
+import type { Stored } from '../topics/messages.ts';
+import {
+  type ConsumableTopic,
+  type ReadableTopic,
+  type StandbyTopicCalls,
+  type TopicCalls,
+  topicMembers,
+} from '../topics/topic.ts';
+import { TopicLink } from '../topics/topic-link.ts';
+import { CallError } from '../wire/call-error.ts';
+import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
+
+/** The functions for commands or queries. Each rejects with a `CallError`. */
+export type CallFunctions<Handlers, Options> = {
+  readonly [Name in keyof Handlers]: Handlers[Name] extends [infer Input, infer Result]
+    ? undefined extends InputOf<Input>
+      ? (input?: InputOf<Input>, options?: Options) => Promise<Result>
+      : (input: InputOf<Input>, options?: Options) => Promise<Result>
+    : never;
+};
+
+/** The contents of an event. A loop gets them with `offset`, `timeMs`, `key` and `checkpoint`. */
+export type ServiceEvent<Events> = {
+  [Name in keyof Events]: { readonly name: Name; readonly data: OutputOf<Events[Name]> };
+}[keyof Events];
+
+/** The members that the client of every service has. */
+export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
+  /** The events of the service, as a topic: `client.events.consume('journal')`. */
+  readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
+  /**
+   * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission `admin`.
+   *
+   * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration has failed.
+   */
+  activate(version: number, options?: CallOptions): Promise<void>;
+  /**
+   * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions declare.
+   * It needs the permission `admin`.
+   *
+   * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
+   */
+  setLimit(name: keyof MemoryLimits, length: Size | null, options?: CallOptions): Promise<ServiceStatus>;
+  /** The current version, the progress of an upgrade, and the use of memory. */
+  status(options?: CallOptions): Promise<ServiceStatus>;
+  /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes,
+   * the handlers of workers and the positions of consumers. Other calls that wait fail with CLOSED. */
+  close(): Promise<void>;
+}
+
+/** All calls of a client of a typed service, whichever transport it has. */
+export type ServiceCalls<S extends Shape> = ClientBase<S> &
+  CallFunctions<S['commands'], CommandOptions> &
+  CallFunctions<S['queries'], CallOptions>;
+
+/** The calls of a client that reads at a standby: the queries of the service, and these members. */
+export type StandbyCalls<S extends Shape> = Pick<ClientBase<S>, 'close' | typeof Symbol.asyncDispose> &
+  StandbyTopicCalls & {
+    /** As at the leader, and with the same checkpoints. `now` is the newest event of the standby. */
+    readonly events: ReadableTopic<ServiceEvent<S['events']>>;
+    /** The status, as far as the standby has applied the log. */
+    status(options?: StandbyOptions): Promise<Aged<ServiceStatus>>;
+  } & CallFunctions<
+    {
+      [Name in keyof S['queries']]: S['queries'][Name] extends [infer Input, infer Result]
+        ? [Input, Aged<Result>]
+        : never;
+    },
+    StandbyOptions
+  >;
+
+/** An event of a service: `EventOf<typeof ledger>`. */
+export type EventOf<Service extends Definition> = Stored<ServiceEvent<NonNullable<Service['shape']>['events']>>;
+
+/**
+ * Registers a caller, and makes its client. Closing the client closes the transport.
+ *
+ * @param options bound the wait for the registration.
+ * @returns `StandbyCalls` instead if the transport leads to a standby.
+ */
+export async function createClient<S extends Shape>(
+  rules: Rules,
+  transport: CallTransport,
+  options: CallOptions,
+): Promise<ServiceCalls<S>> {
+  const { host, isStandby } = transport;
+  const calls = new Calls(transport);
+  await (isStandby || calls.register(() => options));
+  const link = new TopicLink(transport, calls);
+  const close = async (): Promise<void> => {
+    const finishing = link.finish();
+    if (finishing !== undefined) {
+      await finishing;
+    }
+    await transport.close();
+  };
+  const functions = (kind: 'commands' | 'queries', call: Calls['query']) =>
+    Array.from(rules[kind], ([name, { schema }]) => [
+      name,
+      (input: unknown, options?: CommandOptions) => host.turns.pass(call.call(calls, name, schema, input, options)),
+    ]);
+  return {
+    ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
+    ...topicMembers(link, rules.events),
+    status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
+    activate: (version: number, options?: CallOptions) =>
+      calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),
+    setLimit: (name: string, length: Size | null, options?: CallOptions) => setLimit(calls, name, length, options),
+    ...(isStandby && standbyMembers(rules, calls, host)),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** @throws CallError. */
+export async function setLimit(calls: Calls, name: string, given: Size | null, options?: CallOptions) {
+  const length = typeof given === 'string' ? parseSize(given) : given;
+  const problem = length === undefined ? `expected ${SIZE_FORMS}: ${name}=${given}` : limitProblem(name, length);
+  if (problem !== undefined) {
+    throw invalid(problem);
+  }
+  const status = await calls.ask((id) => ({ type: SET_LIMIT, id, name, length: length ?? null }), 'setLimit', options);
+  return status as ServiceStatus;
+}
+
+// The client that reads at a standby. Each answer of a standby is wrapped in one that tells its age. See ADR 208.
+
+/** The options of a query at a standby. */
+export interface StandbyOptions extends CallOptions {
+  /** The call fails with TOO_OLD if its answer has a higher `ageMs`. Default: no limit. */
+  readonly maxAgeMs?: Duration | undefined;
+}
+
+/** The answer of a standby. */
+export interface Aged<Value> {
+  readonly value: Value;
+  /** The answer reflects all commands that were committed this long before it arrived. It is an upper bound. */
+  readonly ageMs: number;
+}
+
+/** Replaces the members of an ordinary client that differ. */
+function standbyMembers(rules: Rules, calls: Calls, host: ClientHost): object {
+  const aged = async (what: string, ask: () => Promise<unknown>, options: StandbyOptions = {}) => {
+    const maxAgeMs = durationOf('maxAgeMs', options.maxAgeMs ?? Infinity);
+    if (!(maxAgeMs >= 0)) {
+      throw invalid(`${what}: expected an age of 0 or more: maxAgeMs=${maxAgeMs}`);
+    }
+    const startMs = calls.nowMs();
+    const answer = decodeAgedOutcome(await ask());
+    // The standby tells the age at the arrival of the query, which was at some time during this call.
+    const ageMs = Math.ceil(answer.ageMs + calls.nowMs() - startMs);
+    if (ageMs > maxAgeMs) {
+      const text = `${what}: the state of the standby may be too old: ageMs=${ageMs} maxAgeMs=${maxAgeMs}`;
+      throw new CallError('TOO_OLD', text, { outcome: 'not-applied', data: { ageMs } });
+    }
+    return { value: resultOf(what, answer.outcome, 'not-applied'), ageMs };
+  };
+  const queries = Array.from(rules.queries, ([name, { schema }]) => [
+    name,
+    (input: unknown, options?: StandbyOptions) =>
+      host.turns.pass(aged(name, () => calls.query(name, schema, input, options), options)),
+  ]);
+  const refuse = (name: string) => async () => resultOf(name, { code: 'READ_ONLY', message: '' }, 'not-applied');
+  return {
+    ...Object.fromEntries([...queries, ...Array.from(rules.commands.keys(), (name) => [name, refuse(name)])]),
+    status: (options?: StandbyOptions) =>
+      aged('status', () => calls.ask((id) => ({ type: STATUS, id }), 'status', options), options),
+  };
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One version of a service as data, and its outline. */
+import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/core/portable';
+import { CALL_ERRORS } from '../wire/call-error.ts';
+import { isName, NAME_RULE } from '../wire/envelope.ts';
+import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX } from '../wire/topic-calls.ts';
+import {
+  type IndexSpec,
+  isSchema,
+  type Schema,
+  type Schemas,
+  type ServiceLimits,
+  type TableDeclaration,
+  type TableSpecs,
+  type UpgradeOptions,
+  type VersionOptions,
+} from './shape.ts';
+
+const MIB = 1024 ** 2;
+/** The client has these itself. With `then` it would pass for a promise. */
+const CLIENT_NAMES = ['events', 'status', 'activate', 'topic', 'setLimit', 'close', 'cluster', 'then'];
+/** Permissions that belong to no handler or event. */
+const PERMISSION_NAMES = ['*', 'consumers', 'topics', 'admin'];
+const RESERVED_NAMES = [...CLIENT_NAMES, ...PERMISSION_NAMES];
+
+export type HandlerKind = 'commands' | 'queries' | 'timers';
+
+export interface Handler {
+  readonly schema: Schema;
+  readonly run: (context: never, input: never) => unknown;
+}
+
+export type Permission = (context: never, value: never) => boolean;
+
+export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, Handler>>> {
+  readonly version: number;
+  readonly tables: TableSpecs;
+  readonly events: ReadonlyMap<string, Schema>;
+  readonly errors: ReadonlyMap<string, Schema>;
+  /** Those for memory are upper bounds, unless they are declared. See `withMemoryLimits`. */
+  readonly limits: ServiceLimits;
+  readonly declaredLimits: ReadonlySet<string>;
+  readonly permissions: ReadonlyMap<string, Permission>;
+  readonly hasTopics: boolean;
+  readonly needsActivation: boolean;
+  readonly migrate: ((context: never) => unknown) | undefined;
+  readonly previous: Rules | undefined;
+}
+
+/** The rules of a cluster whose first version has not begun. */
+export const NO_RULES: Rules = {
+  version: 0,
+  tables: new Map(),
+  events: new Map(),
+  errors: new Map(),
+  commands: new Map(),
+  queries: new Map(),
+  timers: new Map(),
+  limits: {
+    maxWork: 4_000_000,
+    keyTtlMs: 120_000,
+    keyMaxTtlMs: 3_600_000,
+    tableMemoryLength: Number.MAX_SAFE_INTEGER,
+    keyMemoryLength: 256 * MIB,
+    answerMemoryLength: 64 * MIB,
+    eventDiskLength: 1024 * MIB,
+    eventMaxAgeMs: Number.MAX_SAFE_INTEGER,
+    whenEventsFull: 'drop',
+  },
+  declaredLimits: new Set(),
+  permissions: new Map(),
+  hasTopics: false,
+  needsActivation: false,
+  migrate: undefined,
+  previous: undefined,
+};
+
+/** @throws ConfigurationError. */
+export function nextRules(
+  previous: Rules,
+  options: VersionOptions<Record<string, TableDeclaration>, Schemas, Schemas> & UpgradeOptions<never>,
+): Rules {
+  const { version, state = {}, events = {}, errors = {}, migrate, activation = 'automatic' } = options;
+  check(
+    Number.isSafeInteger(version) && version > previous.version,
+    `version must be a whole number above ${previous.version}: version=${version}`,
+  );
+  check(['automatic', 'manual'].includes(activation), `expected automatic or manual: activation=${activation}`);
+  check(!/^Async/.test(migrate?.constructor.name ?? ''), 'a migration must not be async. It can be a generator');
+  for (const [name, schema] of [...Object.entries(events), ...Object.entries(errors)]) {
+    checkSchema(name, schema);
+  }
+  const code = Object.keys(errors).find((each) => Object.hasOwn(CALL_ERRORS, each));
+  check(code === undefined, `this error code is reserved: code=${code}`);
+  const name = PERMISSION_NAMES.find((each) => each in events);
+  check(name === undefined, `this name of an event is reserved: name=${name}`);
+  return {
+    ...previous,
+    version,
+    tables: new Map([...previous.tables, ...Object.entries(state).map(indexesOf)]),
+    events: new Map([...previous.events, ...Object.entries(events)]),
+    errors: new Map([...previous.errors, ...Object.entries(errors)]),
+    limits: limitsOf(previous.limits, options.limits ?? {}),
+    declaredLimits: new Set([...previous.declaredLimits, ...Object.keys(options.limits ?? {})]),
+    hasTopics: options.topics ?? previous.hasTopics,
+    needsActivation: activation === 'manual',
+    migrate,
+    previous,
+  };
+}
+
+function amountOf(name: string, limit: Duration | Size): unknown {
+  return name.endsWith('Ms') ? millisecondsOf(name, limit) : name.endsWith('Length') ? bytesOf(name, limit) : limit;
+}
+
+function limitsOf(previous: ServiceLimits, written: object): ServiceLimits {
+  const given: Partial<ServiceLimits> = Object.fromEntries(
+    Object.entries(written).map(([name, limit]) => [name, amountOf(name, limit)]),
+  );
+  const limits = { ...previous, keyMaxTtlMs: given.keyTtlMs ?? previous.keyMaxTtlMs, ...given };
+  const { whenEventsFull, ...amounts } = limits;
+  for (const [name, limit] of Object.entries(amounts)) {
+    check(name in NO_RULES.limits, `unknown limit: name=${name} known=${Object.keys(NO_RULES.limits).join()}`);
+    check(Number.isSafeInteger(limit) && limit > 0, `a limit must be a whole number above 0: ${name}=${limit}`);
+  }
+  check(['drop', 'refuse'].includes(whenEventsFull), `expected drop or refuse: whenEventsFull=${whenEventsFull}`);
+  const { eventMaxAgeMs, keyTtlMs, keyMaxTtlMs } = limits;
+  const isAge = eventMaxAgeMs >= MIN_AGE_MS && (eventMaxAgeMs <= MAX_DURATION_MS || !('eventMaxAgeMs' in given));
+  check(isAge, `expected from 1 s to 100 years: eventMaxAgeMs=${eventMaxAgeMs}`);
+  check(keyMaxTtlMs >= keyTtlMs, `keyMaxTtlMs must not be below keyTtlMs: ${keyMaxTtlMs} < ${keyTtlMs}`);
+  return limits;
+}
+
+function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, Map<string, IndexSpec>] {
+  check(
+    isName(tableName) && Array.isArray(declared?.indexes),
+    `expected a name and the result of table(): name=${tableName}`,
+  );
+  const indexes = new Map<string, IndexSpec>();
+  for (const [name, spec] of declared.indexes) {
+    const facts = `table=${tableName} index=${name} fields=${spec.fields}`;
+    check(isName(name) && !indexes.has(name), `each index of a table needs a name of its own: ${facts}`);
+    check(Array.isArray(spec.fields) && spec.fields.every(isName), `expected a list of names of fields: ${facts}`);
+    const count = new Set(spec.fields.map((field) => field.replace(/^-/, ''))).size;
+    check(count > 0 && count === spec.fields.length, `an index needs at least one field, and each only once: ${facts}`);
+    indexes.set(name, spec);
+  }
+  return [tableName, indexes];
+}
+
+/** A rule whose name is misspelled or ambiguous must not pass, because its call would stay open. */
+export function withPermission(rules: Rules, name: string, permission: Permission): Rules {
+  const count = namesOf(rules).filter((each) => each === name).length;
+  check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
+  check(count > 0, `allow must follow the command, query or event with this name: name=${name}`);
+  check(count === 1, `a permission needs a name that only one call or event has: name=${name}`);
+  const isNew = rules.permissions.get(name) === rules.previous?.permissions.get(name);
+  check(isNew, `a version has two permissions for a name: name=${name}`);
+  return { ...rules, permissions: new Map(rules.permissions).set(name, permission) };
+}
+
+function namesOf({ commands, queries, events }: Rules): string[] {
+  return [...commands.keys(), ...queries.keys(), ...events.keys(), ...PERMISSION_NAMES];
+}
+
+/** @throws ConfigurationError. */
+export function withHandler(rules: Rules, kind: HandlerKind, name: string, handler: Handler): Rules {
+  checkSchema(name, handler.schema);
+  check(typeof handler.run === 'function', `a handler must be a function: name=${name} type=${typeof handler.run}`);
+  check(handler.run.constructor.name === 'Function', `a handler must not be async or a generator: name=${name}`);
+  check(rules[kind].get(name) === rules.previous?.[kind].get(name), `a version defines a name twice: name=${name}`);
+  if (kind !== 'timers') {
+    const others = kind === 'commands' ? rules.queries : rules.commands;
+    check(!others.has(name), `a command and a query have the same name: name=${name}`);
+    check(!RESERVED_NAMES.includes(name), `this name is reserved: name=${name} reserved=${RESERVED_NAMES.join()}`);
+  }
+  return { ...rules, [kind]: new Map(rules[kind]).set(name, handler) };
+}
+
+/** The versions that this code has, oldest first. */
+export function versionsOf(rules: Rules): Rules[] {
+  return rules.previous === undefined ? [] : [...versionsOf(rules.previous), rules];
+}
+
+/** The declarations that decide what an entry of the log does, and who gets an answer. */
+const OUTLINE_PARTS: Readonly<Record<string, (rules: Rules) => Iterable<string>>> = {
+  commands: ({ commands, hasTopics }) => [...commands.keys(), ...(hasTopics ? ['those for topics'] : [])],
+  timers: ({ timers }) => timers.keys(),
+  'unique indexes': ({ tables }) =>
+    [...tables].flatMap(([table, indexes]) =>
+      [...indexes.values()].filter(({ isUnique }) => isUnique).map(({ fields }) => `${table} ${fields}`),
+    ),
+  limits: ({ limits, declaredLimits }) => Array.from(declaredLimits, (name) => `${name}=${limits[name as 'maxWork']}`),
+  permissions: ({ permissions }) => permissions.keys(),
+};
+
+/**
+ * A hash for each part of the outline. It covers no code, no queries, and no indexes that refuse nothing, so a release
+ * can change those. It stays the same when older versions are dropped from the code.
+ */
+export function outlineOf(rules: Rules): string {
+  const hashOf = (lines: Iterable<string>): number => mixText(0, [...lines].sort().join('\n')) >>> 0;
+  return Object.values(OUTLINE_PARTS)
+    .map((linesOf) => hashOf(linesOf(rules)).toString(16).padStart(8, '0'))
+    .join('-');
+}
+
+/** Names the parts in which the rules differ from an outline, with the declarations that the rules have there. */
+export function outlineDifferences(rules: Rules, outline: string): string[] {
+  const [own, found] = [outlineOf(rules).split('-'), outline.split('-')];
+  return Object.entries(OUTLINE_PARTS)
+    .filter((_, index) => own[index] !== found[index])
+    .map(([name, linesOf]) => `${name} (${[...linesOf(rules)].join(', ') || 'none'})`);
+}
+
+function checkSchema(name: string, schema: unknown): void {
+  check(isName(name), `a name must have ${NAME_RULE}: name=${name}`);
+  check(!name.startsWith(RESERVED_PREFIX), `names that begin with ${RESERVED_PREFIX} are reserved: name=${name}`);
+  check(
+    isSchema(schema),
+    `expected a Standard Schema, such as one of Valibot or Zod: name=${name} type=${typeof schema}`,
+  );
+}
+
+function check(isValid: boolean, problem: string): void {
+  if (!isValid) {
+    throw new ConfigurationError(problem);
+  }
+}
+
+const valueUsers = new WeakMap<Permission, boolean>();
+
+/**
+ * Whether a permission may look at the input or the event. One that can't is asked before the schema, so that a caller
+ * without it causes no validation. Its `length` leaves out parameters with a default and rest parameters, so the text of
+ * the function must show that it has none.
+ */
+export function usesValue(permission: Permission): boolean {
+  let isUser = valueUsers.get(permission);
+  if (isUser === undefined) {
+    const text = Function.prototype.toString.call(permission);
+    const [parameters] = /^(\w+\s*=>|[\w\s]*\([\w\s{},:$]*\)\s*(=>|\{))/.exec(text) ?? [];
+    isUser = permission.length > 1 || parameters === undefined || /\barguments\b|\[native code]/.test(text);
+    valueUsers.set(permission, isUser);
+  }
+  return isUser;
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The builder with which a user defines a service. It is a chain of calls, because TypeScript infers each link from
+ * those before it.
+ */
+
+import type { CallError } from '../wire/call-error.ts';
+import type { TopicAction } from '../wire/topic-calls.ts';
+import {
+  type Handler,
+  type HandlerKind,
+  NO_RULES,
+  nextRules,
+  type Rules,
+  withHandler,
+  withPermission,
+} from './rules.ts';
+import type {
+  CallerContext,
+  Context,
+  Merged,
+  None,
+  OutputOf,
+  QueryContext,
+  ReadonlyTables,
+  Schema,
+  Schemas,
+  Shape,
+  TableDeclaration,
+  UpgradeOptions,
+  VersionOptions,
+} from './shape.ts';
+
+/** A shape with more handlers. */
+export type WithHandlers<S extends Shape, Timers, Commands, Queries> = Shape<
+  S['state'],
+  S['events'],
+  S['errors'],
+  Merged<S['timers'], Timers>,
+  Merged<S['commands'], Commands>,
+  Merged<S['queries'], Queries>
+>;
+
+/** A shape with more tables, events and errors. */
+export type Upgraded<S extends Shape, State, Events, Errors> = Shape<
+  Merged<S['state'], State>,
+  Merged<S['events'], Events>,
+  Merged<S['errors'], Errors>,
+  S['timers'],
+  S['commands'],
+  S['queries']
+>;
+
+/** The value that the permission for each name gets. */
+export type Permitted<S extends Shape> = {
+  [Name in keyof (S['commands'] & S['queries'])]: (S['commands'] & S['queries'])[Name] extends [infer Input, unknown]
+    ? OutputOf<Input>
+    : never;
+} & { [Name in keyof S['events']]: OutputOf<S['events'][Name]> } & {
+  consumers: string;
+  topics: { readonly action: TopicAction | 'create'; readonly topic: string };
+  admin: undefined;
+  '*': unknown;
+};
+
+/** The part of a {@link ServiceDefinition} that `serve`, `connect` and `simulateService` need. */
+export interface Definition<S extends Shape = Shape> {
+  /** Only for type inference. */
+  readonly shape?: S;
+  /** @internal */
+  readonly rules: Rules;
+}
+
+/** The context of the commands of a service, for functions that they share: `ContextOf<typeof ledger>`. */
+export type ContextOf<Service extends Definition> = Context<NonNullable<Service['shape']>>;
+
+/** A service with all its versions. It is immutable: each method returns a new one. */
+export class ServiceDefinition<S extends Shape> implements Definition<S> {
+  /** Only for type inference. */
+  declare readonly shape?: S;
+  /** @internal */
+  readonly rules: Rules;
+
+  /** @internal */
+  constructor(rules: Rules) {
+    this.rules = rules;
+  }
+
+  /** The newest version. */
+  get version(): number {
+    return this.rules.version;
+  }
+
+  /**
+   * Adds a command, or replaces that of an earlier version. It runs on all members, atomically and once for each call.
+   */
+  command<Name extends string, Input extends Schema, Result>(
+    name: Name,
+    input: Input,
+    run: (context: Context<S>, input: OutputOf<Input>) => Result,
+  ): ServiceDefinition<WithHandlers<S, None, Record<Name, [Input, Result]>, None>> {
+    return this.#with('commands', name, { schema: input, run });
+  }
+
+  /** Adds or replaces a query. It sees every command that was confirmed before it was called. */
+  query<Name extends string, Input extends Schema, Result>(
+    name: Name,
+    input: Input,
+    run: (context: QueryContext<S>, input: OutputOf<Input>) => Result,
+  ): ServiceDefinition<WithHandlers<S, None, None, Record<Name, [Input, Result]>>> {
+    return this.#with('queries', name, { schema: input, run });
+  }
+
+  /** Adds or replaces a timer. It runs as a command does, under the version that is current when it expires. */
+  timer<Name extends string, Input extends Schema>(
+    name: Name,
+    input: Input,
+    run: (context: Context<WithHandlers<S, Record<Name, Input>, None, None>>, input: OutputOf<Input>) => void,
+  ): ServiceDefinition<WithHandlers<S, Record<Name, Input>, None, None>> {
+    return this.#with('timers', name, { schema: input, run });
+  }
+
+  /**
+   * Says who may call a command or a query, or see an event. Unless the function returns true, the call fails with
+   * FORBIDDEN, or the event is left out for that caller. Four names are special:
+   *
+   * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that made it.
+   * - `topics` is asked with an action and the name of a topic, in addition to the `access` of that topic.
+   * - `admin` allows `activate`, `setLimit`, and using the consumers of others. Without it, only members may, or anybody if
+   *   the cluster has neither keys nor an authenticator.
+   * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
+   *   It never allows what would be forbidden without it.
+   */
+  allow<Name extends keyof Permitted<S> & string>(
+    name: Name,
+    isAllowed: (context: CallerContext<S>, value: Permitted<S>[Name]) => boolean,
+  ): ServiceDefinition<S> {
+    return new ServiceDefinition(withPermission(this.rules, name, isAllowed));
+  }
+
+  /**
+   * Begins the next version. It inherits all that it does not replace, and takes effect when all members run it.
+   *
+   * @param options in `migrate`, `previous` has the tables as they were before. A new cluster begins at the newest
+   * version, without a migration.
+   */
+  upgrade<
+    State extends Record<string, TableDeclaration> = None,
+    Events extends Schemas = None,
+    Errors extends Schemas = None,
+  >(
+    options: VersionOptions<State, Events, Errors> &
+      UpgradeOptions<
+        Context<NoInfer<Upgraded<S, State, Events, Errors>>> & { readonly previous: ReadonlyTables<S['state']> }
+      >,
+  ): ServiceDefinition<Upgraded<S, State, Events, Errors>> {
+    return new ServiceDefinition(nextRules(this.rules, options));
+  }
+
+  /** Whether a call has failed with this declared error. It gives `error.data` its type. */
+  isError<Code extends keyof S['errors'] & string>(
+    error: unknown,
+    code: Code,
+  ): error is CallError<Code, OutputOf<S['errors'][Code]>> {
+    return (error as Error | undefined)?.name === 'CallError' && (error as CallError).code === code;
+  }
+
+  #with<Next extends Shape>(kind: HandlerKind, name: string, handler: Handler): ServiceDefinition<Next> {
+    return new ServiceDefinition(withHandler(this.rules, kind, name, handler));
+  }
+}
+
+/**
+ * Begins the definition of a replicated service.
+ *
+ *     const counter = defineService({ version: 1, state: { counts: table<number>() } })
+ *       .command('add', v.string(), ({ state }, id) => state.counts.set(id, (state.counts.get(id) ?? 0) + 1))
+ *       .query('count', v.string(), ({ state }, id) => state.counts.get(id) ?? 0);
+ *
+ * @throws ConfigurationError, as do the methods of the result.
+ */
+export function defineService<
+  State extends Record<string, TableDeclaration> = None,
+  Events extends Schemas = None,
+  Errors extends Schemas = None,
+>(options: VersionOptions<State, Events, Errors>): ServiceDefinition<Shape<State, Events, Errors, None, None, None>> {
+  return new ServiceDefinition(nextRules(NO_RULES, options));
+}

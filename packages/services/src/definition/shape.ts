@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The types that follow from a definition: what handlers get, and what clients can call. */
+import { AeronError, type Duration, type Size } from '@aeron/core/portable';
+
+/** The types that a table can have as keys. */
+export type TableKey = string | number | bigint;
+
+/** A row as a table hands it out. */
+export type Frozen<Value> = Value extends Uint8Array | string | number | bigint | boolean
+  ? Value
+  : { readonly [Key in keyof Value]: Frozen<Value[Key]> };
+
+/** The part of an index that a range covers, by the values of one field. */
+export interface Bounds<Value> {
+  /** Only greater values. */
+  readonly gt?: Value | undefined;
+  /** Only this value and greater ones. */
+  readonly gte?: Value | undefined;
+  /** Only smaller values. */
+  readonly lt?: Value | undefined;
+  /** Only this value and smaller ones. */
+  readonly lte?: Value | undefined;
+  /** Begins at the end of the range. */
+  readonly reverse?: boolean | undefined;
+}
+
+/** The name of a field that an index can sort by. With a minus sign, greater values come first. */
+export type IndexField<Row> = unknown extends Row
+  ? string
+  : {
+      [Name in keyof Row & string]: NonNullable<Row[Name]> extends TableKey | boolean ? Name | `-${Name}` : never;
+    }[keyof Row & string];
+
+/** The types of the values of these fields. */
+export type FieldValues<Row, Fields extends readonly string[]> = {
+  readonly [At in keyof Fields]: (Fields[At] extends `-${infer Name}` ? Name : Fields[At]) extends infer Name extends
+    keyof Row
+    ? NonNullable<Row[Name]>
+    : TableKey | boolean;
+};
+
+/** The values of the first fields of an index, and the bounds for the field that follows them. */
+export type RangeOf<Values, Prefix extends unknown[] = []> = Values extends readonly [infer Next, ...infer Rest]
+  ? [prefix?: Readonly<Prefix>, bounds?: Bounds<Next>] | RangeOf<Rest, [...Prefix, Next]>
+  : [prefix: Readonly<Prefix>, bounds?: Bounds<never>];
+
+/** A table in a query. It behaves as a `Map`, so it iterates in the order in which the keys were added. */
+export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = None>
+  extends Iterable<[Key, Frozen<Row>]> {
+  /** Number of rows. */
+  readonly size: number;
+  /** The row, or undefined. To change it, `set` a new one. */
+  get(key: Key): Frozen<Row> | undefined;
+  /** Whether there is a row with this key. */
+  has(key: Key): boolean;
+  /** All keys. */
+  keys(): IterableIterator<Key>;
+  /** All rows. */
+  values(): IterableIterator<Frozen<Row>>;
+  /** All keys with their rows. */
+  entries(): IterableIterator<[Key, Frozen<Row>]>;
+  /**
+   * Keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A loop may change the
+   * table, and then goes on behind the last row that it has seen.
+   */
+  range<Name extends keyof Indexes>(
+    index: Name,
+    ...range: RangeOf<Indexes[Name]>
+  ): IterableIterator<[Key, Frozen<Row>]>;
+  /** The first key and row of that range, or undefined. */
+  first<Name extends keyof Indexes>(index: Name, ...range: RangeOf<Indexes[Name]>): [Key, Frozen<Row>] | undefined;
+}
+
+/** A table in a command, a timer or a migration. */
+export interface Table<Row, Key extends TableKey = string, Indexes = None> extends ReadonlyTable<Row, Key, Indexes> {
+  /**
+   * Stores a frozen copy. If a unique index has its values already, the call fails with NOT_UNIQUE.
+   *
+   * @throws AeronError INVALID_ARGUMENT unless the row is plain data.
+   */
+  set(key: Key, row: Frozen<Row>): void;
+  /** Removes a row. @returns whether there was one. */
+  delete(key: Key): boolean;
+}
+
+/** An index as it was declared. */
+export interface IndexSpec {
+  readonly fields: readonly string[];
+  readonly isUnique: boolean;
+}
+
+/** The indexes of each table, by name. */
+export type TableSpecs = ReadonlyMap<string, ReadonlyMap<string, IndexSpec>>;
+
+/** A table of any type. */
+export interface TableDeclaration {
+  readonly indexes: readonly (readonly [name: string, spec: IndexSpec])[];
+}
+
+/** The result of `table()`. */
+export interface TableType<Row, Key extends TableKey, Indexes = None> extends TableDeclaration {
+  /** Only for type inference. */
+  readonly types?: { readonly row: Row; readonly key: Key; readonly indexes: Indexes };
+  /**
+   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in the order in which their
+   * keys were added. A row is left out if one of the fields is null or missing.
+   */
+  index<Name extends string, const Fields extends readonly IndexField<Row>[]>(
+    name: Name,
+    fields: Fields,
+    options?: { readonly unique?: boolean },
+  ): TableType<Row, Key, Indexes & Record<Name, FieldValues<Row, Fields>>>;
+}
+
+/** Declares a table of the state: `state: { accounts: table<Account>() }`. */
+export function table<Row, Key extends TableKey = string>(): TableType<Row, Key> {
+  return tableWith([]);
+}
+
+function tableWith<Row, Key extends TableKey, Indexes>(
+  indexes: TableDeclaration['indexes'],
+): TableType<Row, Key, Indexes> {
+  return {
+    indexes,
+    index: (name, fields, options) => tableWith([...indexes, [name, { fields, isUnique: options?.unique === true }]]),
+  };
+}
+
+/** The types of a service. Each part is a record by name. */
+export interface Shape<
+  State = unknown,
+  Events = unknown,
+  Errors = unknown,
+  Timers = unknown,
+  Commands = unknown,
+  Queries = unknown,
+> {
+  readonly state: State;
+  readonly events: Events;
+  readonly errors: Errors;
+  readonly timers: Timers;
+  readonly commands: Commands;
+  readonly queries: Queries;
+}
+
+/** A record without names. */
+export type None = Record<never, never>;
+
+/** `Base` with the names of `Changes` added or replaced. */
+export type Merged<Base, Changes> = [keyof Base & keyof Changes] extends [never]
+  ? Base & Changes
+  : Omit<Base, keyof Changes> & Changes;
+
+/** The tables of a state. */
+export type Tables<State> = {
+  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
+    ? Table<Row, Key, Indexes>
+    : never;
+};
+
+/** The tables of a state, for reading. */
+export type ReadonlyTables<State> = {
+  readonly [Name in keyof State]: State[Name] extends TableType<infer Row, infer Key, infer Indexes>
+    ? ReadonlyTable<Row, Key, Indexes>
+    : never;
+};
+
+/** The parameter for a value of a schema. It is optional if the schema accepts undefined. */
+export type Argument<S> = undefined extends InputOf<S> ? [value?: InputOf<S>] : [value: InputOf<S>];
+
+/** One of the names, a value of its schema, and further parameters. */
+export type Named<Schemas, Rest extends unknown[] = []> = {
+  [Name in keyof Schemas]: [Name, ...Argument<Schemas[Name]>, ...Rest];
+}[keyof Schemas];
+
+/** The context of a permission. */
+export interface CallerContext<S extends Shape> {
+  readonly state: ReadonlyTables<S['state']>;
+  /** The principal from the authenticator, otherwise the name of the client's key. Empty if there is neither. */
+  readonly caller: string;
+}
+
+/** The context of a query. */
+export interface QueryContext<S extends Shape> extends CallerContext<S> {
+  /** The checkpoint after the newest event. A client that passes it as `from` gets all events after this answer. */
+  readonly checkpoint: string;
+  /** Ends the call with a declared error. */
+  readonly fail: (...error: Named<S['errors']>) => never;
+}
+
+/** The context of a command, a timer or a migration. If it throws, nothing that it has done here takes effect. */
+export interface Context<S extends Shape> {
+  readonly state: Tables<S['state']>;
+  /** As in `CallerContext`. It is empty in a timer and in a migration. */
+  readonly caller: string;
+  /** The cluster's time, in ms since 1970. */
+  readonly nowMs: number;
+  /** Appends an event for consumers. Workers get the events of one `key` in their order, and one at a time. */
+  readonly emit: (...event: Named<S['events'], [options?: { readonly key?: string | undefined }]>) => void;
+  /** Ends the call with a declared error. */
+  readonly fail: (...error: Named<S['errors']>) => never;
+  /** Schedules a timer: `after(1000).expire(id)`. That returns an id for `cancel`. */
+  readonly after: (delayMs: Duration) => {
+    readonly [Name in keyof S['timers']]: (...input: Argument<S['timers'][Name]>) => number;
+  };
+  /** Cancels a timer, so that it never runs. No error if it has run. */
+  readonly cancel: (timerId: number) => void;
+}
+
+/**
+ * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may use
+ * the memory for keys and answers, less half of what the other identities use.
+ */
+export interface ServiceLimits extends MemoryLimits {
+  /**
+   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer 20.
+   * Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
+   */
+  readonly maxWork: number;
+  /** How long an idempotency key is sure to hold; default 2 minutes. */
+  readonly keyTtlMs: number;
+  /** How long a key holds while there is room for it. Default: 1 hour, or `keyTtlMs` if you set that. */
+  readonly keyMaxTtlMs: number;
+  /** Bytes of events that are retained, on the disk of each member; default 1 GiB. */
+  readonly eventDiskLength: number;
+  /** Events are deleted at this age; by default never. */
+  readonly eventMaxAgeMs: number;
+  /**
+   * With `drop`, the default, these two limits delete the oldest events. With `refuse`, those that a named consumer lacks
+   * stay, and commands that emit are refused at `eventDiskLength`.
+   */
+  readonly whenEventsFull: 'drop' | 'refuse';
+}
+
+/** The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. */
+export interface MemoryLimits {
+  /**
+   * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
+   * need more fail with LIMIT_REACHED.
+   */
+  readonly tableMemoryLength: number;
+  /** Bytes for keys and their results; default 256 MiB. Beyond that, calls with new keys fail with LIMIT_REACHED. */
+  readonly keyMemoryLength: number;
+  /**
+   * Bytes for answers that clients may not have yet; default 64 MiB. Beyond that, the longest silent client of the
+   * identity is forgotten.
+   */
+  readonly answerMemoryLength: number;
+}
+
+/** Schemas by name. */
+export type Schemas = Readonly<Record<string, Schema>>;
+
+/** The declarations of a version, besides its handlers. */
+export interface VersionOptions<State, Events, Errors> {
+  /** A whole number from 1 on. Raise it whenever a handler, or anything that a handler calls, changes its behaviour. */
+  readonly version: number;
+  /** The tables. */
+  readonly state?: State;
+  /** The schemas of the events that `emit` takes. */
+  readonly events?: Events;
+  /** The schemas of the errors that `fail` takes. */
+  readonly errors?: Errors;
+  readonly limits?: {
+    readonly [Name in keyof ServiceLimits]?: Name extends `${string}Ms`
+      ? Duration
+      : Name extends `${string}Length`
+        ? Size
+        : ServiceLimits[Name];
+  };
+  /** Whether clients can create topics and publish to them, as at a topic server. Later versions inherit it. */
+  readonly topics?: boolean;
+}
+
+/** What only a later version has. */
+export interface UpgradeOptions<MigrationContext> {
+  /**
+   * Runs once, when the version begins. For many rows, write a generator that yields after each: then it runs in steps,
+   * and `maxWork` applies to each step. If it throws, nothing has changed, and this version never begins.
+   */
+  readonly migrate?: (context: MigrationContext) => unknown;
+  /** With `manual`, the version waits for `client.activate`, so the members can be rolled back until then. */
+  readonly activation?: 'automatic' | 'manual';
+}
+
+// The interface that Valibot, Zod, ArkType and others share: version 1 of Standard Schema.
+
+const SHOWN_ISSUES = 3;
+
+/** The reason why a schema rejects a value. */
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** The result of a validation. */
+export type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | { readonly issues: readonly SchemaIssue[] };
+
+/** A schema of any library that implements Standard Schema. It must validate synchronously. */
+export interface Schema<Input = unknown, Output = Input> {
+  readonly '~standard': {
+    readonly version: 1;
+    /** Checks a value. */
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** The input type of a schema. */
+export type InputOf<S> = S extends Schema ? NonNullable<S['~standard']['types']>['input'] : never;
+/** The output type of a schema. */
+export type OutputOf<S> = S extends Schema ? NonNullable<S['~standard']['types']>['output'] : never;
+
+export function isSchema(value: unknown): value is Schema {
+  return typeof (value as Schema | undefined)?.['~standard']?.validate === 'function';
+}
+
+/** @returns the output. @throws AeronError INVALID_ARGUMENT that names `what`, and has the issues as its `cause`. */
+export function validate(schema: Schema, value: unknown, what: string): unknown {
+  const result = schema['~standard'].validate(value);
+  if ('then' in result) {
+    result.catch(() => undefined); // the error below says more
+    throw new AeronError('INVALID_ARGUMENT', `the schema of the ${what} is asynchronous, so members could differ`);
+  }
+  if (result.issues === undefined) {
+    return result.value;
+  }
+  const issues = result.issues.slice(0, SHOWN_ISSUES).map(({ message, path = [] }) => {
+    const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
+    return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
+  });
+  throw new AeronError('INVALID_ARGUMENT', `invalid ${what}: ${issues.join('; ')}`, { cause: result.issues });
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Defines replicated services, and has the types of their clients and of topics. It loads no server, no media driver
+ * and no native code. `@aeron/cluster/typed` exports all of this too, and adds `serve` and `connect`.
+ *
+ * @packageDocumentation
+ */
+
+export type {
+  Aged,
+  CallFunctions,
+  ClientBase,
+  EventOf,
+  ServiceCalls,
+  ServiceEvent,
+  StandbyCalls,
+  StandbyOptions,
+} from './client/service-client.ts';
+export {
+  type ContextOf,
+  type Definition,
+  defineService,
+  type Permitted,
+  type ServiceDefinition,
+  type Upgraded,
+  type WithHandlers,
+} from './definition/service-definition.ts';
+export type { InputOf, OutputOf, Schema, SchemaIssue, SchemaResult } from './definition/shape.ts';
+export {
+  type Argument,
+  type Bounds,
+  type CallerContext,
+  type Context,
+  type FieldValues,
+  type Frozen,
+  type IndexField,
+  type IndexSpec,
+  type MemoryLimits,
+  type Merged,
+  type Named,
+  type None,
+  type QueryContext,
+  type RangeOf,
+  type ReadonlyTable,
+  type ReadonlyTables,
+  type Schemas,
+  type ServiceLimits,
+  type Shape,
+  type Table,
+  type TableDeclaration,
+  type TableKey,
+  type Tables,
+  type TableType,
+  table,
+  type UpgradeOptions,
+  type VersionOptions,
+} from './definition/shape.ts';
+export type { CallOptions, CommandOptions } from './session/calls.ts';
+export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
+export type { Published } from './topics/producer.ts';
+export type {
+  ConsumableTopic,
+  ConsumeOptions,
+  DeadLetterTopic,
+  LoopOptions,
+  ManagedTopic,
+  Message,
+  NameOf,
+  Only,
+  PublishOptions,
+  ReadableTopic,
+  ReadOptions,
+  StandbyTopicCalls,
+  Topic,
+  TopicCalls,
+  TopicOptions,
+  TopicSettingsOptions,
+  WorkHandler,
+  WorkOptions,
+} from './topics/topic.ts';
+export type { Position } from './topics/topic-link.ts';
+export type { Delivered, FailedDelivery } from './topics/worker.ts';
+export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
+export type { ServiceStatus } from './wire/envelope.ts';
+export type { MessageHeaders } from './wire/records.ts';
+export type { ConsumerInfo, TopicAccess, TopicAction, TopicInfo, TopicSettings } from './wire/topic-calls.ts';

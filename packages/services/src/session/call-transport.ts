@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * All that a client needs from below: a way to a cluster, and a clock. Caller ids, stored answers, batches and loops
+ * lie above it, so they are the same for every transport. See ADR 252.
+ */
+
+/** Carries encoded requests to the leader of a cluster, or to a standby, and brings their answers back. */
+export interface CallTransport {
+  readonly host: ClientHost;
+  readonly isStandby: boolean;
+  /** The bytes of messages that fit one request or answer. */
+  readonly batchLength: number;
+  /** The id of the cluster's history. It changes when the cluster is restored or founded anew. */
+  historyId(): string | undefined;
+  /** The client calls this once, before its first request. */
+  useEnvelope(envelope: Envelope): void;
+  /**
+   * Sends requests in the order of the calls, and sends a repeatable one again after a failover.
+   *
+   * @returns the answer that the envelope has unpacked for this id.
+   * @throws the reason of the signal, or AeronError TIMEOUT, CLOSED, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED or
+   * CLUSTER_NOT_STANDBY.
+   */
+  request<Answer>(message: Uint8Array, id: number, limits: RequestLimits): Promise<Answer>;
+  /** Whether the request with this id has an `itemLength`, and still waits for its answer. */
+  hasItem(id: number): boolean;
+  /** Calls the listener whenever the session has ended. The transport opens the next one by itself. */
+  onSessionLost(listener: () => void): void;
+  close(): Promise<void>;
+}
+
+/** Time, randomness and the event loop. A simulation has its own. */
+export interface ClientHost {
+  /** The monotonic time. */
+  readonly nowMs: () => number;
+  epochMs(): number;
+  /** The numbers must be unpredictable, because secrets are made of them. */
+  randomInt32(): number;
+  /** Starts a timer that does not keep the process alive. @returns a function that cancels it. */
+  after(delayMs: number, run: () => void): () => void;
+  /** Keeps a loop of awaited calls from starving the event loop. */
+  readonly turns: {
+    /** @returns what to await if this turn of the event loop is over. */
+    due(): Promise<void> | undefined;
+    /** @returns a promise that settles as `result` does, but not in a turn that is over. */
+    pass<Result>(result: Promise<Result>): Promise<Result>;
+  };
+  /** Gets the errors and warnings for which no call waits. */
+  report(error: Error): void;
+}
+
+/** A protocol in which one message can carry several requests or answers. */
+export interface Envelope {
+  /** The greatest sum of the lengths of items that share a message. */
+  readonly maxListLength: number;
+  /** Makes one message of the items. It is valid until the next call. */
+  pack(items: readonly Uint8Array[]): Uint8Array;
+  /** Calls `onAnswer` for each answer in a message. */
+  unpack(data: Buffer, onAnswer: (id: number, answer: unknown) => void): void;
+}
+
+/** How a request is sent, and how long it waits. */
+export interface RequestLimits {
+  readonly signal: AbortSignal | undefined;
+  readonly timeoutMs: number;
+  /** Whether the timeout begins anew whenever an earlier request of this client is answered. */
+  readonly isPatient: boolean;
+  readonly isRepeatable: boolean;
+  readonly isQuery: boolean;
+  /** Called each time that the request has been sent. */
+  readonly onSent: (() => void) | undefined;
+  /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
+  readonly itemLength: number;
+  /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
+  readonly outlivesHistory?: boolean;
+  /** Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service. */
+  readonly waitsForNews?: boolean;
+}

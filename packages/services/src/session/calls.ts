@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
+import { DURATION_FORMS, type Duration, isAeronError, parseDurationMs } from '@aeron/core/portable';
+import { type Schema, validate } from '../definition/shape.ts';
+import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
+import { decode, encode, PackedWriter } from '../wire/encoding.ts';
+import {
+  ACTIVATE,
+  COMMAND,
+  type Command,
+  decodeAnswer,
+  decodeRequest,
+  HELLO,
+  isList,
+  isName,
+  MAX_LIST_LENGTH,
+  MAX_VALUE_LENGTH,
+  NAME_RULE,
+  NOT_LOGGED,
+  type Outcome,
+  PROTOCOL_VERSION,
+  QUERY,
+  type Request,
+  requestFields,
+  SET_LIMIT,
+  STATUS,
+  withOldestPendingId,
+} from '../wire/envelope.ts';
+import { FrozenCopier } from '../wire/frozen-copier.ts';
+import { activeTraceparent } from '../wire/tracing.ts';
+import type { CallTransport, Envelope, RequestLimits } from './call-transport.ts';
+
+/** Longer than an election and a new session. */
+export const DEFAULT_TIMEOUT_MS = 30_000;
+/** A service that keeps forgetting new callers has too little memory for answers. */
+export const MAX_REGISTRATIONS = 3;
+/** It limits a list to 125 commands. The leader screens a list as a whole, within the work of one handler (ADR 221). */
+const MIN_ITEM_LENGTH = 64;
+/** With so few commands before it, what a command says about the answers is recent enough. */
+const FRESH_COUNT = 32;
+const copier = new FrozenCopier('request');
+const writer = new PackedWriter();
+
+/** Commands that are called together share a message, because the way through the log costs more than most handlers. */
+const ENVELOPE: Omit<Envelope, 'pack'> = {
+  maxListLength: MAX_LIST_LENGTH,
+  unpack(data, onAnswer) {
+    const message = decode(data);
+    for (const fields of isList(message) ? message : [message]) {
+      const answer = decodeAnswer(fields);
+      if (answer === undefined) {
+        onAnswer(0, data); // a service that is not typed is detected by its answer to the first request
+      } else {
+        onAnswer(answer.id, answer.outcome);
+      }
+    }
+  },
+};
+
+/** The timeout and the abort signal of a call. */
+export interface CallOptions {
+  /**
+   * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this client
+   * was answered. So a batch of any length does not fail while it makes progress.
+   */
+  readonly timeoutMs?: Duration | undefined;
+  /** Ends the wait. The call then fails with ABORTED. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of a command. */
+export interface CommandOptions extends CallOptions {
+  /** Calls with the same key run once, whichever client of this identity makes them, and all get the first result. See `keyTtlMs`. */
+  readonly idempotencyKey?: string | undefined;
+}
+
+/** The options of a request that does no harm if it is handled twice. */
+export interface AskOptions extends CallOptions, Pick<RequestLimits, 'outlivesHistory' | 'waitsForNews'> {}
+
+/** The service gives the id. The secret keeps other clients from using it. */
+export interface Caller {
+  readonly id: number;
+  readonly secret: number;
+}
+
+export class Calls {
+  readonly #transport: CallTransport;
+  readonly nowMs: () => number;
+  #nextId = 0;
+  /** No command with a lower id waits for its answer. */
+  #oldestPendingId = 0;
+  /** The last command that was made behind a long queue. */
+  #behindUntilId = -1;
+  #caller: Caller | undefined;
+  /** The history that has given the caller its id. */
+  #callerHistoryId: string | undefined;
+  #isRegistering = false;
+  /** The calls that wait for a caller, oldest first. */
+  readonly #unregistered = new Set<(caller: Caller) => void>();
+
+  constructor(transport: CallTransport) {
+    this.nowMs = transport.host.nowMs;
+    this.#transport = transport;
+    transport.useEnvelope({ ...ENVELOPE, pack: (commands) => this.#pack(commands) });
+  }
+
+  /**
+   * Undefined if the next command has to register first. A restored cluster may not know the caller, and its refusal of
+   * a command that was sent twice would leave the outcome unknown.
+   */
+  get caller(): Caller | undefined {
+    return this.#callerHistoryId === this.#transport.historyId() ? this.#caller : undefined;
+  }
+
+  /** Gets an id that outlives sessions. The calls that wait for it go on in the order in which they came. */
+  register(wait: () => CallOptions): Promise<Caller> {
+    return new Promise((resolve, reject) => {
+      this.#unregistered.add(resolve);
+      this.#registerFor(resolve, wait).catch((error) => {
+        this.#unregistered.delete(resolve);
+        reject(error);
+      });
+    });
+  }
+
+  async #registerFor(waiter: (caller: Caller) => void, wait: () => CallOptions): Promise<void> {
+    // Each id costs memory in the service. Other calls wait behind a query, which obeys their own timeout and signal.
+    while (this.#isRegistering && this.#unregistered.has(waiter)) {
+      await this.ask((id) => ({ type: STATUS, id }), 'registration', wait());
+    }
+    if (!this.#unregistered.has(waiter)) {
+      return;
+    }
+    this.#isRegistering = true;
+    try {
+      const caller = this.caller ?? (await this.#hello(wait()));
+      const historyId = this.#transport.historyId();
+      // The caller stays unknown until all have gone on, or a call from a microtask in between would pass them.
+      while (this.#unregistered.size > 0) {
+        this.#unregistered.forEach((resolve) => void resolve(caller));
+        this.#unregistered.clear();
+        await Promise.resolve();
+      }
+      this.#caller = caller;
+      this.#callerHistoryId = historyId;
+    } finally {
+      this.#isRegistering = false;
+    }
+  }
+
+  async #hello(options: CallOptions): Promise<Caller> {
+    const { host } = this.#transport;
+    const secret = (host.randomInt32() >>> 11) * 2 ** 32 + (host.randomInt32() >>> 0); // 53 bits
+    const hello = (id: number): Request => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret });
+    return { id: (await this.ask(hello, 'registration', options)) as number, secret };
+  }
+
+  /**
+   * @param schema undefined for a command about topics, whose input is plain data already.
+   * @param pinned the command is sent only under this caller, and fails if the service has forgotten that.
+   */
+  async command(
+    name: string,
+    schema: Schema | undefined,
+    input: unknown,
+    options: CommandOptions = {},
+    pinned?: Caller,
+  ): Promise<unknown> {
+    const { idempotencyKey = null, signal, timeoutMs: given = DEFAULT_TIMEOUT_MS } = options;
+    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
+    let plain = schema === undefined ? input : checkedInput(name, schema, input);
+    if (idempotencyKey !== null && !isName(idempotencyKey)) {
+      throw invalid(`an idempotency key must be a string of ${NAME_RULE}: name=${name}`);
+    }
+    const traceparent = activeTraceparent();
+    const isPatient = options.timeoutMs === undefined;
+    const deadlineMs = isPatient ? undefined : this.nowMs() + timeoutMs;
+    let forgottenCount = 0;
+    let command: Buffer | undefined;
+    for (let attempt = 1; ; attempt++) {
+      const known = pinned ?? this.caller;
+      const isFirst = attempt === 1 && known !== undefined;
+      if (!isFirst) {
+        // The caller may change the bytes of its input while this call waits.
+        plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
+      }
+      const caller = known ?? (await this.#registerUntil(deadlineMs, signal));
+      const id = this.#nextId++;
+      this.#advanceOldest(id);
+      this.#behindUntilId = id - this.#oldestPendingId > FRESH_COUNT ? id : this.#behindUntilId;
+      const fields = requestFields({
+        type: COMMAND,
+        id,
+        callerId: caller.id,
+        secret: caller.secret,
+        oldestPendingId: this.#oldestPendingId,
+        idempotencyKey,
+        name,
+        traceparent,
+        input: plain,
+      });
+      command = Buffer.from(encode(fields));
+      let sendCount = 0;
+      let answer: Outcome;
+      try {
+        answer = await this.#transport.request<Outcome>(command, id, {
+          signal,
+          timeoutMs: isFirst ? timeoutMs : (this.#remainingMs(deadlineMs) ?? timeoutMs),
+          isPatient,
+          isRepeatable: true,
+          isQuery: false,
+          onSent: () => sendCount++,
+          itemLength: Math.max(command.length, MIN_ITEM_LENGTH),
+        });
+      } catch (error) {
+        throw unanswered(name, error, signal, sendCount > 0);
+      }
+      if (answer.code === 'NOT_STARTED') {
+        continue; // the service has stored that answer, so no copy with this id can run
+      }
+      if (answer.code !== null && answer.data === NOT_LOGGED && answer.code in CALL_ERRORS) {
+        // The answer may be that of an earlier leader, while the next one runs the copy.
+        return resultOf(name, { ...answer, data: undefined }, sendCount > 1 ? 'unknown' : 'not-applied');
+      }
+      if (answer.code !== 'CALLER_FORGOTTEN') {
+        return resultOf(name, answer, 'not-applied');
+      }
+      this.#caller = this.#caller === caller ? undefined : this.#caller;
+      // An earlier copy may have been applied before the service forgot this caller.
+      if (sendCount > 1 || pinned !== undefined || ++forgottenCount === MAX_REGISTRATIONS) {
+        return resultOf(name, answer, sendCount > 1 ? 'unknown' : 'not-applied');
+      }
+    }
+  }
+
+  #advanceOldest(endId: number): void {
+    while (this.#oldestPendingId < endId && !this.#transport.hasItem(this.#oldestPendingId)) {
+      this.#oldestPendingId++;
+    }
+  }
+
+  /**
+   * A command that has waited in a long queue tells which answers have come since it was made. Otherwise the service
+   * would keep the answers to the whole queue, and forget this client when they fill its memory.
+   */
+  #pack(commands: readonly Uint8Array[]): Uint8Array {
+    writer.clear();
+    const start = writer.beginList();
+    let next = 0;
+    if (this.#oldestPendingId < this.#behindUntilId) {
+      this.#advanceOldest(this.#nextId);
+      for (const part of withOldestPendingId(commands[next++] as Uint8Array, encode(this.#oldestPendingId))) {
+        writer.add(part);
+      }
+    }
+    while (next < commands.length) {
+      writer.add(commands[next++] as Uint8Array);
+    }
+    return writer.message(start, writer.length, commands.length);
+  }
+
+  #registerUntil(deadlineMs: number | undefined, signal: AbortSignal | undefined): Promise<Caller> {
+    return this.register(() => ({ signal, timeoutMs: this.#remainingMs(deadlineMs) }));
+  }
+
+  #remainingMs(deadlineMs: number | undefined): number | undefined {
+    return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - this.nowMs());
+  }
+
+  async query(name: string, schema: Schema, input: unknown, options?: CallOptions): Promise<unknown> {
+    const plain = checkedInput(name, schema, input);
+    return this.ask((id) => ({ type: QUERY, id, name, traceparent: activeTraceparent(), input: plain }), name, options);
+  }
+
+  /** Sends a request that does no harm if it is handled twice. @throws CallError. */
+  async ask(build: (id: number) => Request, what: string, options: AskOptions = {}): Promise<unknown> {
+    const { signal, timeoutMs: given = DEFAULT_TIMEOUT_MS, outlivesHistory = false, waitsForNews = false } = options;
+    const timeoutMs = typeof given === 'string' ? durationOf('timeoutMs', given) : given;
+    const id = this.#nextId++;
+    const request = build(id);
+    const bytes = Buffer.from(encode(requestFields(request)));
+    const isQuery = request.type === QUERY || request.type === STATUS || this.#transport.isStandby;
+    const mayApply = request.type === ACTIVATE || request.type === SET_LIMIT;
+    const limits = {
+      signal,
+      timeoutMs,
+      isPatient: options.timeoutMs === undefined,
+      isRepeatable: true,
+      isQuery,
+      onSent: undefined,
+      itemLength: 0,
+      outlivesHistory,
+      waitsForNews,
+    };
+    const answered = this.#transport.request<Outcome | Buffer>(bytes, id, limits);
+    const answer = await this.#transport.host.turns
+      .pass(answered)
+      .catch((error) => Promise.reject(unanswered(what, error, signal, mayApply)));
+    if (Buffer.isBuffer(answer)) {
+      const facts = `length=${answer.length} firstBytes=${answer.toString('hex', 0, 16)}`;
+      const text = `the answer is not that of a typed service: ${facts}. Check that peers names the right cluster`;
+      throw new CallError('INVALID_MESSAGE', text, { outcome: 'unknown' });
+    }
+    return resultOf(what, answer, 'not-applied');
+  }
+}
+
+export function invalid(message: string, issues?: unknown): CallError {
+  return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
+}
+
+function detached(plain: unknown): unknown {
+  return plain === undefined ? undefined : decode(Buffer.from(encode(plain)));
+}
+
+/** The input is sent as given, because the server's schema transforms it itself. The result shares its bytes. */
+function checkedInput(name: string, schema: Schema, input: unknown): unknown {
+  try {
+    validate(schema, input, 'input');
+    return copier.copy(input, 'input', MAX_VALUE_LENGTH);
+  } catch (error) {
+    throw invalid(`${name}: ${messageOf(error)}`, (error as Error | undefined)?.cause);
+  }
+}
+
+export function resultOf(what: string, answer: Outcome, outcome: CallError['outcome']): unknown {
+  if (answer.code !== null) {
+    const { code, message, data } = answer;
+    // The service stores a refusal without its text, so the answer to a copy has none.
+    throw new CallError(code, `${what}: ${message || CALL_ERRORS[code as CallErrorCode]}`, { outcome, data });
+  }
+  return answer.result;
+}
+
+function unanswered(what: string, cause: unknown, signal: AbortSignal | undefined, mayApply: boolean): CallError {
+  const known: Record<string, string> = {
+    TIMEOUT: 'TIMEOUT',
+    CLOSED: 'CLOSED',
+    CLUSTER_SESSION_LOST: 'SESSION_LOST',
+    CLUSTER_HISTORY_CHANGED: 'HISTORY_CHANGED',
+    CLUSTER_NOT_STANDBY: 'NOT_STANDBY',
+  };
+  const code = signal?.aborted && cause === signal.reason ? 'ABORTED' : isAeronError(cause) && known[cause.code];
+  const outcome = mayApply ? 'unknown' : 'not-applied';
+  return new CallError(code || 'INVALID_INPUT', `${what}: ${messageOf(cause)}`, { outcome, cause });
+}
+
+/** Reads an option in ms. Like every mistake in a typed call, a malformed text is a CallError. */
+export function durationOf(name: string, given: Duration): number {
+  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
+  if (durationMs === undefined) {
+    throw invalid(`expected ${DURATION_FORMS}: ${name}=${given}`);
+  }
+  return durationMs;
+}

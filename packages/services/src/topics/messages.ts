@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Messages as applications see them, and how their values become records and back. */
+
+import { type Schema, validate } from '../definition/shape.ts';
+import { invalid } from '../session/calls.ts';
+import { CallError, messageOf } from '../wire/call-error.ts';
+import { decode, encode } from '../wire/encoding.ts';
+import { isName } from '../wire/envelope.ts';
+import { FrozenCopier } from '../wire/frozen-copier.ts';
+import {
+  type DecodedRecord,
+  encodeRecord,
+  headersLengthOf,
+  MAX_HEADERS_LENGTH,
+  MAX_KEY_LENGTH,
+  MAX_RECORD_LENGTH,
+  type MessageHeaders,
+  NO_HEADERS,
+  OWN_HEADER_PREFIX,
+} from '../wire/records.ts';
+import { activeTraceparent } from '../wire/tracing.ts';
+
+const copier = new FrozenCopier('request');
+const LONE_SURROGATE = /\p{Cs}/u;
+
+/** What every message has besides its contents. */
+export interface MessageFacts {
+  /** Counts the messages of the topic from 0 on, without gaps. */
+  readonly offset: number;
+  /** When the leader has received it, in ms since 1970. It never decreases within a topic. */
+  readonly timeMs: number;
+  readonly key: string | undefined;
+  readonly headers: MessageHeaders;
+}
+
+/** The contents of a message of a topic. */
+export interface Contents<Value> {
+  readonly value: Value;
+  /** The id that its producer has given it. */
+  readonly id: string | undefined;
+}
+
+/** A message as a loop gets it. */
+export type Stored<Body> = MessageFacts &
+  Body & {
+    /** The place behind this message. Store it with the effect of the message, to go on there. */
+    readonly checkpoint: string;
+  };
+
+/** What can be sent with a value. */
+export interface MessageOptions {
+  /** Workers get the messages of one key in their order, and one at a time. At most 255 bytes. */
+  readonly key?: string | undefined;
+  /** A later message with the same id is dropped, at least for the topic's `duplicateWindow`. At most 255 bytes. */
+  readonly id?: string | undefined;
+  /** At most 16 KiB. Names that begin with `aeron-` are reserved. */
+  readonly headers?: MessageHeaders | undefined;
+}
+
+/** Makes the message of a record. A worker's has no checkpoint. @throws CallError INVALID_VALUE. */
+export type MessageDecoder = (
+  record: DecodedRecord,
+  offset: number,
+  timeMs: number,
+  checkpoint: string | undefined,
+) => MessageFacts;
+
+/** Without a schema, a value is its bytes, even if its producer had a schema. */
+export function valueDecoder(topic: string, schema: Schema | undefined): MessageDecoder {
+  return ({ key, id, headers, value: bytes, isPacked }, offset, timeMs, checkpoint) => {
+    let value: unknown = bytes;
+    if (schema !== undefined) {
+      try {
+        value = validate(schema, isPacked ? unpackedValue(bytes) : bytes, 'value');
+      } catch (cause) {
+        const advice = `To pass over it, go on from { offset: ${offset + 1} }`;
+        const text = `a message does not fit the schema: topic=${topic} offset=${offset}: ${messageOf(cause)}. ${advice}`;
+        throw new CallError('INVALID_VALUE', text, { outcome: 'not-applied', data: { offset }, cause });
+      }
+    }
+    return { offset, timeMs, key, id, headers, value, checkpoint };
+  };
+}
+
+/** The service has checked its events when it emitted them. */
+export const decodeEvent: MessageDecoder = ({ key, headers, value }, offset, timeMs, checkpoint) => {
+  const { name, data } = unpackedValue(value) as { name: string; data?: unknown };
+  return { offset, timeMs, key, headers, name, data, checkpoint };
+};
+
+function unpackedValue(bytes: Uint8Array): unknown {
+  const value = decode(bytes);
+  if (value === undefined) {
+    throw new Error(`the stored value of the message is not valid MessagePack: length=${bytes.length}`);
+  }
+  return value;
+}
+
+/** The record has a copy of the value. @throws CallError INVALID_INPUT. */
+export function recordOf(schema: Schema | undefined, given: unknown, { key, id, headers }: MessageOptions): Buffer {
+  const traceparent = activeTraceparent();
+  const record = encodeRecord({
+    key: key === undefined ? key : shortText('key', key),
+    id: id === undefined ? id : shortText('id', id),
+    headers: checkedHeaders(traceparent === undefined ? headers : { traceparent, ...headers }),
+    value: schema === undefined ? plainBytes(given) : packedBytes(schema, given),
+    isPacked: schema !== undefined,
+  });
+  if (record.length > MAX_RECORD_LENGTH) {
+    throw invalid(`the message is too long: length=${record.length} maxLength=${MAX_RECORD_LENGTH}`);
+  }
+  return record;
+}
+
+function plainBytes(value: unknown): Uint8Array {
+  if (typeof value === 'string' && !LONE_SURROGATE.test(value)) {
+    return Buffer.from(value);
+  }
+  if (!ArrayBuffer.isView(value)) {
+    const type = typeof value === 'string' ? 'a string with a lone surrogate' : typeof value;
+    throw invalid(
+      `a topic without a schema takes bytes or a string: type=${type}. For other values, pass a schema to topic()`,
+    );
+  }
+  return value instanceof Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+}
+
+/** The value is sent as given, because the schema of each consumer transforms it. */
+function packedBytes(schema: Schema, value: unknown): Uint8Array {
+  try {
+    validate(schema, value, 'value');
+    if (value === undefined) {
+      throw new Error(
+        'a message needs a value: value=undefined. For an empty message, publish null with a schema that accepts it',
+      );
+    }
+    return encode(copier.copy(value, 'value', MAX_RECORD_LENGTH));
+  } catch (error) {
+    throw invalid(messageOf(error), (error as Error | undefined)?.cause);
+  }
+}
+
+function shortText(name: string, text: string): string {
+  if (!isName(text) || (3 * text.length > MAX_KEY_LENGTH && Buffer.byteLength(text) > MAX_KEY_LENGTH)) {
+    throw invalid(
+      `expected a string of 1 to ${MAX_KEY_LENGTH} bytes: ${name}=${String(text).slice(0, 40)} type=${typeof text}`,
+    );
+  }
+  return text;
+}
+
+function checkedHeaders(headers: MessageHeaders | undefined): MessageHeaders {
+  if (headers === undefined) {
+    return NO_HEADERS;
+  }
+  if (Object.prototype.toString.call(headers) !== '[object Object]') {
+    throw invalid(`headers must be a plain object: headers=${Object.prototype.toString.call(headers)}`);
+  }
+  for (const name in headers) {
+    const text = headers[name];
+    if (shortText('header', name).startsWith(OWN_HEADER_PREFIX)) {
+      throw invalid(`the names of headers that begin with ${OWN_HEADER_PREFIX} are reserved: header=${name}`);
+    }
+    if (typeof text !== 'string' || LONE_SURROGATE.test(text)) {
+      throw invalid(`a header must be a well-formed string: header=${name} type=${typeof text}`);
+    }
+  }
+  const length = headersLengthOf(headers);
+  if (length > MAX_HEADERS_LENGTH) {
+    throw invalid(`the headers are too long: length=${length} maxLength=${MAX_HEADERS_LENGTH}`);
+  }
+  return headers;
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Sends the messages of one client to one topic, in batches and in the order of the calls. Each batch is a command, so it
+ * is applied once, whatever happens to the leader.
+ */
+
+import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
+import { CallError, messageOf } from '../wire/call-error.ts';
+import type { TopicResult } from '../wire/topic-calls.ts';
+import { hasCode, type TopicLink } from './topic-link.ts';
+
+/** With this many batches on their way, further messages collect in one. An entry costs the members more than 100 messages do. */
+const MAX_SHORT_BATCHES = 2;
+const MAX_FULL_BATCHES = 16;
+const MAX_BATCH_COUNT = 1000;
+
+/** What the cluster has confirmed. */
+export interface Published {
+  /** The offset of the message. For a duplicate, that of the first message with its id. */
+  readonly offset: number;
+  /** Whether the topic had a message with this id already, so that nothing was added. */
+  readonly isDuplicate: boolean;
+}
+
+interface Entry {
+  readonly record: Buffer;
+  readonly resolve: (published: Published) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Batch {
+  readonly entries: Entry[];
+  length: number;
+  attemptCount: number;
+  /** Until when its callers wait, if they wait longer than the default. Otherwise it is 0. */
+  deadlineMs: number;
+}
+
+export class Producer {
+  readonly #link: TopicLink;
+  readonly #topic: string;
+  /** The batches that have not been sent, oldest first. */
+  #queue: Batch[] = [];
+  /** Those that have to be sent again, under a new caller. */
+  #refused: Batch[] = [];
+  #sentCount = 0;
+  /** All batches on their way have this caller. Otherwise a later one could pass one that the service refuses. */
+  #caller: Caller | undefined;
+  /** Whether a microtask or a registration will send. */
+  #isWaiting = false;
+  #onIdle: (() => void) | undefined;
+  readonly #drain = (): Promise<void> =>
+    new Promise((resolve) => {
+      this.#onIdle = resolve;
+    });
+
+  constructor(link: TopicLink, topic: string) {
+    this.#link = link;
+    this.#topic = topic;
+  }
+
+  /** @throws CallError ABORTED at once if the signal is aborted already. */
+  publish(record: Buffer, options: CallOptions): Promise<Published> {
+    if (options.signal?.aborted) {
+      const cause = options.signal.reason;
+      throw new CallError('ABORTED', `publish: ${messageOf(cause)}`, { outcome: 'not-applied', cause });
+    }
+    return new Promise((resolve, reject) => {
+      const entry = { record, resolve, reject };
+      const hasLimits = options.signal !== undefined || options.timeoutMs !== undefined;
+      const timeoutMs = options.timeoutMs === undefined ? undefined : durationOf('timeoutMs', options.timeoutMs);
+      const deadlineMs = timeoutMs !== undefined && timeoutMs > DEFAULT_TIMEOUT_MS ? this.#link.nowMs() + timeoutMs : 0;
+      this.#add(hasLimits ? this.#limited(entry, options.signal, timeoutMs) : entry, deadlineMs);
+    });
+  }
+
+  #add(entry: Entry, deadlineMs: number): void {
+    const last = this.#queue.at(-1);
+    const { length } = entry.record;
+    if (
+      last !== undefined &&
+      last.length + length <= this.#link.batchLength &&
+      last.entries.length < MAX_BATCH_COUNT &&
+      (last.deadlineMs === 0) === (deadlineMs === 0)
+    ) {
+      last.deadlineMs = Math.max(last.deadlineMs, deadlineMs);
+      last.entries.push(entry);
+      last.length += length;
+    } else {
+      this.#queue.push({ entries: [entry], length, attemptCount: 0, deadlineMs });
+    }
+    if (!this.#isWaiting) {
+      this.#isWaiting = true;
+      this.#link.beforeClose.add(this.#drain);
+      queueMicrotask(this.#resume); // calls that are made together share a batch
+    }
+  }
+
+  /** The message keeps its place when its caller stops waiting, so the outcome is unknown. */
+  #limited({ record, resolve, reject }: Entry, signal: AbortSignal | undefined, timeoutMs: number | undefined): Entry {
+    const ending =
+      <Value>(settle: (value: Value) => void) =>
+      (value: Value): void => {
+        cancel?.();
+        signal?.removeEventListener('abort', onAbort);
+        settle(value);
+      };
+    const giveUp = (code: string, text: string, cause: unknown): void =>
+      ending(reject)(new CallError(code, `publish: ${text}: topic=${this.#topic}`, { outcome: 'unknown', cause }));
+    const onAbort = (): void => giveUp('ABORTED', messageOf(signal?.reason), signal?.reason);
+    const onTimeout = (): void => giveUp('TIMEOUT', `the cluster has not answered within ${timeoutMs} ms`, undefined);
+    const cancel = timeoutMs === undefined ? undefined : this.#link.after(timeoutMs, onTimeout);
+    signal?.addEventListener('abort', onAbort);
+    return { record, resolve: ending(resolve), reject: ending(reject) };
+  }
+
+  readonly #resume = (): void => {
+    this.#isWaiting = false;
+    this.#sendMore();
+  };
+
+  #sendMore(): void {
+    if (this.#isWaiting || (this.#refused.length > 0 && this.#sentCount > 0)) {
+      return;
+    }
+    if (this.#sentCount === 0) {
+      this.#queue = this.#refused.length === 0 ? this.#queue : [...this.#refused.splice(0), ...this.#queue];
+      this.#caller = this.#link.calls.caller;
+    }
+    if (this.#queue.length === 0 && this.#sentCount === 0) {
+      this.#link.beforeClose.delete(this.#drain);
+      this.#onIdle?.();
+    } else if (this.#caller === undefined) {
+      this.#isWaiting = true;
+      this.#link.calls
+        .register(() => ({}))
+        .catch((error) => this.#failQueue(error))
+        .then(this.#resume);
+    } else {
+      while (
+        this.#queue.length > 0 &&
+        this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_SHORT_BATCHES)
+      ) {
+        this.#send(this.#queue.shift() as Batch);
+      }
+    }
+  }
+
+  #send(batch: Batch): void {
+    const { entries, length, deadlineMs } = batch;
+    const records = entries.length === 1 ? (entries[0] as Entry).record : Buffer.concat(entries.map(recordOf), length);
+    this.#sentCount++;
+    batch.attemptCount++;
+    const options =
+      deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
+    this.#link.calls.command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#caller).then(
+      (result) => this.#onAnswered(() => confirm(entries, result as TopicResult<'aeron.publish'>)),
+      (error) => this.#onAnswered(() => this.#onError(batch, error)),
+    );
+  }
+
+  /**
+   * A batch that comes when the turn of the event loop is over waits for the next turn, and so do those behind it. If that
+   * were decided at the time of each call, a later message could be confirmed before an earlier one.
+   */
+  #onAnswered(settle: () => void): void {
+    const goOn = (): void => {
+      settle();
+      this.#sentCount--;
+      this.#sendMore();
+    };
+    const nextTurn = this.#link.turn();
+    if (nextTurn === undefined) {
+      goOn();
+    } else {
+      void nextTurn.then(goOn);
+    }
+  }
+
+  #onError(batch: Batch, error: CallError): void {
+    if (
+      hasCode(error, 'CALLER_FORGOTTEN') &&
+      error.outcome === 'not-applied' &&
+      batch.attemptCount < MAX_REGISTRATIONS
+    ) {
+      this.#refused.push(batch);
+      return;
+    }
+    for (const { reject } of batch.entries) {
+      reject(error);
+    }
+    // The batches that wait would each take as long to fail, or were meant for the history that has ended.
+    if (hasCode(error, 'TIMEOUT') || hasCode(error, 'HISTORY_CHANGED')) {
+      this.#failQueue(error);
+    }
+  }
+
+  #failQueue(cause: CallError): void {
+    const text = `publish: the message was not sent, because an earlier call has failed: topic=${this.#topic}`;
+    const error = new CallError(cause.code, text, { outcome: 'not-applied', cause });
+    const nowMs = this.#link.nowMs();
+    for (const batch of this.#queue.splice(0)) {
+      if (cause.code === 'TIMEOUT' && batch.deadlineMs > nowMs) {
+        this.#queue.push(batch);
+      } else {
+        batch.entries.forEach(({ reject }) => void reject(error));
+      }
+    }
+  }
+}
+
+function recordOf({ record }: Entry): Buffer {
+  return record;
+}
+
+function confirm(entries: readonly Entry[], result: TopicResult<'aeron.publish'>): void {
+  let offset = result[0];
+  let next = 1;
+  for (let index = 0; index < entries.length; index++) {
+    const duplicate = result[next] as readonly [index: number, offset: number] | undefined;
+    const { resolve } = entries[index] as Entry;
+    if (duplicate?.[0] === index) {
+      next++;
+      resolve({ offset: duplicate[1], isDuplicate: true });
+    } else {
+      resolve({ offset: offset++, isDuplicate: false });
+    }
+  }
+}

@@ -1,0 +1,436 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
+ * messages, so a failover can cause neither gaps nor repeats.
+ */
+import { AeronError, isAeronError } from '@aeron/core/portable';
+import { invalid } from '../session/calls.ts';
+import { CallError } from '../wire/call-error.ts';
+import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
+import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
+import type { MessageDecoder, MessageFacts } from './messages.ts';
+import { hasCode, type TopicLink } from './topic-link.ts';
+
+const WITHOUT_END = Number.POSITIVE_INFINITY;
+/** The reads of one loop that are on their way, so that the leader need not wait for the next one. */
+const READS_AHEAD = 3;
+/** Each position that a consumer stores is an entry of the log. */
+const COMMIT_INTERVAL_MS = 100;
+/**
+ * A session outlives its last message by several seconds. So an instance whose name was confirmed this recently still has
+ * it. After a longer pause it asks again, before it hands out a message.
+ */
+const CONFIRMED_FOR_MS = 1000;
+
+/** A topic, and how its records become messages. */
+export interface Source {
+  readonly link: TopicLink;
+  readonly topic: string;
+  readonly decode: MessageDecoder;
+}
+
+export interface ReadPlan {
+  readonly from: Start;
+  readonly end: Start | undefined;
+  readonly only: readonly string[] | null;
+  readonly signal: AbortSignal | undefined;
+}
+
+export interface ConsumePlan extends Omit<ReadPlan, 'end'> {
+  readonly checkpoint: ((acquired: { readonly epoch: number }) => unknown) | undefined;
+}
+
+/** The wanted messages up to an offset. */
+interface Fetched {
+  readonly messages: MessageFacts[];
+  readonly nextOffset: number;
+}
+
+/** The items of a loop: each message by itself, or the messages of one answer together. */
+export type Portions<Item> = (messages: MessageFacts[]) => readonly Item[];
+
+/** Reads one stretch of a topic. */
+class Cursor {
+  readonly #source: Source;
+  readonly #plan: Omit<ReadPlan, 'end'>;
+  readonly #holder: { readonly consumer: string | null; readonly epoch: number };
+  #endOffset = WITHOUT_END;
+  /** Undefined until the first answer. */
+  #place: Place | undefined;
+  #reader: number | undefined;
+  #abort = new AbortController();
+  #ahead: { readonly offset: number; readonly result: Promise<ReadResult> }[] = [];
+  /** A value that does not fit the schema ends the loop, after the messages before it. */
+  #failure: unknown;
+  readonly #onAbort = (): void => this.#abort.abort();
+
+  constructor(source: Source, plan: Omit<ReadPlan, 'end'>, consumer: string | null = null, epoch = 0) {
+    this.#source = source;
+    this.#plan = plan;
+    this.#holder = { consumer, epoch };
+    source.link.loopCount++;
+    plan.signal?.addEventListener('abort', this.#onAbort);
+  }
+
+  async endAt(end: Start): Promise<void> {
+    const { link, topic } = this.#source;
+    this.#plan.signal?.throwIfAborted();
+    const wait = { signal: this.#abort.signal, timeoutMs: WITHOUT_END, waitsForNews: true };
+    this.#endOffset = (await link.query('aeron.locate', { topic, from: end }, wait)).offset;
+  }
+
+  /** @returns undefined at the end. */
+  async next(): Promise<Fetched | undefined> {
+    this.#plan.signal?.throwIfAborted();
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    if ((this.#place?.offset ?? -1) >= this.#endOffset) {
+      return undefined;
+    }
+    // The first read never waits. If it were sent to the next leader, "now" would be later.
+    const result = await (this.#place === undefined
+      ? this.#read(this.#plan.from, null)
+      : this.#nextResult(this.#place));
+    const messages: MessageFacts[] = [];
+    try {
+      decodeRuns(this.#source, result, this.#endOffset, messages);
+    } catch (error) {
+      this.#failure = error;
+      return { messages, nextOffset: (messages.at(-1)?.offset ?? result.start.offset - 1) + 1 };
+    }
+    this.#place = result.next;
+    return { messages, nextOffset: result.next.offset };
+  }
+
+  close(): void {
+    this.#forgetReads();
+    this.#source.link.loopCount--;
+    this.#plan.signal?.removeEventListener('abort', this.#onAbort);
+  }
+
+  /** A read names the place that the loop had when it was sent. If a new leader has gone by that, the loop asks again. */
+  async #nextResult(place: Place): Promise<ReadResult> {
+    const { link } = this.#source;
+    for (;;) {
+      this.#reader ??= link.nextReader();
+      while (this.#ahead.length < (link.isStandby ? 1 : READS_AHEAD)) {
+        const result = this.#read(place, this.#reader);
+        result.catch(() => undefined); // the loop may end before it awaits this one
+        this.#ahead.push({ offset: place.offset, result });
+      }
+      const oldest = this.#ahead.shift() as { offset: number; result: Promise<ReadResult> };
+      try {
+        const result = await oldest.result;
+        // A new leader begins at the place of the oldest read. After a restore, other messages can follow that place.
+        if (result.start.offset === place.offset && result.start.fingerprint === place.fingerprint) {
+          return result;
+        }
+      } catch (error) {
+        // After a restore, the service tells by the fingerprint whether it has all that this loop has seen.
+        const isRestored =
+          this.#holder.consumer === null && isAeronError((error as Error).cause, 'CLUSTER_HISTORY_CHANGED');
+        if (!(isRestored || (hasCode(error, 'MESSAGES_GONE') && oldest.offset < place.offset))) {
+          throw error;
+        }
+      }
+      this.#forgetReads();
+      this.#plan.signal?.throwIfAborted();
+    }
+  }
+
+  #read(from: Start, reader: number | null): Promise<ReadResult> {
+    const { link, topic } = this.#source;
+    const input = { topic, from, maxLength: link.readLength, only: this.#plan.only, reader, ...this.#holder };
+    // An offset alone would be taken on trust in the next history.
+    const isPortable = this.#holder.consumer === null && (typeof from === 'string' || 'fingerprint' in from);
+    return link.query('aeron.read', input, {
+      signal: this.#abort.signal,
+      timeoutMs: WITHOUT_END,
+      // Also the first read goes on to the next leader. Its work is bounded, so it can't have blocked the last one.
+      waitsForNews: true,
+      outlivesHistory: reader === null && isPortable,
+    });
+  }
+
+  #forgetReads(): void {
+    this.#abort.abort();
+    this.#abort = new AbortController();
+    this.#ahead = [];
+    if (this.#reader !== undefined) {
+      this.#source.link.stop(this.#reader);
+      this.#reader = undefined;
+    }
+  }
+}
+
+/** Adds the messages before `endOffset` to the list. */
+export function decodeRuns(
+  { decode }: Source,
+  { runs }: ReadResult,
+  endOffset: number,
+  messages: MessageFacts[],
+): void {
+  for (const [runOffset, timeMs, fingerprint, bytes] of runs) {
+    const records = bufferOf(bytes);
+    const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
+    for (let start = 0, offset = runOffset; start < records.length && offset < endOffset; offset++) {
+      messages.push(decode(decodeRecord(records, start), offset, timeMs, `${offset + 1}${suffix}`));
+      start = recordEndOf(records, start);
+    }
+  }
+}
+
+/** A loop rejects with the reason of its signal, and ends when its client is closed. */
+function rethrowUnlessClosed(error: unknown, signal: AbortSignal | undefined): void {
+  signal?.throwIfAborted();
+  if (!hasCode(error, 'CLOSED')) {
+    throw error;
+  }
+}
+
+export async function* read<Item>(
+  source: Source,
+  plan: ReadPlan,
+  portions: Portions<Item>,
+): AsyncGenerator<Item, void> {
+  const { link } = source;
+  const { end, signal } = plan;
+  const cursor = new Cursor(source, plan);
+  try {
+    if (end !== undefined) {
+      await cursor.endAt(end);
+    }
+    for (let fetched = await cursor.next(); fetched !== undefined; fetched = await cursor.next()) {
+      for (const item of portions(fetched.messages)) {
+        const turn = link.turn();
+        if (turn !== undefined) {
+          await turn;
+        }
+        signal?.throwIfAborted();
+        if (link.isClosing) {
+          return;
+        }
+        yield item;
+      }
+    }
+  } catch (error) {
+    rethrowUnlessClosed(error, signal);
+  } finally {
+    cursor.close();
+  }
+}
+
+/** The time in which one instance has the name of a consumer. It stores the position in the background. */
+class Tenure {
+  readonly epoch: number;
+  /** The messages before it are done. */
+  #offset: number;
+  #storedOffset: number;
+  /** When the last commit that has succeeded was sent. */
+  #confirmedMs: number;
+  #committing: Promise<void> | undefined;
+  #cancelTimer: (() => void) | undefined;
+  #failure: unknown;
+  #ending: Promise<void> | undefined;
+  readonly #source: Source;
+  readonly #consumer: string;
+  readonly #checkHistory: () => void;
+
+  constructor(
+    source: Source,
+    consumer: string,
+    acquired: { epoch: number; offset: number; sentMs: number },
+    check: () => void,
+  ) {
+    this.#source = source;
+    this.#consumer = consumer;
+    this.#checkHistory = check;
+    this.epoch = acquired.epoch;
+    this.#offset = acquired.offset;
+    this.#storedOffset = acquired.offset;
+    this.#confirmedMs = acquired.sentMs;
+    source.link.beforeClose.add(this.end);
+  }
+
+  onDone(offset: number): void {
+    this.#offset = offset;
+    if (this.#cancelTimer === undefined && offset !== this.#storedOffset && this.#ending === undefined) {
+      this.#cancelTimer = this.#source.link.after(COMMIT_INTERVAL_MS, () => this.#commitInBackground());
+    }
+  }
+
+  /**
+   * Call it before each message.
+   *
+   * @returns what to await, unless the instance is sure to have the name. It rejects with FENCED if another has it.
+   */
+  confirm(): Promise<void> | undefined {
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    if (this.#ending !== undefined) {
+      // No commit is sent any more, so asking again would never end.
+      throw new CallError('CLOSED', 'the instance has given its name back', { outcome: 'not-applied' });
+    }
+    const { link } = this.#source;
+    const isRecent = link.nowMs() - this.#confirmedMs < CONFIRMED_FOR_MS && this.#confirmedMs >= link.sessionLostMs;
+    return isRecent ? undefined : this.#commit(false).then(() => this.confirm());
+  }
+
+  /** Stores the position, and frees the name. */
+  readonly end = (): Promise<void> => {
+    this.#cancelTimer?.();
+    this.#source.link.beforeClose.delete(this.end);
+    this.#ending ??= this.#commit(true).catch((error) => {
+      // The name is no longer ours, or the cluster frees it with the session.
+      if (!['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'HISTORY_CHANGED', 'CLOSED'].includes(error.code)) {
+        this.#source.link.report(error);
+      }
+    });
+    return this.#ending;
+  };
+
+  #commitInBackground(): void {
+    this.#commit(false).then(
+      () => {
+        this.#cancelTimer = undefined;
+        this.onDone(this.#offset);
+      },
+      (error) => {
+        this.#failure = error;
+      },
+    );
+  }
+
+  /** One commit at a time, so that they can't pass each other. */
+  #commit(isLast: boolean): Promise<void> {
+    const { link, topic } = this.#source;
+    const send = async (): Promise<void> => {
+      if (this.#ending !== undefined && !isLast) {
+        return;
+      }
+      this.#checkHistory();
+      const offset = this.#offset;
+      const sentMs = link.nowMs();
+      const input = { topic, consumer: this.#consumer, epoch: this.epoch, offset, isLast };
+      await link.command('aeron.commit', input, { timeoutMs: WITHOUT_END });
+      this.#storedOffset = offset;
+      this.#confirmedMs = sentMs;
+    };
+    this.#committing = (this.#committing ?? Promise.resolve()).then(send, send);
+    return this.#committing;
+  }
+}
+
+/** Waits until this instance has the name. */
+async function acquire(source: Source, consumer: string, { from, signal }: ConsumePlan, checkHistory: () => void) {
+  const { link, topic } = source;
+  const instance = link.host.randomInt32() >>> 0;
+  for (;;) {
+    signal?.throwIfAborted();
+    checkHistory();
+    const sentMs = link.nowMs();
+    // The command goes on after the signal, because a name that it gets must be given back.
+    const asking = link
+      .command('aeron.acquire', { topic, consumer, from, instance }, { timeoutMs: WITHOUT_END })
+      .then(
+        (acquired) =>
+          acquired && { ...acquired, tenure: new Tenure(source, consumer, { ...acquired, sentMs }, checkHistory) },
+      );
+    const acquired = await untilAborted(asking, signal, (late) => late?.tenure.end());
+    if (acquired !== null) {
+      return acquired;
+    }
+    const reader = link.nextReader();
+    await link
+      .query('aeron.await', { topic, consumer, reader }, { signal, timeoutMs: WITHOUT_END, waitsForNews: true })
+      .finally(() => link.stop(reader));
+  }
+}
+
+/** Stops waiting when the signal fires. @param onLate gets the result that comes after that. */
+export function untilAborted<Result>(
+  pending: Promise<Result>,
+  signal: AbortSignal | undefined,
+  onLate?: (result: Result) => unknown,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => {
+      reject(signal?.reason);
+      pending.then(onLate, () => undefined);
+    };
+    signal?.addEventListener('abort', onAbort);
+    const end = (): void => signal?.removeEventListener('abort', onAbort);
+    pending.then(resolve, reject).finally(end);
+    if (signal?.aborted) {
+      onAbort();
+    }
+  });
+}
+
+async function startOf(
+  { checkpoint, from }: ConsumePlan,
+  acquired: NonNullable<TopicResult<'aeron.acquire'>>,
+): Promise<Start> {
+  const stored = await checkpoint?.({ epoch: acquired.epoch });
+  if (stored === undefined || stored === null) {
+    const offset = checkpoint === undefined ? acquired.offset : acquired.initialOffset;
+    // A full topic may drop its oldest message before the first read. A new consumer has not missed that one.
+    return acquired.isNew && from === 'start' ? from : { offset };
+  }
+  const place = parseCheckpoint(stored);
+  if (place === undefined) {
+    throw invalid(`the function checkpoint must return the checkpoint of a message, or undefined: returned=${stored}`);
+  }
+  return place;
+}
+
+export async function* consume<Item extends MessageFacts | MessageFacts[]>(
+  source: Source,
+  consumer: string,
+  plan: ConsumePlan,
+  portions: Portions<Item>,
+): AsyncGenerator<Item, void> {
+  const { link, topic } = source;
+  const { signal } = plan;
+  const checkHistory = link.watchHistory(topic, consumer);
+  while (!link.isClosing) {
+    let tenure: Tenure | undefined;
+    let cursor: Cursor | undefined;
+    try {
+      const acquired = await acquire(source, consumer, plan, checkHistory);
+      tenure = acquired.tenure;
+      cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
+      for (;;) {
+        const { messages, nextOffset } = (await cursor.next()) as Fetched;
+        for (const item of portions(messages)) {
+          const offset = (Array.isArray(item) ? (item.at(-1) as MessageFacts) : (item as MessageFacts)).offset;
+          for (let wait = link.turn() ?? tenure.confirm(); wait !== undefined; wait = tenure.confirm()) {
+            await untilAborted(wait, signal);
+          }
+          signal?.throwIfAborted();
+          if (link.isClosing) {
+            return;
+          }
+          yield item;
+          tenure.onDone(offset + 1);
+        }
+        tenure.onDone(nextOffset);
+        checkHistory();
+      }
+    } catch (error) {
+      if (!signal?.aborted) {
+        checkHistory();
+      }
+      if (!hasCode(error, 'FENCED')) {
+        return rethrowUnlessClosed(error, signal);
+      }
+      const text = `this instance has lost the name of its consumer, and waits for it again: topic=${topic} consumer=${consumer}`;
+      link.report(new AeronError('CLUSTER', text, { category: 'WARN', cause: error }));
+    } finally {
+      cursor?.close();
+      await (tenure && link.linger(tenure.end()));
+    }
+  }
+}

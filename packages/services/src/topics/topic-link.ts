@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does. */
+import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
+import type { CallTransport, ClientHost } from '../session/call-transport.ts';
+import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
+import { CallError } from '../wire/call-error.ts';
+import { decodeAgedOutcome, isCount, QUERY } from '../wire/envelope.ts';
+import {
+  isPlainName,
+  MAX_DURATION_MS,
+  parseCheckpoint,
+  type Start,
+  TOPIC_NAME_RULE,
+  type TopicCommands,
+  type TopicInput,
+  type TopicQueries,
+  type TopicResult,
+} from '../wire/topic-calls.ts';
+
+/** How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and results. */
+const LINGER_MS = 5000;
+/** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
+const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
+const MIN_READ_LENGTH = 2048;
+const BATCHES_PER_READ = 4;
+/** The time may come from a machine whose clock is a little ahead. */
+const FUTURE_SLACK_MS = 1000;
+
+/**
+ * A place in a topic: its oldest message, its end, the first message at or after a time, an offset, or the `checkpoint`
+ * of the message before it. An offset is one of the present history, so store checkpoints instead.
+ */
+export type Position = 'start' | 'now' | Date | { readonly offset: number } | (string & {});
+
+export class TopicLink {
+  readonly host: ClientHost;
+  readonly isStandby: boolean;
+  readonly calls: Calls;
+  /** The bytes of messages that fit one request or answer. */
+  readonly batchLength: number;
+  /** Each gives the cluster what it has yet to learn. */
+  readonly beforeClose = new Set<() => Promise<unknown>>();
+  isClosing = false;
+  loopCount = 0;
+  /** The cluster frees the names of a session that has ended. */
+  sessionLostMs = Number.NEGATIVE_INFINITY;
+  readonly #transport: CallTransport;
+  #lastReader = 0;
+
+  constructor(transport: CallTransport, calls: Calls) {
+    this.#transport = transport;
+    this.host = transport.host;
+    this.isStandby = transport.isStandby;
+    this.batchLength = transport.batchLength;
+    this.calls = calls;
+    transport.onSessionLost(() => {
+      this.sessionLostMs = this.nowMs();
+    });
+  }
+
+  /** Each read costs the leader a round with its followers, so it is long. The leader shortens it if its stream needs that. */
+  get readLength(): number {
+    const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
+    return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
+  }
+
+  /** Shorter than a read, because all members store the answer until the worker has confirmed it. */
+  get takeLength(): number {
+    return Math.min(this.batchLength, this.readLength);
+  }
+
+  nowMs(): number {
+    return this.calls.nowMs();
+  }
+
+  nextReader(): number {
+    return ++this.#lastReader;
+  }
+
+  /** Resolves in the next turn of the event loop if this one is over; otherwise it is undefined. */
+  turn(): Promise<void> | undefined {
+    return this.host.turns.due();
+  }
+
+  /** @returns a function that cancels the timer. */
+  after(delayMs: number, run: () => void): () => void {
+    return this.host.after(Math.min(Math.max(0, delayMs), 2 ** 31 - 1), run);
+  }
+
+  report(error: Error): void {
+    this.host.report(error);
+  }
+
+  /** @throws CallError READ_ONLY at a standby. */
+  requireLeader(what: string): void {
+    if (this.isStandby) {
+      resultOf(what, { code: 'READ_ONLY', message: '' }, 'not-applied');
+    }
+  }
+
+  async command<Name extends keyof TopicCommands>(
+    name: Name,
+    input: TopicInput<Name>,
+    options: CallOptions = {},
+  ): Promise<TopicResult<Name>> {
+    this.requireLeader(name);
+    return this.host.turns.pass(this.calls.command(name, undefined, input, options)) as Promise<TopicResult<Name>>;
+  }
+
+  async query<Name extends keyof TopicQueries>(
+    name: Name,
+    input: TopicInput<Name>,
+    options?: AskOptions,
+  ): Promise<TopicResult<Name>> {
+    const result = await this.calls.ask(
+      (id) => ({ type: QUERY, id, name, traceparent: undefined, input }),
+      name,
+      options,
+    );
+    return (
+      this.isStandby ? resultOf(name, decodeAgedOutcome(result).outcome, 'not-applied') : result
+    ) as TopicResult<Name>;
+  }
+
+  /** Tells the leader to forget a loop. If that fails, the leader has gone, or forgets it with the session. */
+  stop(reader: number): void {
+    if (!this.isStandby && !this.isClosing) {
+      this.query('aeron.stop', { reader }).catch(() => undefined);
+    }
+  }
+
+  /** All rows of a list that comes in pages. */
+  async pages<Row extends { readonly name: string }>(page: (after: string) => Promise<readonly Row[]>): Promise<Row[]> {
+    const rows: Row[] = [];
+    for (let more = await page(''); more.length > 0; more = await page((rows.at(-1) as Row).name)) {
+      rows.push(...more);
+    }
+    return rows;
+  }
+
+  /**
+   * A named consumer is part of a history. After a restore it is back at an older message, which its loop must not hide.
+   *
+   * @returns a function that throws a CallError HISTORY_CHANGED if the client has gone to another history since.
+   */
+  watchHistory(topic: string, consumer: string): () => void {
+    const first = this.#transport.historyId();
+    return () => {
+      const historyId = this.#transport.historyId();
+      if (historyId !== first && first !== undefined) {
+        const facts = `topic=${topic} consumer=${consumer} historyId=${historyId}`;
+        const advice =
+          'To go on at the position that the cluster has now, which may repeat messages, run the consumer again';
+        const text = `the cluster was restored or founded anew: ${facts}. ${advice}`;
+        throw new CallError('HISTORY_CHANGED', text, { outcome: 'not-applied' });
+      }
+    };
+  }
+
+  /** Waits for something that only tells the cluster what is done. Without a leader, the program must be able to end. */
+  async linger(pending: Promise<unknown>): Promise<void> {
+    let cancel = (): void => undefined;
+    const overdue = new Promise<void>((resolve) => {
+      cancel = this.after(LINGER_MS, resolve);
+    });
+    await Promise.race([pending, overdue]).finally(cancel);
+  }
+
+  /** @returns what to await before the client closes; undefined if there is nothing. */
+  finish(): Promise<void> | undefined {
+    this.isClosing = true;
+    const pending = Array.from(this.beforeClose, (finish) => finish());
+    return pending.length === 0 ? undefined : this.linger(Promise.allSettled(pending));
+  }
+}
+
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof CallError && error.code === code;
+}
+
+/** A misspelled option must not pass: a topic could lack its limit, or a consumer begin elsewhere. */
+export function refuseUnknown(call: string, options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    throw invalid(`${call} has no such option: option=${unknown}. It has ${known.join(', ')}`);
+  }
+}
+
+export function requireName(kind: 'topic' | 'consumer', name: string): void {
+  if (!isPlainName(name)) {
+    throw invalid(`the name of a ${kind} must have ${TOPIC_NAME_RULE}: name=${name}`);
+  }
+}
+
+export function boundedMs(name: string, given: Duration, minMs: number): number {
+  const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
+  if (!(isCount(durationMs) && (durationMs as number) >= minMs && (durationMs as number) <= MAX_DURATION_MS)) {
+    throw invalid(`expected from ${minMs} ms to 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
+  }
+  return durationMs as number;
+}
+
+export function boundedBytes(name: string, given: Size, minLength: number): number {
+  const length = typeof given === 'string' ? parseSize(given) : given;
+  if (!(isCount(length) && (length as number) >= minLength)) {
+    throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${given}`);
+  }
+  return length as number;
+}
+
+export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
+  if (!(isCount(given) && given >= 1 && given <= maxCount)) {
+    throw invalid(`expected a whole number from 1 to ${maxCount}: ${name}=${given}`);
+  }
+  return given;
+}
+
+export function startOf({ host }: TopicLink, name: string, given: Position): Start {
+  if (given === 'start' || given === 'now') {
+    return given as Start;
+  }
+  // Not `instanceof`: a test runner has more than one Date.
+  const timeMs = (given as Date | undefined)?.getTime?.();
+  if (timeMs !== undefined && timeMs > host.epochMs() + FUTURE_SLACK_MS) {
+    throw invalid(`a place can't be in the future: ${name}=${(given as Date).toISOString()}`);
+  }
+  const offset = (given as { offset?: number } | undefined)?.offset;
+  const start = isCount(timeMs) ? { timeMs } : isCount(offset) ? { offset } : parseCheckpoint(given);
+  if (start === undefined) {
+    const reason =
+      typeof given === 'number' ? '. A number alone is refused, because a restored cluster uses offsets again' : '';
+    throw invalid(`expected "start", "now", a Date, a checkpoint or { offset }: ${name}=${String(given)}${reason}`);
+  }
+  return start as Start;
+}

@@ -1,0 +1,353 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The messages between clients and a typed service. Each is one MessagePack array in an ordinary session message.
+ * `docs/reference/SERVICES.md` describes them for other languages.
+ *
+ * Only this file knows the positions of the fields, apart from that of a call's name in `scanning.ts`.
+ * All other code has objects with named fields, and converts them here:
+ * `decodeX` takes the array, and `xFields` makes it.
+ */
+import { skipPackedValues } from './scanning.ts';
+import { isTraceparent } from './tracing.ts';
+
+export const PROTOCOL_VERSION = 1;
+/** The longest input, result or event. It fits the 512 KiB messages of a development cluster. */
+export const MAX_VALUE_LENGTH = 500_000;
+/** The longest list of commands or answers. It fits one message at the shortest term length. */
+export const MAX_LIST_LENGTH = 8000;
+/** A longer message is not decoded. The rest is for the fields of a command. */
+export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
+/** No list of `MAX_LIST_LENGTH` bytes has more commands. */
+export const MAX_LIST_COUNT = 1000;
+export const MAX_FILTER_COUNT = 64;
+/** The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may still run. */
+export const NOT_LOGGED = 'not-logged';
+const MAX_NAME_LENGTH = 255;
+
+export const HELLO = 0;
+export const COMMAND = 1;
+export const QUERY = 2;
+export const STATUS = 3;
+export const ANNOUNCE = 4;
+export const ACTIVATE = 5;
+export const SET_LIMIT = 6;
+
+export interface Hello {
+  readonly type: typeof HELLO;
+  readonly id: number;
+  readonly protocolVersion: number;
+  readonly secret: number;
+}
+
+/** The fields that commands and queries share. */
+export interface HandlerCall {
+  readonly id: number;
+  readonly name: string;
+  /** The span of the caller, as in W3C Trace Context. */
+  readonly traceparent: string | undefined;
+  readonly input: unknown;
+}
+
+export interface Command extends HandlerCall {
+  readonly type: typeof COMMAND;
+  readonly callerId: number;
+  readonly secret: number;
+  readonly oldestPendingId: number;
+  readonly idempotencyKey: string | null;
+}
+
+export interface Query extends HandlerCall {
+  readonly type: typeof QUERY;
+}
+
+export interface Status {
+  readonly type: typeof STATUS;
+  readonly id: number;
+}
+
+export interface Activate {
+  readonly type: typeof ACTIVATE;
+  readonly id: number;
+  readonly version: number;
+}
+
+export interface SetLimit {
+  readonly type: typeof SET_LIMIT;
+  readonly id: number;
+  readonly name: string;
+  /** Null takes back the operator's value. */
+  readonly length: number | null;
+}
+
+/** A member has the code of the version that follows `fromVersion`. */
+export interface Announcement {
+  readonly memberId: number;
+  readonly voterIds: readonly number[];
+  readonly fromVersion: number;
+  readonly version: number;
+  readonly outline: string;
+  readonly needsActivation: boolean;
+}
+
+/** It has no answer. */
+export interface Announce {
+  readonly type: typeof ANNOUNCE;
+  readonly announcement: Announcement;
+  /** Only members know it, because it is in the log and in no answer. */
+  readonly secret: string;
+}
+
+export type Request = Hello | Command | Query | Status | Announce | Activate | SetLimit;
+
+/** A new cluster begins with the code of its leader. This is a message of the service, so no client can send it. */
+export interface FirstVersion {
+  readonly version: number;
+  readonly outline: string;
+  readonly secret: string;
+  /** The heap of the leader. The default limits follow from it. */
+  readonly heapLength: number;
+}
+
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
+  readonly data?: unknown;
+}
+
+/** An answer without its id. */
+export type Outcome<Result = unknown> = { readonly code: null; readonly result: Result } | Failure;
+
+export interface Answer {
+  readonly id: number;
+  readonly outcome: Outcome;
+}
+
+/** The result in each answer of a standby. */
+export interface AgedOutcome {
+  readonly ageMs: number;
+  readonly outcome: Outcome;
+}
+
+/** The status that a typed service reports. */
+export interface ServiceStatus {
+  /** The version whose rules apply. */
+  readonly version: number;
+  /** Members that run the code of the next version. It can begin when all voters do. */
+  readonly readyMembers: readonly { readonly memberId: number; readonly version: number }[];
+  /** The last version whose migration has failed; 0 if there is none. */
+  readonly failedVersion: number;
+  /** The checkpoint after the newest event. Pass it as `from` to get all later events. */
+  readonly checkpoint: string;
+  /** The bytes that rows and timers take of `tableMemoryLength`. */
+  readonly tableMemoryUsed: number;
+  /** The limits that are in force, in bytes. */
+  readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryLength`, number>>;
+}
+
+type Check = (field: unknown) => boolean;
+
+export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
+const isCountOrNull: Check = (field) => field === null || isCount(field);
+/** Names are stored, so they must come back unchanged from a snapshot. */
+export const isName: Check = (field) =>
+  typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
+export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
+
+const isIds: Check = (field) => Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isCount);
+const isCallName: Check = (field) =>
+  Array.isArray(field) ? isName(field[0]) && isTraceparent(field[1]) : isName(field);
+
+/** The fields after the type, by type. Further fields are ignored. */
+const FIELDS: readonly (readonly Check[])[] = [
+  [isCount, isCount, isCount],
+  [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isCallName],
+  [isCount, isCallName],
+  [isCount],
+  [isCount, isIds, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
+  [isCount, isCount],
+  [isCount, isName, isCountOrNull],
+];
+
+function isRequest(message: unknown): message is RequestFields {
+  const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
+  let index = 0;
+  while (checks?.[index]?.((message as unknown[])[index + 1]) === true) {
+    index++;
+  }
+  return index === checks?.length;
+}
+
+/** The name of a command or a query, alone or with its `traceparent`. */
+type CallName = string | readonly [name: string, traceparent: string];
+type AnnouncementFields = readonly [
+  type: typeof ANNOUNCE,
+  memberId: number,
+  voterIds: readonly number[],
+  fromVersion: number,
+  version: number,
+  outline: string,
+  needsActivation: boolean,
+];
+type RequestFields =
+  | readonly [type: typeof HELLO, id: number, protocolVersion: number, secret: number]
+  | readonly [
+      type: typeof COMMAND,
+      id: number,
+      callerId: number,
+      secret: number,
+      oldestPendingId: number,
+      idempotencyKey: string | null,
+      name: CallName,
+      input?: unknown,
+    ]
+  | readonly [type: typeof QUERY, id: number, name: CallName, input?: unknown]
+  | readonly [type: typeof STATUS, id: number]
+  | readonly [...announcement: AnnouncementFields, secret: string]
+  | readonly [type: typeof ACTIVATE, id: number, version: number]
+  | readonly [type: typeof SET_LIMIT, id: number, name: string, length: number | null];
+
+/** @returns undefined if the message does not follow the envelope. */
+export function decodeRequest(message: unknown): Request | undefined {
+  if (!isRequest(message)) {
+    return undefined;
+  }
+  switch (message[0]) {
+    case COMMAND: {
+      // Unlike an array pattern, this needs no iterator. Each command passes here on each member.
+      const { 1: id, 2: callerId, 3: secret, 4: oldestPendingId, 5: idempotencyKey, 6: called, 7: input } = message;
+      const name = typeof called === 'string' ? called : called[0];
+      const traceparent = typeof called === 'string' ? undefined : called[1];
+      return { type: COMMAND, id, callerId, secret, oldestPendingId, idempotencyKey, name, traceparent, input };
+    }
+    case QUERY: {
+      const [type, id, called, input] = message;
+      const [name, traceparent] = typeof called === 'string' ? [called] : called;
+      return { type, id, name, traceparent, input };
+    }
+    case HELLO: {
+      const [type, id, protocolVersion, secret] = message;
+      return { type, id, protocolVersion, secret };
+    }
+    case STATUS:
+      return { type: STATUS, id: message[1] };
+    case ANNOUNCE:
+      return { type: ANNOUNCE, announcement: decodeAnnouncement(message), secret: message[7] };
+    case ACTIVATE: {
+      const [type, id, version] = message;
+      return { type, id, version };
+    }
+    case SET_LIMIT: {
+      const [type, id, name, length] = message;
+      return { type, id, name, length };
+    }
+  }
+}
+
+export function requestFields(request: Request): RequestFields {
+  switch (request.type) {
+    case COMMAND: {
+      const { type, id, callerId, secret, oldestPendingId, idempotencyKey, input } = request;
+      return endingWith([type, id, callerId, secret, oldestPendingId, idempotencyKey, callNameOf(request)], input);
+    }
+    case QUERY:
+      return endingWith([QUERY, request.id, callNameOf(request)], request.input);
+    case HELLO:
+      return [HELLO, request.id, request.protocolVersion, request.secret];
+    case STATUS:
+      return [STATUS, request.id];
+    case ANNOUNCE:
+      return [...announcementFields(request.announcement), request.secret];
+    case ACTIVATE:
+      return [ACTIVATE, request.id, request.version];
+    case SET_LIMIT:
+      return [SET_LIMIT, request.id, request.name, request.length];
+  }
+}
+
+/** The parts of an encoded command in which that field is replaced. @param value in MessagePack. */
+export function withOldestPendingId(command: Uint8Array, value: Uint8Array): Uint8Array[] {
+  const start = skipPackedValues(command, 1, command.length, 4); // type, id, callerId and secret
+  return [command.subarray(0, start), value, command.subarray(skipPackedValues(command, start, command.length, 1))];
+}
+
+function callNameOf({ name, traceparent }: HandlerCall): CallName {
+  return traceparent === undefined ? name : [name, traceparent];
+}
+
+/** The id for the answer to any message, even to one that does not follow the envelope. */
+export function idOf(message: unknown): number | null {
+  return Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
+}
+
+/** @param fields of a checked request, or from a snapshot. */
+export function decodeAnnouncement(fields: unknown): Announcement {
+  const [, memberId, voterIds, fromVersion, version, outline, needsActivation] = fields as AnnouncementFields;
+  return { memberId, voterIds, fromVersion, version, outline, needsActivation };
+}
+
+export function announcementFields(announcement: Announcement): AnnouncementFields {
+  const { memberId, voterIds, fromVersion, version, outline, needsActivation } = announcement;
+  return [ANNOUNCE, memberId, voterIds, fromVersion, version, outline, needsActivation];
+}
+
+/** @returns undefined for any other message. */
+export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
+  const [version, outline, secret, heapLength] = Array.isArray(message) ? message : [];
+  return isCount(version) && isName(outline) && isName(secret) && isCount(heapLength)
+    ? { version, outline, secret, heapLength }
+    : undefined;
+}
+
+export function firstVersionFields({ version, outline, secret, heapLength }: FirstVersion): unknown[] {
+  return [version, outline, secret, heapLength];
+}
+
+/** @returns undefined for any other message. */
+export function decodeAnswer(message: unknown): Answer | undefined {
+  const isAnswer = Array.isArray(message) && (message[1] === null || typeof message[1] === 'string');
+  return isAnswer ? { id: message[0], outcome: decodeOutcome(message, 1) } : undefined;
+}
+
+export function answerFields(id: number | null, outcome: Outcome): unknown[] {
+  return [id, ...outcomeFields(outcome)];
+}
+
+/** @param start the index of the code. */
+export function decodeOutcome(fields: readonly unknown[], start = 0): Outcome {
+  const code = fields[start] as string | null;
+  const value = fields[start + 1];
+  return code === null ? { code, result: value } : { code, message: value as string, data: fields[start + 2] };
+}
+
+/** The fields of an answer behind its id. The state keeps an outcome in this form. */
+export function outcomeFields(outcome: Outcome): unknown[] {
+  if (outcome.code !== null) {
+    return endingWith([outcome.code, outcome.message], outcome.data);
+  }
+  return outcome.result === undefined ? [null] : [null, outcome.result];
+}
+
+export function decodeAgedOutcome(result: unknown): AgedOutcome {
+  const fields = result as readonly [ageMs: number, ...outcome: unknown[]];
+  return { ageMs: fields[0], outcome: decodeOutcome(fields, 1) };
+}
+
+export function agedOutcomeFields({ ageMs, outcome }: AgedOutcome): unknown[] {
+  return [ageMs, ...outcomeFields(outcome)];
+}
+
+/** Commands can come as a list. Then their answers do, too. */
+export function isList(message: unknown): message is readonly unknown[] {
+  return Array.isArray(message) && Array.isArray(message[0]);
+}
+
+/** MessagePack has no undefined. So a value that may be undefined comes last, and is left out then. */
+export function endingWith<const Fields extends unknown[], Value>(
+  fields: Fields,
+  value: Value | undefined,
+): [...Fields, Value?] {
+  if (value !== undefined) {
+    fields.push(value);
+  }
+  return fields as unknown as [...Fields, Value?];
+}

@@ -1,0 +1,265 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Makes frozen copies of plain data. It accepts only what comes back unchanged from the encoding. Otherwise a member
+ * that loads a snapshot would differ from one that has applied the log.
+ */
+import { crc32 } from 'node:zlib';
+import { AeronError, fnv1a, mix, mixText } from '@aeron/core/portable';
+
+const MAX_DEPTH = 64;
+/** The longest header of a value in MessagePack. */
+const HEADER_LENGTH = 9;
+export const MAX_BIGINT_DIGITS = 1000;
+/** The decoder drops a leading byte order mark, and the encoder replaces lone surrogates. */
+const LOSSY_TEXT = /^\ufeff|\p{Cs}/u;
+const BEYOND_ASCII = /[\x80-\uffff]/;
+const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
+/** Up to this length, a loop hashes faster than a call into zlib, which also moves short bytes out of the heap. */
+const MAX_LOOP_LENGTH = 64;
+const FIRST_SURROGATE = 0xd800;
+/** Added to the hash, so that 0, an empty text and an empty object differ. */
+const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
+const float = new DataView(new ArrayBuffer(8));
+/** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
+const sharedTexts = Array<string>(16_384).fill('');
+const MAX_SHARED_LENGTH = 64;
+
+/** What V8 needs for a value besides its contents, in bytes. `heap.slow.test.ts` compares the sums with the real heap. */
+const HEAP = {
+  text: 24,
+  number: 16,
+  array: 48,
+  item: 8,
+  record: 56,
+  /** Between the slot of a name that other rows have too, and a hidden class of its own. */
+  property: 40,
+  bytes: 256,
+} as const;
+/** V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive. */
+const MIN_SLICE_LENGTH = 13;
+/** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
+const MAX_INDEX_GAP = 1024;
+const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
+
+function hashOfBytes(bytes: Uint8Array): number {
+  return bytes.length > MAX_LOOP_LENGTH ? crc32(bytes) : fnv1a(0, bytes);
+}
+
+function shared(text: string, hash: number): string {
+  const slot = hash & (sharedTexts.length - 1);
+  if (sharedTexts[slot] !== text) {
+    sharedTexts[slot] = text.length < MIN_SLICE_LENGTH ? text : detached(text);
+  }
+  return sharedTexts[slot] as string;
+}
+
+/** A string with the same characters that refers to no other. */
+function detached(text: string): string {
+  return [text.slice(0, 1), text.slice(1)].join('');
+}
+
+/**
+ * What a copy is for. Each does only the work that its purpose needs.
+ * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes, its outermost object is not
+ *   frozen, which tells that it must be copied again for a handler.
+ * - `handler`: code of the user gets it, so it is frozen and has its own bytes.
+ * - `result`: it has a hash, and is encoded or dropped before other code runs. So it shares the bytes of the original.
+ * - `request`: the same without a hash.
+ */
+type Purpose = 'state' | 'handler' | 'result' | 'request';
+
+/** The public fields describe the value that was copied last. */
+export class FrozenCopier {
+  /** Upper bound of the encoded length. */
+  length = 0;
+  /** An estimate of what the copy takes in the heap. It is the same on all members. */
+  heapLength = 0;
+  /** Does not depend on the order of properties. It covers long texts and bytes only if the purpose has a hash. */
+  hash = 0;
+  /** Bytes can't be frozen, so whoever hands out such a value must copy it. */
+  hasBytes = false;
+  #maxLength = 0;
+  #what = '';
+  readonly #isForKeeping: boolean;
+  readonly #isHashed: boolean;
+  readonly #isPassing: boolean;
+
+  constructor(purpose: Purpose) {
+    this.#isForKeeping = purpose === 'state';
+    this.#isHashed = purpose === 'state' || purpose === 'result';
+    this.#isPassing = purpose === 'result' || purpose === 'request';
+  }
+
+  /**
+   * Properties that are undefined are left out, and -0 becomes 0.
+   *
+   * @param what names the value in errors.
+   * @throws AeronError INVALID_ARGUMENT.
+   */
+  copy<Value>(value: Value, what: string, maxLength: number): Value {
+    this.length = 0;
+    this.heapLength = 0;
+    this.hash = 0;
+    this.hasBytes = false;
+    this.#maxLength = maxLength;
+    this.#what = what;
+    return value === undefined ? value : (this.#value(value, 0) as Value);
+  }
+
+  #value(value: unknown, depth: number): unknown {
+    this.length += HEADER_LENGTH; // `#count`, without a call for each value
+    if (this.length > this.#maxLength) {
+      throw this.#tooLong();
+    }
+    switch (typeof value) {
+      case 'string':
+        this.#text(value);
+        if (!this.#isForKeeping) {
+          return value;
+        }
+        return value.length <= MAX_SHARED_LENGTH ? shared(value, this.hash) : detached(value);
+      case 'number':
+        return this.#number(value);
+      case 'boolean':
+        this.hash = mix(this.hash + TAGS.boolean, Number(value));
+        return value;
+      case 'bigint':
+        if (this.#text(value.toString()).length > MAX_BIGINT_DIGITS) {
+          throw this.#refusal(`a bigint is too long: maxDigits=${MAX_BIGINT_DIGITS}`);
+        }
+        this.hash = mix(this.hash, TAGS.bigint);
+        return value;
+      case 'object':
+        if (depth === MAX_DEPTH) {
+          throw this.#refusal(`it is nested too deeply, or contains itself: maxDepth=${MAX_DEPTH}`);
+        }
+        return this.#object(value, depth + 1);
+      default:
+        throw this.#notPlain(typeof value);
+    }
+  }
+
+  #object(value: object | null, depth: number): unknown {
+    if (value === null) {
+      this.hash = mix(this.hash, TAGS.null);
+      return null;
+    }
+    if (Array.isArray(value)) {
+      const copy: unknown[] = [];
+      this.heapLength += HEAP.array + HEAP.item * value.length;
+      this.hash = mix(this.hash + TAGS.array, value.length);
+      for (let i = 0; i < value.length; i++) {
+        copy.push(this.#value(value[i], depth));
+      }
+      return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth); // `push` has reserved room for 16 more items
+    }
+    if (value instanceof Uint8Array) {
+      this.#count(value.length);
+      this.hasBytes = true;
+      this.heapLength += HEAP.bytes + value.length;
+      if (this.#isHashed) {
+        this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes(value));
+      }
+      return this.#isPassing ? value : new Uint8Array(value);
+    }
+    // Not a comparison with Object.prototype: a test runner has more than one.
+    const prototype = Object.getPrototypeOf(value);
+    if (prototype !== Object.prototype && prototype !== null && Object.getPrototypeOf(prototype) !== null) {
+      throw this.#notPlain(value.constructor?.name);
+    }
+    return this.#record(value as Record<string, unknown>, depth);
+  }
+
+  #record(value: Record<string, unknown>, depth: number): unknown {
+    const copy: Record<string, unknown> = {};
+    const before = this.hash;
+    let sum = 0;
+    let indexCapacity = 0;
+    for (const key of Object.keys(value)) {
+      const item = value[key];
+      if (key === '__proto__') {
+        throw this.#refusal('a property is named __proto__');
+      }
+      if (item !== undefined) {
+        this.hash = 0;
+        this.#count(HEADER_LENGTH);
+        this.#text(key);
+        this.heapLength += HEAP.property - HEAP.text;
+        const first = key.charCodeAt(0);
+        const gap = first >= DIGIT_0 && first <= DIGIT_9 ? Number(key) - indexCapacity : -1;
+        if (gap >= 0 && gap < MAX_INDEX_GAP) {
+          indexCapacity = Math.floor(1.5 * (indexCapacity + gap)) + 18;
+        }
+        copy[key] = this.#value(item, depth);
+        sum = (sum + this.hash) | 0;
+      }
+    }
+    this.hash = mix(before + TAGS.record, sum);
+    this.heapLength += HEAP.record + HEAP.item * indexCapacity;
+    return this.#finished(copy, depth);
+  }
+
+  #finished(copy: object, depth: number): unknown {
+    return this.#isPassing || (this.#isForKeeping && this.hasBytes && depth === 1) ? copy : Object.freeze(copy);
+  }
+
+  #number(value: number): number {
+    if ((value | 0) === value) {
+      this.hash = mix(this.hash + TAGS.integer, value);
+      return value | 0;
+    }
+    this.heapLength += HEAP.number;
+    const canonical = Number.isNaN(value) ? Number.NaN : value; // processors differ in the bits of a NaN
+    float.setFloat64(0, canonical);
+    this.hash = mix(mix(this.hash + TAGS.float, float.getInt32(0)), float.getInt32(4));
+    return canonical;
+  }
+
+  #text(text: string): string {
+    this.#count(text.length);
+    let hash = this.hash + TAGS.text;
+    let bits = 0;
+    if (text.length > MAX_LOOP_LENGTH) {
+      bits = BEYOND_ASCII.test(text) ? (BEYOND_LATIN_1.test(text) ? 0xffff : 0xff) : 0;
+      hash = mix(hash, text.length);
+      hash = this.#isHashed ? mix(hash, crc32(text)) : hash;
+    } else {
+      hash = mixText(hash, text);
+      for (let i = 0; i < text.length; i++) {
+        bits |= text.charCodeAt(i);
+      }
+    }
+    this.hash = hash;
+    this.heapLength += HEAP.text + (bits > 0xff ? 2 : 1) * text.length;
+    if (bits > 0x7f) {
+      this.#count(2 * text.length);
+    }
+    if (bits >= FIRST_SURROGATE && LOSSY_TEXT.test(text)) {
+      throw this.#refusal('a string has a lone surrogate, or begins with a byte order mark');
+    }
+    return text;
+  }
+
+  #count(length: number): void {
+    this.length += length;
+    if (this.length > this.#maxLength) {
+      throw this.#tooLong();
+    }
+  }
+
+  #tooLong(): AeronError {
+    return this.#refusal(`it is too long: maxLength=${this.#maxLength}`);
+  }
+
+  #notPlain(type: string | undefined): AeronError {
+    const advice =
+      type === 'Promise'
+        ? 'a handler must not be async'
+        : 'use null, boolean, number, string, bigint, Uint8Array, arrays and plain objects';
+    return this.#refusal(`it is not plain data: type=${type}; ${advice}`);
+  }
+
+  #refusal(problem: string): AeronError {
+    return new AeronError('INVALID_ARGUMENT', `invalid ${this.#what}: ${problem}`);
+  }
+}

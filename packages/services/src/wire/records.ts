@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The bytes of the messages of a topic. A producer writes them, the members store them as they are, and a consumer reads
+ * them. All numbers are little-endian.
+ *
+ * ```text
+ * record:  u32 length of the value, + 2^31 for MessagePack | u16 length of the headers | u8 length of the key |
+ *          u8 length of the id | key | id | headers | value
+ * header:  u8 length of the name | u16 length of the text | name | text
+ * ```
+ */
+import { hashOfKey } from '@aeron/core/portable';
+
+const PREFIX_LENGTH = 8;
+/** It leaves room for the headers of a dead letter within the longest answer. */
+export const MAX_RECORD_LENGTH = 480 * 1024;
+export const MAX_KEY_LENGTH = 255;
+export const MAX_HEADERS_LENGTH = 16 * 1024;
+/** The cluster sets the headers that begin like this. */
+export const OWN_HEADER_PREFIX = 'aeron-';
+export const NO_KEY = 0;
+export const NO_HEADERS: MessageHeaders = Object.freeze({});
+
+const PACKED = 2 ** 31;
+const FIELD_HEADER_LENGTH = 3;
+
+/** The headers of a message: texts by name. */
+export type MessageHeaders = Readonly<Record<string, string>>;
+
+export interface RecordFields {
+  readonly key: string | undefined;
+  readonly id: string | undefined;
+  readonly headers: MessageHeaders;
+  readonly value: Uint8Array;
+  /** Whether the value is MessagePack. */
+  readonly isPacked: boolean;
+}
+
+export interface DecodedRecord extends RecordFields {
+  readonly value: Buffer;
+}
+
+export function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
+export function headersLengthOf(headers: MessageHeaders): number {
+  let length = 0;
+  for (const name in headers) {
+    length += FIELD_HEADER_LENGTH + Buffer.byteLength(name) + Buffer.byteLength(headers[name] as string);
+  }
+  return length;
+}
+
+function recordLengthOf({ key, id, headers, value }: RecordFields): number {
+  const textLength = (key === undefined ? 0 : Buffer.byteLength(key)) + (id === undefined ? 0 : Buffer.byteLength(id));
+  return PREFIX_LENGTH + textLength + headersLengthOf(headers) + value.length;
+}
+
+/** The parts must be within their limits, and the target must have room. @returns the position behind the record. */
+function writeRecord(target: Buffer, start: number, parts: RecordFields): number {
+  const { key, id, headers, value, isPacked } = parts;
+  const keyLength = key === undefined ? 0 : target.write(key, start + PREFIX_LENGTH);
+  const idLength = id === undefined ? 0 : target.write(id, start + PREFIX_LENGTH + keyLength);
+  const headersStart = start + PREFIX_LENGTH + keyLength + idLength;
+  let position = headersStart;
+  for (const name in headers) {
+    const nameLength = target.write(name, position + FIELD_HEADER_LENGTH);
+    const textLength = target.write(headers[name] as string, position + FIELD_HEADER_LENGTH + nameLength);
+    target[position] = nameLength;
+    target.writeUInt16LE(textLength, position + 1);
+    position += FIELD_HEADER_LENGTH + nameLength + textLength;
+  }
+  target.writeUInt32LE(value.length + (isPacked ? PACKED : 0), start);
+  target.writeUInt16LE(position - headersStart, start + 4);
+  target[start + 6] = keyLength;
+  target[start + 7] = idLength;
+  target.set(value, position);
+  return position + value.length;
+}
+
+export function encodeRecord(parts: RecordFields): Buffer {
+  const record = Buffer.allocUnsafe(recordLengthOf(parts));
+  writeRecord(record, 0, parts);
+  return record;
+}
+
+const uint16At = (bytes: Uint8Array, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+const idStartOf = (records: Uint8Array, start: number): number =>
+  start + PREFIX_LENGTH + (records[start + 6] as number);
+const headersStartOf = (records: Uint8Array, start: number): number =>
+  idStartOf(records, start) + (records[start + 7] as number);
+const valueStartOf = (records: Uint8Array, start: number): number =>
+  headersStartOf(records, start) + uint16At(records, start + 4);
+
+/** The position behind the record that begins at `start`. */
+export function recordEndOf(records: Uint8Array, start: number): number {
+  return valueStartOf(records, start) + uint16At(records, start) + ((uint16At(records, start + 2) & 0x7fff) << 16);
+}
+
+/** Checks what a client has sent. @returns the number of records; undefined unless the bytes are whole, valid records. */
+export function countRecords(records: Uint8Array): number | undefined {
+  let count = 0;
+  for (let start = 0; start < records.length; count++) {
+    if (start + PREFIX_LENGTH > records.length) {
+      return undefined;
+    }
+    const end = recordEndOf(records, start);
+    if (end > records.length || end - start > MAX_RECORD_LENGTH || uint16At(records, start + 4) > MAX_HEADERS_LENGTH) {
+      return undefined;
+    }
+    const valueStart = valueStartOf(records, start);
+    let position = headersStartOf(records, start);
+    while (position + FIELD_HEADER_LENGTH <= valueStart) {
+      position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
+    }
+    if (position !== valueStart) {
+      return undefined;
+    }
+    start = end;
+  }
+  return count;
+}
+
+/** The value is a view of `records`. */
+export function decodeRecord(records: Buffer, start: number): DecodedRecord {
+  const keyStart = start + PREFIX_LENGTH;
+  const idStart = idStartOf(records, start);
+  const headersStart = headersStartOf(records, start);
+  const valueStart = valueStartOf(records, start);
+  return {
+    key: keyStart === idStart ? undefined : records.toString('utf8', keyStart, idStart),
+    id: idStart === headersStart ? undefined : records.toString('utf8', idStart, headersStart),
+    headers: headersStart === valueStart ? NO_HEADERS : decodeHeaders(records, headersStart, valueStart),
+    value: records.subarray(valueStart, recordEndOf(records, start)),
+    isPacked: (records[start + 3] as number) >= 0x80,
+  };
+}
+
+function decodeHeaders(records: Buffer, start: number, end: number): MessageHeaders {
+  const entries: [string, string][] = [];
+  for (let position = start; position < end; ) {
+    const nameStart = position + FIELD_HEADER_LENGTH;
+    const textStart = nameStart + (records[position] as number);
+    position = textStart + uint16At(records, position + 1);
+    entries.push([records.toString('utf8', nameStart, textStart), records.toString('utf8', textStart, position)]);
+  }
+  return Object.fromEntries(entries);
+}
+
+/** A copy of a record with other headers of the cluster. All that the producer has sent stays byte for byte. */
+export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer {
+  const valueStart = valueStartOf(record, 0);
+  let position = headersStartOf(record, 0);
+  const parts = [record.subarray(0, position)];
+  while (position < valueStart) {
+    const nameStart = position + FIELD_HEADER_LENGTH;
+    const textStart = nameStart + (record[position] as number);
+    const end = textStart + uint16At(record, position + 1);
+    if (!record.toString('latin1', nameStart, textStart).startsWith(OWN_HEADER_PREFIX)) {
+      parts.push(record.subarray(position, end));
+    }
+    position = end;
+  }
+  const own = encodeRecord({ key: undefined, id: undefined, headers, value: new Uint8Array(0), isPacked: false });
+  const copy = Buffer.concat([...parts, own.subarray(PREFIX_LENGTH), record.subarray(valueStart)]);
+  copy.writeUInt16LE(copy.length - (record.length - valueStart) - headersStartOf(record, 0), 4);
+  return copy;
+}
+
+/** The id with one character for each byte, so that different ids never look alike. */
+export function rawIdOf(records: Buffer, start: number): string | undefined {
+  return records[start + 7] === 0
+    ? undefined
+    : records.toString('latin1', idStartOf(records, start), headersStartOf(records, start));
+}
+
+/** A positive hash of the key, or NO_KEY. Two keys with the same hash only wait for each other. */
+export function keyHashOf(records: Uint8Array, start: number): number {
+  const end = idStartOf(records, start);
+  return end === start + PREFIX_LENGTH ? NO_KEY : hashOfKey(records, start + PREFIX_LENGTH, end);
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What admission reads of the MessagePack messages of typed services, without decoding them: where the calls of a list
+ * begin, and their names. `envelope.ts` has the whole format. The bytes come from clients, and can be anything.
+ */
+import { fnv1a } from '@aeron/core/portable';
+
+/** The envelope imports this file, and has the same numbers. A test compares them. */
+const COMMAND_TYPE = 1;
+const QUERY_TYPE = 2;
+/** A longer list is invalid. */
+const MAX_COMMAND_COUNT = 1000;
+/** The most that `putListHeader` writes. */
+export const MAX_LIST_HEADER_LENGTH = 3;
+/** The kind of a request that runs no handler, such as a read of events. */
+export const NO_KIND = 0;
+/** The kind of a message that has no readable name. */
+const ODD_KIND = -1;
+/** The fields between the type and the name. */
+const COMMAND_FIELD_COUNT = 5;
+const QUERY_FIELD_COUNT = 1;
+
+/** Bytes after the marker, for the markers from 0xc0 to 0xdf. */
+const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4];
+/** The number of those bytes that hold a length or a count. */
+const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
+
+/** Steps over MessagePack values without decoding them. @returns the offset behind `count` values. It is beyond `end` if the bytes lack something that they announce. */
+export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
+  let position = offset;
+  let missingCount = count;
+  for (; missingCount > 0 && position < end; missingCount--) {
+    const marker = bytes[position++] as number;
+    if (marker >= 0xc0 && marker < 0xe0) {
+      let size = 0;
+      for (let i = 0; i < (SIZE_LENGTHS[marker - 0xc0] as number); i++) {
+        size = 256 * size + (bytes[position + i] ?? 0);
+      }
+      position += (FIXED_LENGTHS[marker - 0xc0] as number) + (marker < 0xdc ? size : 0);
+      missingCount += marker < 0xdc ? 0 : marker < 0xde ? size : 2 * size;
+    } else if (marker >= 0xa0 && marker < 0xc0) {
+      position += marker & 0x1f;
+    } else if (marker >= 0x80 && marker < 0xa0) {
+      missingCount += (marker < 0x90 ? 2 : 1) * (marker & 0x0f);
+    }
+  }
+  return missingCount === 0 ? position : end + 1;
+}
+
+/** @returns 0 unless an array begins with this marker. */
+export function arrayHeaderLength(marker = 0): number {
+  return marker >= 0x90 && marker < 0xa0 ? 1 : marker === 0xdc ? 3 : marker === 0xdd ? 5 : 0;
+}
+
+/** @returns the number of commands in a list; 0 for any other message. */
+export function listCount(bytes: Uint8Array, offset: number, end: number): number {
+  const length = arrayHeaderLength(bytes[offset]);
+  if (length === 0 || offset + length >= end || arrayHeaderLength(bytes[offset + length]) === 0) {
+    return 0;
+  }
+  let count = length === 1 ? (bytes[offset] as number) & 0x0f : 0;
+  for (let i = 1; i < length; i++) {
+    count = 256 * count + (bytes[offset + i] as number);
+  }
+  return count <= MAX_COMMAND_COUNT ? count : 0;
+}
+
+/** It takes the shortest form, so a part of a list is never longer than the list. @returns the length. */
+export function putListHeader(bytes: Uint8Array, count: number): number {
+  if (count < 16) {
+    bytes[0] = 0x90 + count;
+    return 1;
+  }
+  bytes[0] = 0xdc;
+  bytes[1] = count >> 8;
+  bytes[2] = count;
+  return MAX_LIST_HEADER_LENGTH;
+}
+
+/** The kind of the request that begins at the offset. */
+export function kindAt(bytes: Uint8Array, offset: number, end: number): number {
+  const typeOffset = offset + arrayHeaderLength(bytes[offset]);
+  const type = bytes[typeOffset] as number;
+  if (typeOffset === offset || typeOffset >= end || type >= 0x80) {
+    return ODD_KIND;
+  }
+  if (type !== COMMAND_TYPE && type !== QUERY_TYPE) {
+    return NO_KIND;
+  }
+  let position = skipPackedValues(
+    bytes,
+    typeOffset + 1,
+    end,
+    type === COMMAND_TYPE ? COMMAND_FIELD_COUNT : QUERY_FIELD_COUNT,
+  );
+  position += arrayHeaderLength(bytes[position]); // a name can come with its traceparent
+  const marker = bytes[position] ?? 0;
+  const headerLength = marker >= 0xd9 && marker <= 0xdb ? 1 + 2 ** (marker - 0xd9) : marker >> 5 === 0b101 ? 1 : 0;
+  const nameEnd = skipPackedValues(bytes, position, end, 1);
+  return headerLength === 0 || nameEnd > end ? ODD_KIND : kindOf(bytes, position + headerLength, nameEnd);
+}
+
+/** The kind of a call is a positive hash of its name in UTF-8. */
+export function kindOf(bytes: Uint8Array, offset = 0, end = bytes.length): number {
+  return (fnv1a(0, bytes, offset, end) >>> 2) + 1;
+}
