@@ -3,7 +3,6 @@
 import { archiveSettings } from '../../packages/archive/src/config/archive-config.ts';
 import { consensusModuleSettings } from '../../packages/cluster/src/config/consensus-module-config.ts';
 import { containerSettings } from '../../packages/cluster/src/service/container-settings.ts';
-import { MAX_CONSUMERS, MAX_TOPICS } from '../../packages/cluster/src/topics/store/topics.ts';
 import {
   LIMIT_COUNTER_TYPE_ID,
   LIMITS,
@@ -15,7 +14,8 @@ import {
 } from '../../packages/codecs/src/status/limits.ts';
 import { driverSettings } from '../../packages/driver/src/config/driver-config.ts';
 import { NO_RULES } from '../../packages/services/src/definition/rules.ts';
-import { MAX_LIST_COUNT } from '../../packages/services/src/wire/envelope.ts';
+import { MAX_LIST_COUNT, MAX_LIST_LENGTH } from '../../packages/services/src/wire/envelope.ts';
+import { POOLS } from '../../packages/services/src/wire/pools.ts';
 import { GENERATED, markdownTable } from './markdown.ts';
 
 const INTRODUCTION = `# What a peer can make a node spend
@@ -29,57 +29,34 @@ Each limit has a [counter](COUNTERS.md) with the type id ${LIMIT_COUNTER_TYPE_ID
 
 const TYPED = `## Typed services
 
-These limits are the same on all members, so they are [part of the service's definition](SERVICES.md#limits). The callers share the limits on keys, answers and names:
-one caller may use such a limit, minus half of what all other callers use together. With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB. Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`.`;
+All that callers can make grow belongs to one of the following pools.
+One owner may use the limit of a pool, minus half of what all other owners use together.
+With a limit of 256 MiB, if one caller holds 100 MiB, another caller may hold 206 MiB.
+A pool whose owner is the service has one limit for all, and in \`consumerMetrics\` the owners take turns.
 
-const { maxWork, keyMemoryLength, answerMemoryLength, eventDiskLength } = NO_RULES.limits;
-const usage = (name: string): string => `\`aeron_service_used{name="${name}"}\``;
+Each pool has the gauges \`aeron_service_used{name="…"}\` and \`aeron_service_limit{name="…"}\`, for the owner that is nearest to its limit.
+At 80 % of that limit, a member logs a warning that names the owner.
+Refused calls count in \`aeron_service_errors_total{code="LIMIT_REACHED"}\`, unless the leader has refused them before the log.
+[SERVICES](SERVICES.md#limits) says which limits you can change, and [CALLS](CALLS.md) says which call makes which pool grow.`;
+
+const { maxWork } = NO_RULES.limits;
 const TYPED_ROWS = [
   [
     'work of one handler',
     `${maxWork} (\`maxWork\`)`,
-    '',
     'The call fails. A message begins no more commands after twice as much, and the client sends the rest again.',
   ],
-  ['commands in one message', MAX_LIST_COUNT, '', 'The message is refused.'],
+  ['commands in one message', MAX_LIST_COUNT, 'The message is refused.'],
   [
     'waiting reads of one caller that one entry serves',
     '256, or 4 MiB',
-    '',
     'The others end without messages, and their clients ask again.',
   ],
-  ['loops of one caller over topics', 50_000, '', 'A further loop fails.'],
+  ['bytes of a message that has several commands', MAX_LIST_LENGTH, 'The message is refused.'],
   [
-    'bytes of memory for the messages that a shared consumer has looked at, and that are not done',
-    '4 MiB: 10,000 keys, or 250,000 messages behind them; 64 MiB for all consumers',
-    '',
+    'bytes of memory for the messages that one shared consumer has looked at, and that are not done',
+    '4 MiB: 10,000 keys, or 250,000 messages behind them',
     'The consumer gets no newer messages until some are done.',
-  ],
-  [
-    'bytes of rows and timers',
-    'a quarter of the heap (`tableMemoryLength`), for all together',
-    usage('tableMemoryLength'),
-    'Commands that would need more fail.',
-  ],
-  [
-    'bytes of idempotency keys',
-    `${keyMemoryLength}, at most an eighth of the heap (\`keyMemoryLength\`)`,
-    usage('keyMemoryLength'),
-    'Calls with new keys fail.',
-  ],
-  [
-    'bytes of stored answers',
-    `${answerMemoryLength}, at most 1/32 of the heap (\`answerMemoryLength\`)`,
-    usage('answerMemoryLength'),
-    "The caller's longest silent client is forgotten.",
-  ],
-  ['topics', MAX_TOPICS, usage('topicNames'), 'New topics are refused.'],
-  ['consumer names', MAX_CONSUMERS, usage('consumerNames'), 'New names are refused.'],
-  [
-    'bytes of events that consumers lack',
-    `${eventDiskLength} (\`eventDiskLength\`), for all together`,
-    usage('eventDiskLength'),
-    '`whenEventsFull` applies.',
   ],
 ];
 
@@ -103,8 +80,18 @@ export function limitsPage(): string {
     doc,
   ]);
   const columns = ['part', 'counter', 'default and setting for one identity', 'for all together', 'at the limit'];
-  const typed = markdownTable(['what', 'default and setting', 'counter', 'at the limit'], TYPED_ROWS);
-  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${typed}\n`;
+  const typed = markdownTable(['what', 'default and setting', 'at the limit'], TYPED_ROWS);
+  const pools = markdownTable(
+    ['pool', 'what it holds', 'owner', 'limit', 'at the limit'],
+    Object.entries(POOLS).map(([name, { what, owner, limit, atLimit }]) => [
+      `\`${name}\``,
+      what,
+      owner,
+      limit,
+      atLimit,
+    ]),
+  );
+  return `${INTRODUCTION}\n\n${markdownTable(columns, rows)}\n\n${TYPED}\n\n${pools}\n\nThese limits hold for each single call or consumer:\n\n${typed}\n`;
 }
 
 /** @throws Error if the setting does not exist, or nothing describes its default. */

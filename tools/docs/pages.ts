@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The generated pages of docs/reference, by file name. */
+import { callsPage } from './calls-page.ts';
 import { channelsPage } from './channels-page.ts';
 import { countersPage } from './counters-page.ts';
 import { diagnosticsPage } from './diagnostics-page.ts';
@@ -9,6 +10,7 @@ import { limitsPage } from './limits-page.ts';
 import { settingsPage } from './settings-page.ts';
 
 export const PAGES: Readonly<Record<string, () => string>> = {
+  'CALLS.md': callsPage,
   'CHANNELS.md': channelsPage,
   'CONFIG.md': settingsPage,
   'COUNTERS.md': countersPage,

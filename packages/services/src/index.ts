@@ -31,6 +31,7 @@ export {
   type Bounds,
   type CallerContext,
   type Context,
+  type DiskLimits,
   type FieldValues,
   type Frozen,
   type IndexField,
@@ -56,8 +57,10 @@ export {
   type VersionOptions,
 } from './definition/shape.ts';
 export type { CallOptions, CommandOptions } from './session/calls.ts';
+export type { AdminCalls, RemoveOptions } from './topics/admin.ts';
 export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
+export type { Position } from './topics/topic-link.ts';
 export type {
   ConsumableTopic,
   ConsumeOptions,
@@ -77,10 +80,19 @@ export type {
   TopicSettingsOptions,
   WorkHandler,
   WorkOptions,
-} from './topics/topic.ts';
-export type { Position } from './topics/topic-link.ts';
+} from './topics/topic-types.ts';
 export type { Delivered, FailedDelivery } from './topics/worker.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
 export type { ServiceStatus } from './wire/envelope.ts';
 export type { MessageHeaders } from './wire/records.ts';
-export type { ConsumerInfo, TopicAccess, TopicAction, TopicInfo, TopicSettings } from './wire/topic-calls.ts';
+export type {
+  CallerInfo,
+  ConsumerInfo,
+  Grant,
+  Removed,
+  TopicAccess,
+  TopicAction,
+  TopicInfo,
+  TopicRight,
+  TopicSettings,
+} from './wire/topic-values.ts';

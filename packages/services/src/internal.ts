@@ -3,13 +3,15 @@
 
 export { createClient, type ServiceCalls, type StandbyCalls, setLimit } from './client/service-client.ts';
 export {
+  diskLimitsOf,
   heapProblem,
+  type LimitFacts,
   limitProblem,
-  type MemoryFacts,
   memoryLimitsOf,
   neededHeap,
-  withMemoryLimits,
-} from './definition/memory-limits.ts';
+  type RulesInForce,
+  withLimitsInForce,
+} from './definition/limits.ts';
 export {
   type Handler,
   type HandlerKind,
@@ -18,14 +20,12 @@ export {
   outlineOf,
   type Permission,
   type Rules,
-  usesValue,
   versionsOf,
 } from './definition/rules.ts';
 export type { Definition } from './definition/service-definition.ts';
 export {
   type Bounds,
   type IndexSpec,
-  type ReadonlyTables,
   type Schema,
   type ServiceLimits,
   type Shape,
@@ -35,7 +35,20 @@ export {
 } from './definition/shape.ts';
 export type { CallTransport, Envelope, RequestLimits } from './session/call-transport.ts';
 export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
-export type { TopicCalls } from './topics/topic.ts';
+export {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  type BuiltInName,
+  type BuiltInQuery,
+  type CallInput,
+  type CallResult,
+  type CallRow,
+  isBuiltInCommand,
+  isBuiltInQuery,
+  type NeededRight,
+  needsFreeDisk,
+  resultCodecOf,
+} from './wire/built-in-calls.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode, failure, LONGEST_MESSAGE, messageOf } from './wire/call-error.ts';
 export { ANSWER_HEADER_LENGTH, decode, decodeAll, encode, encodeOutcome, NIL, PackedWriter } from './wire/encoding.ts';
 export {
@@ -62,7 +75,6 @@ export {
   type Hello,
   idOf,
   isList,
-  isName,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
@@ -72,6 +84,7 @@ export {
   outcomeFields,
   PROTOCOL_VERSION,
   QUERY,
+  REQUEST_NAMES,
   type Request,
   requestFields,
   SET_LIMIT,
@@ -79,7 +92,9 @@ export {
   type SetLimit,
   STATUS,
 } from './wire/envelope.ts';
+export { fieldProblemOf, isName } from './wire/fields.ts';
 export { FrozenCopier } from './wire/frozen-copier.ts';
+export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
 export {
   bufferOf,
   countRecords,
@@ -90,10 +105,12 @@ export {
   MAX_RECORD_LENGTH,
   NO_HEADERS,
   NO_KEY,
+  OWN_HEADER_PREFIX,
   rawIdOf,
   recordEndOf,
   withOwnHeaders,
 } from './wire/records.ts';
+export { READ_RESULT, RUN_LENGTH, TAKEN_LENGTH } from './wire/results.ts';
 export {
   arrayHeaderLength,
   kindAt,
@@ -105,27 +122,30 @@ export {
   skipPackedValues,
 } from './wire/scanning.ts';
 export {
+  type CallerInfo,
   type ConsumerInfo,
   checkpointText,
   deadLetterTopicOf,
   EVENTS_TOPIC,
-  invalidFieldOf,
-  isTopicCommand,
-  isTopicQuery,
+  EVERY_CALLER,
+  type Grant,
+  grantKeyOf,
   MAX_DURATION_MS,
+  type OpenedTopic,
   type Place,
+  parseTopicName,
   type ReadResult,
   type RetryPolicy,
   type Run,
   type Settlement,
   type Start,
   type Taken,
-  type TopicAction,
-  type TopicCommands,
+  type TakeResult,
+  TOPIC_ACTIONS,
+  TOPIC_RIGHTS,
   type TopicInfo,
-  type TopicInput,
-  type TopicQueries,
-  type TopicResult,
+  type TopicName,
+  type TopicRight,
   type TopicSettings,
-} from './wire/topic-calls.ts';
+} from './wire/topic-values.ts';
 export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';

@@ -6,10 +6,13 @@
  * @packageDocumentation
  */
 export {
+  type AdminCalls,
   CallError,
+  type CallerInfo,
   type ConnectOptions,
   type ConsumeOptions,
   type ConsumerInfo,
+  type Grant,
   type Message,
   type Position,
   type Published,
@@ -20,6 +23,7 @@ export {
   type TopicAccess,
   type TopicInfo,
   type TopicOptions,
+  type TopicRight,
   type WorkOptions,
 } from '@aeron/cluster/typed';
 export { type OpenOnce, openOnce } from '@aeron/core';

@@ -17,9 +17,10 @@ import { memoryOfResponse } from '../../../packages/client/src/api/waiting-respo
 import { copyMessage } from '../../../packages/client/src/subscription/message.ts';
 import { SubscriptionFixture } from '../../../packages/client/src/testing/subscription-fixture.ts';
 import { StandbyReaders } from '../../../packages/cluster/src/service/standby-readers.ts';
-import { TopicQueries } from '../../../packages/cluster/src/topics/service/topic-queries.ts';
+import { answerBuiltIn } from '../../../packages/cluster/src/topics/service/built-in-queries.ts';
+import { WaitingReaders } from '../../../packages/cluster/src/topics/service/waiting-readers.ts';
 import { memoryFiles } from '../../../packages/cluster/src/topics/store/fixtures/memory-files.ts';
-import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/topics/store/topics.ts';
+import { DEFAULT_SETTINGS } from '../../../packages/cluster/src/topics/store/topic.ts';
 import { Executor } from '../../../packages/cluster/src/typed/service/executor.ts';
 import { ServiceState } from '../../../packages/cluster/src/typed/state/service-state.ts';
 import { NO_RULES } from '../../../packages/services/src/definition/rules.ts';
@@ -133,25 +134,28 @@ it('a responder stops reading a peer that takes no responses on many streams, an
 describe('a service', () => {
   const session = (id: number) => ({ id, encodedPrincipal: new Uint8Array(0) });
 
-  it('keeps little of the reads that wait, whatever else their requests have', async () => {
+  it('keeps little of the reads that wait, however long their filters are', async () => {
     const state = new ServiceState(memoryFiles());
-    state.topics.create('t', '', DEFAULT_SETTINGS, { nowMs: 0, logPosition: 0 });
+    state.topics.create(
+      { kind: 'messages', name: 't', owner: '', isOwnerMember: true, settings: DEFAULT_SETTINGS },
+      { nowMs: 0, logPosition: 0 },
+    );
     const executor = new Executor({ state } as never, NO_RULES);
     const codes = new Set<unknown>();
     const replies = { answer() {}, track: (execution: unknown) => execution };
-    const queries = new TopicQueries({ state, executor, replies } as never);
+    const dependencies = { state, executor, replies } as never;
+    const readers = new WaitingReaders(dependencies);
     const sessions = Array.from({ length: 1200 }, (_, id) => session(id));
     const read = { topic: 't', from: 'now', maxLength: 1, consumer: null, epoch: 0 };
     const { heap } = await growthOf(() => {
       for (let reader = 0; reader < 60_000; reader++) {
-        const input = decode(
-          encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')], junk: 'x'.repeat(1000) }),
-        );
-        codes.add(queries.onQuery(sessions[reader % 1200] as never, 1, 'aeron.read', input)?.code);
+        const input = decode(encode({ ...read, reader, only: [`${reader}`.padEnd(255, '\u4e16')] }));
+        const origin = { at: 'leader', session: sessions[reader % 1200] as never, readers, requestId: 1 } as const;
+        codes.add(answerBuiltIn(dependencies, origin, 'aeron.read', input)?.code);
       }
     });
     expect([[...codes], heap < 40 * MIB + NOISE_LENGTH]).toEqual([[undefined, 'LIMIT_REACHED'], true]);
-    queries.onNewLeader();
+    readers.onNewLeader();
   });
 
   it('at a standby keeps little of the queries of 1,200 readers', async () => {

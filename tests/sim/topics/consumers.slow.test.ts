@@ -231,9 +231,10 @@ it('each topic says who may publish, read, consume and manage it', () => {
     credentialsSupplier: { encodedCredentials: () => Buffer.from(name), onChallenge: () => Buffer.alloc(0) },
   });
   return run(
-    async ({ cluster, connect }) => {
+    async ({ client, cluster, connect }) => {
+      await client.admin.grant('ann', ['create'], 'pay');
       const [ann, bob, eve] = await Promise.all([connect(as('ann')), connect(as('bob')), connect(as('eve'))]);
-      const own = await ann.topic('pay', { access: { publish: ['eve'], read: ['bob'] } });
+      const own = await ann.topic('pay', { access: { publish: ['eve'], read: ['bob'], consume: ['*'] } });
       const [read, written] = await Promise.all([bob.topic('pay'), eve.topic('pay')]);
       await written.publish('1');
       const options = { maxDeliveries: 1, onError: () => undefined };

@@ -34,6 +34,7 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
     path: /^(tests|bench)\/[a-z/]+\/programs\/[a-z]+-service\.(mjs|ts)$/,
     reason: 'loaded by aeron-cluster, by an argument',
   },
+  { path: /\/(ledger\/ledger\.ts|kubernetes\/member\.mjs)$/, reason: 'loaded by aeron-cluster or cluster-tool' },
   { path: /^tests\/system\/programs\/own-reader\.mjs$/, reason: 'loaded by the agent, by a setting' },
   { path: /^tests\/platforms\/(examples\/service\.mjs|jest-globals\.ts)$/, reason: 'loaded by a node, or by esbuild' },
   { path: /^tools\/ci\/run-steps\.mjs$/, reason: 'tested through the source text of a process' },

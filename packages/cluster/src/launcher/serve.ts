@@ -21,7 +21,7 @@ import type { MemberCredentials } from '../typed/service/announcer.ts';
 import { createTypedService } from '../typed/service/typed-service.ts';
 import { type ConnectOptions, connect, type KeyFileOptions } from './connect.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
-import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults } from './node-defaults.ts';
+import { type NodeSources, SNAPSHOT_DEFAULTS, typedTermDefaults, withNodeDefaults } from './node-defaults.ts';
 import { answerNodeProbes } from './node-health.ts';
 import { nodeSettings } from './node-settings.ts';
 import { startNodeThread } from './node-thread.ts';
@@ -123,7 +123,7 @@ export async function serve<S extends Shape>(service: Definition<S>, options: Se
   limitHeapGrowth();
   const launch = (): Promise<Part> =>
     ClusteredServiceContainer.launch({
-      ...sources,
+      ...withNodeDefaults(sources), // the default limits of the service follow from the storage reserve
       service: createTypedService(service, { credentialsSupplier }),
       errorHandler: (error) => {
         if (!followsFromShutdown(error)) {

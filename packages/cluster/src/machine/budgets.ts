@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a caller can make a service spend: work for one call, and memory for each identity. Both are counted, not
+ * What a caller can make a service spend: the work of one call, and how the call ends. Work is counted, not
  * measured, so all members refuse the same calls.
  */
 
@@ -40,6 +40,8 @@ export interface StoredOutcome {
 export interface Execution extends StoredOutcome {
   /** Set if the handler has thrown something other than a declared error. */
   readonly defect?: { readonly thrown: unknown };
+  /** Whether the call has passed the checks of its input and its caller, and its handler has begun. */
+  readonly hasRun?: boolean;
   /** No handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
@@ -120,54 +122,5 @@ export class Work {
       const text = `the handler reads or writes too much at once: maxWork=${this.#limit}. ${advice}`;
       throw new Rejection(refusal('LIMIT_REACHED', text));
     }
-  }
-}
-
-/** How full something is for the identity that has least room. */
-export interface Usage {
-  /** Undefined for a limit that all share. */
-  readonly identity: string | undefined;
-  readonly used: number;
-  readonly limit: number;
-}
-
-/**
- * The amount of something that each identity holds. One may hold the limit, less half of what the others hold. So one
- * that takes all it can get leaves half of the limit to the next, and all together hold less than twice the limit.
- */
-export class Shares {
-  readonly #amounts = new Map<string, number>();
-  #total = 0;
-
-  add(identity: string, amount: number): void {
-    const sum = (this.#amounts.get(identity) ?? 0) + amount;
-    this.#total += amount;
-    if (sum === 0) {
-      this.#amounts.delete(identity);
-    } else {
-      this.#amounts.set(identity, sum);
-    }
-  }
-
-  isFull(identity: string, limit: number): boolean {
-    const used = this.#amounts.get(identity) ?? 0;
-    return used >= limit - (this.#total - used) / 2;
-  }
-
-  /** Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep. */
-  isCrowded(limit: number): boolean {
-    return this.#total > 1.5 * limit;
-  }
-
-  /** The identity that holds most is the first to reach its limit. */
-  usage(limit: number): Usage {
-    let [identity, used] = ['', 0];
-    for (const [holder, amount] of this.#amounts) {
-      if (amount > used) {
-        identity = holder;
-        used = amount;
-      }
-    }
-    return { identity, used, limit: Math.max(1, Math.ceil(limit - (this.#total - used) / 2)) };
   }
 }

@@ -172,6 +172,11 @@ export class RecordQueue {
     }
   }
 
+  /** The rank of the oldest record; Infinity if there is none. */
+  get oldestRank(): number {
+    return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK);
+  }
+
   /** @returns false, and drops nothing, unless the oldest record has a lower rank. */
   dropOldest(belowRank: number): boolean {
     const position = this.#head;

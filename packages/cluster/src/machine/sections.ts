@@ -6,7 +6,7 @@
 import { AeronError } from '@aeron/core';
 import { decodeAll, encode } from '@aeron/services/internal';
 
-const FORMAT = 'aeron-typed-3';
+const FORMAT = 'aeron-typed-4';
 /** The container writes 64 pieces in a duty cycle. Entries of the log wait for that long. */
 const PIECE_LENGTH = 1024;
 /** Fits a message of the shortest term. */
@@ -14,7 +14,7 @@ const MAX_PIECE_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
-export type SectionName = readonly [kind: string, detail?: string | number];
+export type SectionName = readonly [kind: string, detail?: string | number, topicId?: number];
 /** The rows must not change any more. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
 export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;

@@ -76,7 +76,7 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   'set-limit': {
     group: 'Operate',
     usage: '<name> <size-or-default>',
-    doc: 'Changes a memory limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
+    doc: 'Changes a limit of a typed service on all members, such as: set-limit tableMemoryLength 2g.',
     run: withMark(setServiceLimit),
   },
   suspend: {

@@ -8,6 +8,7 @@ import { AeronError, importConfigured, resolveSettings } from '@aeron/core/inter
 import { currentTracer, type Definition, hasContext, parentOf, type Rules } from '@aeron/services/internal';
 import { type ListedFile, parseFileList } from '../files/service-file-list.ts';
 import type { Execution } from '../machine/budgets.ts';
+import { nowMsOf } from '../machine/cluster-time.ts';
 import { enumNames } from '../protocol/enum-names.ts';
 import { SESSION_HEADER_LENGTH } from '../protocol/session-header.ts';
 import { ClientSession, type ClientSessionFacts, type SessionEgress } from '../service/client-session.ts';
@@ -15,7 +16,6 @@ import type { Cluster } from '../service/cluster.ts';
 import { ClusterRandom } from '../service/cluster-random.ts';
 import { containerSettings } from '../service/container-settings.ts';
 import { importService } from '../service/import-service.ts';
-import { nowMsOf } from '../typed/service/executor.ts';
 import { type Call, type RequestListener, Requests } from '../typed/service/requests.ts';
 import { decodeMessage } from '../typed/service/typed-service.ts';
 import { requireRules } from '../typed/service/versions.ts';

@@ -33,10 +33,15 @@ export function setServiceLimit(call: ClusterToolCall, [name = '', size = '']: r
       });
       const nowMs = () => platform.clock.nanoTime() / NS_PER_MS;
       const calls = new Calls(transportOf(client, { nowMs, batchLength: MAX_LIST_LENGTH }));
-      const { memoryLimits, tableMemoryUsed } = await setLimit(calls, name, size === 'default' ? null : size, {
-        signal,
-      });
-      const limits = { ...memoryLimits, tableMemoryUsed };
+      const { memoryLimits, diskLimits, tableMemoryUsed } = await setLimit(
+        calls,
+        name,
+        size === 'default' ? null : size,
+        {
+          signal,
+        },
+      );
+      const limits = { ...memoryLimits, tableMemoryUsed, ...diskLimits };
       const { option } = neededHeap(memoryLimits);
       call.print(
         `the limits are now: ${fieldsText(limits, ' ')}\neach member needs a heap of at least ${option} for them`,

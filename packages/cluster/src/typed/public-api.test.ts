@@ -8,13 +8,15 @@ const PACKAGES = [
   '@aeron/client',
   '@aeron/client/low-level',
   '@aeron/core',
-  '@msgpack/msgpack',
+  '@aeron/core/internal',
+  '@aeron/services/internal',
   'sorted-btree',
   'node:zlib',
   'node:crypto',
 ];
 
-const HOOKS = ['Envelope', 'RequestLimits', 'membershipOf', 'Membership', 'skipPackedValues'];
+const HOOKS = ['membershipOf', 'Membership', 'directorySettings', 'ENTRY_OVERHEAD_LENGTH'];
+const LAYER = ['machine', 'topics', 'typed'].map((folder) => join(SOURCES, folder));
 
 /** Each name that a file imports or exports again, with its package or file. */
 function borrowedBy(path: string): { readonly name: string; readonly from: string }[] {
@@ -30,10 +32,15 @@ function borrowedBy(path: string): { readonly name: string; readonly from: strin
 it('the typed layer imports only public names', () => {
   const entries = readdirSync(SOURCES).filter((name) => /^(index|low-level)\.ts$/.test(name));
   const published = entries.flatMap((name) => borrowedBy(join(SOURCES, name)));
-  const foreign = (readdirSync(__dirname, { recursive: true }) as string[])
+  const foreign = LAYER.flatMap((folder) =>
+    readdirSync(folder, { recursive: true }).map((name) => join(folder, `${name}`)),
+  )
     .filter((name) => /(?<!\.test)\.ts$/.test(name))
-    .flatMap((name) => borrowedBy(join(__dirname, name)))
-    .filter(({ name, from }) => !from.startsWith(__dirname) && !PACKAGES.includes(from) && !HOOKS.includes(name));
+    .flatMap(borrowedBy)
+    .filter(
+      ({ name, from }) =>
+        !LAYER.some((folder) => from.startsWith(folder)) && !PACKAGES.includes(from) && !HOOKS.includes(name),
+    );
   expect(foreign.length).toBeGreaterThan(0);
   expect(published).toEqual(expect.arrayContaining(foreign));
 });

@@ -2,21 +2,17 @@
 /** The object that has a function for each command and query of a service. */
 
 import { type Duration, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
-import { limitProblem } from '../definition/memory-limits.ts';
+import { limitProblem } from '../definition/limits.ts';
 import type { Rules } from '../definition/rules.ts';
 import type { Definition } from '../definition/service-definition.ts';
-import type { InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
+import type { DiskLimits, InputOf, MemoryLimits, OutputOf, Shape } from '../definition/shape.ts';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type CallOptions, Calls, type CommandOptions, durationOf, invalid, resultOf } from '../session/calls.ts';
+import { type AdminCalls, adminCalls } from '../topics/admin.ts';
 import type { Stored } from '../topics/messages.ts';
-import {
-  type ConsumableTopic,
-  type ReadableTopic,
-  type StandbyTopicCalls,
-  type TopicCalls,
-  topicMembers,
-} from '../topics/topic.ts';
+import { topicMembers } from '../topics/topic.ts';
 import { TopicLink } from '../topics/topic-link.ts';
+import type { ConsumableTopic, ReadableTopic, StandbyTopicCalls, TopicCalls } from '../topics/topic-types.ts';
 import { CallError } from '../wire/call-error.ts';
 import { ACTIVATE, decodeAgedOutcome, SET_LIMIT, type ServiceStatus, STATUS } from '../wire/envelope.ts';
 
@@ -36,6 +32,8 @@ export type ServiceEvent<Events> = {
 
 /** The members that the client of every service has. */
 export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable {
+  /** Grants rights on topics, and removes what a caller holds. */
+  readonly admin: AdminCalls;
   /** The events of the service, as a topic: `client.events.consume('journal')`. */
   readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
   /**
@@ -50,7 +48,11 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
    *
    * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
    */
-  setLimit(name: keyof MemoryLimits, length: Size | null, options?: CallOptions): Promise<ServiceStatus>;
+  setLimit(
+    name: keyof MemoryLimits | keyof DiskLimits,
+    length: Size | null,
+    options?: CallOptions,
+  ): Promise<ServiceStatus>;
   /** The current version, the progress of an upgrade, and the use of memory. */
   status(options?: CallOptions): Promise<ServiceStatus>;
   /** Ends the session, and the media driver if the client has brought it. It waits up to 5 s for publishes,
@@ -112,6 +114,7 @@ export async function createClient<S extends Shape>(
   return {
     ...Object.fromEntries([...functions('commands', calls.command), ...functions('queries', calls.query)]),
     ...topicMembers(link, rules.events),
+    admin: adminCalls(link),
     status: (options?: CallOptions) => calls.ask((id) => ({ type: STATUS, id }), 'status', options),
     activate: (version: number, options?: CallOptions) =>
       calls.ask((id) => ({ type: ACTIVATE, id, version }), 'activate', options),

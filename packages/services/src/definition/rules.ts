@@ -2,8 +2,8 @@
 /** One version of a service as data, and its outline. */
 import { bytesOf, ConfigurationError, type Duration, millisecondsOf, mixText, type Size } from '@aeron/core/portable';
 import { CALL_ERRORS } from '../wire/call-error.ts';
-import { isName, NAME_RULE } from '../wire/envelope.ts';
-import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX } from '../wire/topic-calls.ts';
+import { isName, NAME_RULE } from '../wire/fields.ts';
+import { MAX_DURATION_MS, MIN_AGE_MS, RESERVED_PREFIX } from '../wire/topic-values.ts';
 import {
   type IndexSpec,
   isSchema,
@@ -37,7 +37,7 @@ export interface Rules extends Readonly<Record<HandlerKind, ReadonlyMap<string, 
   readonly tables: TableSpecs;
   readonly events: ReadonlyMap<string, Schema>;
   readonly errors: ReadonlyMap<string, Schema>;
-  /** Those for memory are upper bounds, unless they are declared. See `withMemoryLimits`. */
+  /** Those that an operator can set are upper bounds, unless they are declared. See `withLimitsInForce`. */
   readonly limits: ServiceLimits;
   readonly declaredLimits: ReadonlySet<string>;
   readonly permissions: ReadonlyMap<string, Permission>;
@@ -63,6 +63,8 @@ export const NO_RULES: Rules = {
     tableMemoryLength: Number.MAX_SAFE_INTEGER,
     keyMemoryLength: 256 * MIB,
     answerMemoryLength: 64 * MIB,
+    topicDiskLength: Number.MAX_SAFE_INTEGER,
+    deadLetterDiskLength: Number.MAX_SAFE_INTEGER,
     eventDiskLength: 1024 * MIB,
     eventMaxAgeMs: Number.MAX_SAFE_INTEGER,
     whenEventsFull: 'drop',
@@ -152,6 +154,7 @@ function indexesOf([tableName, declared]: [string, TableDeclaration]): [string, 
 export function withPermission(rules: Rules, name: string, permission: Permission): Rules {
   const count = namesOf(rules).filter((each) => each === name).length;
   check(typeof permission === 'function', `a permission must be a function: name=${name} type=${typeof permission}`);
+  check(name !== '*' || permission.length < 2, `the permission '*' gets no value. Give the call its own permission`);
   check(count > 0, `allow must follow the command, query or event with this name: name=${name}`);
   check(count === 1, `a permission needs a name that only one call or event has: name=${name}`);
   const isNew = rules.permissions.get(name) === rules.previous?.permissions.get(name);
@@ -226,22 +229,4 @@ function check(isValid: boolean, problem: string): void {
   if (!isValid) {
     throw new ConfigurationError(problem);
   }
-}
-
-const valueUsers = new WeakMap<Permission, boolean>();
-
-/**
- * Whether a permission may look at the input or the event. One that can't is asked before the schema, so that a caller
- * without it causes no validation. Its `length` leaves out parameters with a default and rest parameters, so the text of
- * the function must show that it has none.
- */
-export function usesValue(permission: Permission): boolean {
-  let isUser = valueUsers.get(permission);
-  if (isUser === undefined) {
-    const text = Function.prototype.toString.call(permission);
-    const [parameters] = /^(\w+\s*=>|[\w\s]*\([\w\s{},:$]*\)\s*(=>|\{))/.exec(text) ?? [];
-    isUser = permission.length > 1 || parameters === undefined || /\barguments\b|\[native code]/.test(text);
-    valueUsers.set(permission, isUser);
-  }
-  return isUser;
 }

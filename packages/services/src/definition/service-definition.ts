@@ -5,7 +5,7 @@
  */
 
 import type { CallError } from '../wire/call-error.ts';
-import type { TopicAction } from '../wire/topic-calls.ts';
+import type { TopicRight } from '../wire/topic-values.ts';
 import {
   type Handler,
   type HandlerKind,
@@ -58,9 +58,9 @@ export type Permitted<S extends Shape> = {
     : never;
 } & { [Name in keyof S['events']]: OutputOf<S['events'][Name]> } & {
   consumers: string;
-  topics: { readonly action: TopicAction | 'create'; readonly topic: string };
+  topics: { readonly action: TopicRight; readonly topic: string };
   admin: undefined;
-  '*': unknown;
+  '*': undefined;
 };
 
 /** The part of a {@link ServiceDefinition} that `serve`, `connect` and `simulateService` need. */
@@ -125,11 +125,12 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    * FORBIDDEN, or the event is left out for that caller. Four names are special:
    *
    * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that made it.
-   * - `topics` is asked with an action and the name of a topic, in addition to the `access` of that topic.
-   * - `admin` allows `activate`, `setLimit`, and using the consumers of others. Without it, only members may, or anybody if
-   *   the cluster has neither keys nor an authenticator.
+   * - `topics` is asked with an action and the name of a topic, and can forbid what a grant or an access list allows.
+   *   With it, no grant is needed to create a topic, or to publish, read or consume where the topic has no access list.
+   * - `admin` allows `activate`, `setLimit`, `client.admin`, and using the consumers of others for the events. Without it,
+   *   only members may, or anybody if the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
-   *   It never allows what would be forbidden without it.
+   *   It never allows what would be forbidden without it. It gets no value, so it is asked before the schema.
    */
   allow<Name extends keyof Permitted<S> & string>(
     name: Name,

@@ -211,7 +211,7 @@ export interface Context<S extends Shape> {
  * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may use
  * the memory for keys and answers, less half of what the other identities use.
  */
-export interface ServiceLimits extends MemoryLimits {
+export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /**
    * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer 20.
    * Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
@@ -248,6 +248,20 @@ export interface MemoryLimits {
   readonly answerMemoryLength: number;
 }
 
+/** Further limits that an operator can change with `setLimit`. Each caller has a share of them. */
+export interface DiskLimits {
+  /**
+   * Bytes for the topics of one owner. Beyond that, publishing fails with LIMIT_REACHED. The default is a third of the
+   * first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
+   */
+  readonly topicDiskLength: number;
+  /**
+   * Bytes for the dead letters of one caller's consumers. Beyond that, a failed message stays with its consumer. The
+   * default is a quarter of the first leader's storage reserve, so that dead letters can't use up that reserve.
+   */
+  readonly deadLetterDiskLength: number;
+}
+
 /** Schemas by name. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
@@ -272,7 +286,7 @@ export interface VersionOptions<State, Events, Errors> {
   readonly topics?: boolean;
 }
 
-/** What only a later version has. */
+/** The options of `upgrade()` that `defineService()` lacks. */
 export interface UpgradeOptions<MigrationContext> {
   /**
    * Runs once, when the version begins. For many rows, write a generator that yields after each: then it runs in steps,

@@ -12,10 +12,8 @@ import {
   decodeRequest,
   HELLO,
   isList,
-  isName,
   MAX_LIST_LENGTH,
   MAX_VALUE_LENGTH,
-  NAME_RULE,
   NOT_LOGGED,
   type Outcome,
   PROTOCOL_VERSION,
@@ -26,6 +24,7 @@ import {
   STATUS,
   withOldestPendingId,
 } from '../wire/envelope.ts';
+import { isName, NAME_RULE } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import { activeTraceparent } from '../wire/tracing.ts';
 import type { CallTransport, Envelope, RequestLimits } from './call-transport.ts';

@@ -5,7 +5,7 @@ import { type Schema, validate } from '../definition/shape.ts';
 import { invalid } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
 import { decode, encode } from '../wire/encoding.ts';
-import { isName } from '../wire/envelope.ts';
+import { isName } from '../wire/fields.ts';
 import { FrozenCopier } from '../wire/frozen-copier.ts';
 import {
   type DecodedRecord,

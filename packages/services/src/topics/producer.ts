@@ -4,9 +4,11 @@
  * is applied once, whatever happens to the leader.
  */
 
+import { fail } from '@aeron/core/portable';
 import { type Caller, type CallOptions, DEFAULT_TIMEOUT_MS, durationOf, MAX_REGISTRATIONS } from '../session/calls.ts';
 import { CallError, messageOf } from '../wire/call-error.ts';
-import type { TopicResult } from '../wire/topic-calls.ts';
+import { PUBLISH_RESULT } from '../wire/results.ts';
+import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
 /** With this many batches on their way, further messages collect in one. An entry costs the members more than 100 messages do. */
@@ -141,20 +143,21 @@ export class Producer {
         this.#queue.length > 0 &&
         this.#sentCount < (this.#queue.length > 1 ? MAX_FULL_BATCHES : MAX_SHORT_BATCHES)
       ) {
-        this.#send(this.#queue.shift() as Batch);
+        this.#send(this.#queue.shift() ?? fail('the queue of batches is empty'));
       }
     }
   }
 
   #send(batch: Batch): void {
     const { entries, length, deadlineMs } = batch;
-    const records = entries.length === 1 ? (entries[0] as Entry).record : Buffer.concat(entries.map(recordOf), length);
+    const records =
+      (entries.length === 1 ? entries[0]?.record : undefined) ?? Buffer.concat(entries.map(recordOf), length);
     this.#sentCount++;
     batch.attemptCount++;
     const options =
       deadlineMs === 0 ? undefined : { timeoutMs: Math.max(DEFAULT_TIMEOUT_MS, deadlineMs - this.#link.nowMs()) };
     this.#link.calls.command('aeron.publish', undefined, { topic: this.#topic, records }, options, this.#caller).then(
-      (result) => this.#onAnswered(() => confirm(entries, result as TopicResult<'aeron.publish'>)),
+      (result) => this.#onAnswered(() => confirm(entries, PUBLISH_RESULT.unpack(result))),
       (error) => this.#onAnswered(() => this.#onError(batch, error)),
     );
   }
@@ -213,17 +216,17 @@ function recordOf({ record }: Entry): Buffer {
   return record;
 }
 
-function confirm(entries: readonly Entry[], result: TopicResult<'aeron.publish'>): void {
-  let offset = result[0];
-  let next = 1;
-  for (let index = 0; index < entries.length; index++) {
-    const duplicate = result[next] as readonly [index: number, offset: number] | undefined;
-    const { resolve } = entries[index] as Entry;
-    if (duplicate?.[0] === index) {
-      next++;
-      resolve({ offset: duplicate[1], isDuplicate: true });
+function confirm(entries: readonly Entry[], { offset, duplicates }: PublishResult): void {
+  let index = 0;
+  let duplicateCount = 0;
+  for (const { resolve } of entries) {
+    const duplicate = duplicates[duplicateCount];
+    if (duplicate?.index === index) {
+      duplicateCount++;
+      resolve({ offset: duplicate.offset, isDuplicate: true });
     } else {
-      resolve({ offset: offset++, isDuplicate: false });
+      resolve({ offset: offset + index - duplicateCount, isDuplicate: false });
     }
+    index++;
   }
 }

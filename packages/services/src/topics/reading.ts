@@ -3,11 +3,11 @@
  * Loops over a topic, with or without the name of a consumer. Each read names the place up to which the loop has all
  * messages, so a failover can cause neither gaps nor repeats.
  */
-import { AeronError, isAeronError } from '@aeron/core/portable';
+import { AeronError, fail, isAeronError } from '@aeron/core/portable';
 import { invalid } from '../session/calls.ts';
 import { CallError } from '../wire/call-error.ts';
 import { bufferOf, decodeRecord, recordEndOf } from '../wire/records.ts';
-import { type Place, parseCheckpoint, type ReadResult, type Start, type TopicResult } from '../wire/topic-calls.ts';
+import { type Acquired, type Place, parseCheckpoint, type ReadResult, type Start } from '../wire/topic-values.ts';
 import type { MessageDecoder, MessageFacts } from './messages.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
@@ -119,7 +119,7 @@ class Cursor {
         result.catch(() => undefined); // the loop may end before it awaits this one
         this.#ahead.push({ offset: place.offset, result });
       }
-      const oldest = this.#ahead.shift() as { offset: number; result: Promise<ReadResult> };
+      const oldest = this.#ahead.shift() ?? fail('no read of the loop is on its way');
       try {
         const result = await oldest.result;
         // A new leader begins at the place of the oldest read. After a restore, other messages can follow that place.
@@ -171,7 +171,7 @@ export function decodeRuns(
   endOffset: number,
   messages: MessageFacts[],
 ): void {
-  for (const [runOffset, timeMs, fingerprint, bytes] of runs) {
+  for (const { offset: runOffset, timeMs, fingerprint, records: bytes } of runs) {
     const records = bufferOf(bytes);
     const suffix = `-${fingerprint.toString(16)}`; // as in `checkpointText`, but once for each run
     for (let start = 0, offset = runOffset; start < records.length && offset < endOffset; offset++) {
@@ -284,7 +284,9 @@ class Tenure {
     this.#source.link.beforeClose.delete(this.end);
     this.#ending ??= this.#commit(true).catch((error) => {
       // The name is no longer ours, or the cluster frees it with the session.
-      if (!['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'HISTORY_CHANGED', 'CLOSED'].includes(error.code)) {
+      if (
+        !['FENCED', 'UNKNOWN_TOPIC', 'UNKNOWN_CONSUMER', 'FORBIDDEN', 'HISTORY_CHANGED', 'CLOSED'].includes(error.code)
+      ) {
         this.#source.link.report(error);
       }
     });
@@ -369,10 +371,7 @@ export function untilAborted<Result>(
   });
 }
 
-async function startOf(
-  { checkpoint, from }: ConsumePlan,
-  acquired: NonNullable<TopicResult<'aeron.acquire'>>,
-): Promise<Start> {
+async function startOf({ checkpoint, from }: ConsumePlan, acquired: Acquired): Promise<Start> {
   const stored = await checkpoint?.({ epoch: acquired.epoch });
   if (stored === undefined || stored === null) {
     const offset = checkpoint === undefined ? acquired.offset : acquired.initialOffset;
@@ -384,6 +383,10 @@ async function startOf(
     throw invalid(`the function checkpoint must return the checkpoint of a message, or undefined: returned=${stored}`);
   }
   return place;
+}
+
+function lastOf(item: MessageFacts | MessageFacts[]): MessageFacts {
+  return Array.isArray(item) ? (item.at(-1) ?? fail('a batch has no message')) : item;
 }
 
 export async function* consume<Item extends MessageFacts | MessageFacts[]>(
@@ -403,9 +406,9 @@ export async function* consume<Item extends MessageFacts | MessageFacts[]>(
       tenure = acquired.tenure;
       cursor = new Cursor(source, { ...plan, from: await startOf(plan, acquired) }, consumer, acquired.epoch);
       for (;;) {
-        const { messages, nextOffset } = (await cursor.next()) as Fetched;
+        const { messages, nextOffset } = (await cursor.next()) ?? fail('the cursor of a consumer has ended');
         for (const item of portions(messages)) {
-          const offset = (Array.isArray(item) ? (item.at(-1) as MessageFacts) : (item as MessageFacts)).offset;
+          const { offset } = lastOf(item);
           for (let wait = link.turn() ?? tenure.confirm(); wait !== undefined; wait = tenure.confirm()) {
             await untilAborted(wait, signal);
           }

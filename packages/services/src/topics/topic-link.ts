@@ -3,19 +3,17 @@
 import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
-import { CallError } from '../wire/call-error.ts';
-import { decodeAgedOutcome, isCount, QUERY } from '../wire/envelope.ts';
 import {
-  isPlainName,
-  MAX_DURATION_MS,
-  parseCheckpoint,
-  type Start,
-  TOPIC_NAME_RULE,
-  type TopicCommands,
-  type TopicInput,
-  type TopicQueries,
-  type TopicResult,
-} from '../wire/topic-calls.ts';
+  type BuiltInCommand,
+  type BuiltInQuery,
+  type CallInput,
+  type CallResult,
+  resultCodecOf,
+} from '../wire/built-in-calls.ts';
+import { CallError } from '../wire/call-error.ts';
+import { decodeAgedOutcome, QUERY } from '../wire/envelope.ts';
+import { between, COUNT, isCount } from '../wire/fields.ts';
+import { MAX_DURATION_MS, PLAIN_NAME, parseCheckpoint, type Start, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
 
 /** How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and results. */
 const LINGER_MS = 5000;
@@ -98,28 +96,28 @@ export class TopicLink {
     }
   }
 
-  async command<Name extends keyof TopicCommands>(
+  async command<Name extends BuiltInCommand>(
     name: Name,
-    input: TopicInput<Name>,
+    input: CallInput<Name>,
     options: CallOptions = {},
-  ): Promise<TopicResult<Name>> {
+  ): Promise<CallResult<Name>> {
     this.requireLeader(name);
-    return this.host.turns.pass(this.calls.command(name, undefined, input, options)) as Promise<TopicResult<Name>>;
+    const result = await this.host.turns.pass(this.calls.command(name, undefined, input, options));
+    return resultCodecOf(name).unpack(result);
   }
 
-  async query<Name extends keyof TopicQueries>(
+  async query<Name extends BuiltInQuery>(
     name: Name,
-    input: TopicInput<Name>,
+    input: CallInput<Name>,
     options?: AskOptions,
-  ): Promise<TopicResult<Name>> {
+  ): Promise<CallResult<Name>> {
     const result = await this.calls.ask(
       (id) => ({ type: QUERY, id, name, traceparent: undefined, input }),
       name,
       options,
     );
-    return (
-      this.isStandby ? resultOf(name, decodeAgedOutcome(result).outcome, 'not-applied') : result
-    ) as TopicResult<Name>;
+    const fields = this.isStandby ? resultOf(name, decodeAgedOutcome(result).outcome, 'not-applied') : result;
+    return resultCodecOf(name).unpack(fields);
   }
 
   /** Tells the leader to forget a loop. If that fails, the leader has gone, or forgets it with the session. */
@@ -130,12 +128,19 @@ export class TopicLink {
   }
 
   /** All rows of a list that comes in pages. */
-  async pages<Row extends { readonly name: string }>(page: (after: string) => Promise<readonly Row[]>): Promise<Row[]> {
+  async pages<Row>(
+    page: (place: CallInput<'aeron.topics'>) => Promise<readonly Row[]>,
+    keyOf: (row: Row) => string,
+  ): Promise<Row[]> {
     const rows: Row[] = [];
-    for (let more = await page(''); more.length > 0; more = await page((rows.at(-1) as Row).name)) {
+    for (;;) {
+      const last = rows.at(-1);
+      const more = await page({ after: last === undefined ? '' : keyOf(last), maxLength: this.batchLength });
+      if (more.length === 0) {
+        return rows;
+      }
       rows.push(...more);
     }
-    return rows;
   }
 
   /**
@@ -187,25 +192,25 @@ export function refuseUnknown(call: string, options: object, known: readonly str
 }
 
 export function requireName(kind: 'topic' | 'consumer', name: string): void {
-  if (!isPlainName(name)) {
+  if (!PLAIN_NAME.accepts(name)) {
     throw invalid(`the name of a ${kind} must have ${TOPIC_NAME_RULE}: name=${name}`);
   }
 }
 
 export function boundedMs(name: string, given: Duration, minMs: number): number {
   const durationMs = typeof given === 'string' ? parseDurationMs(given) : given;
-  if (!(isCount(durationMs) && (durationMs as number) >= minMs && (durationMs as number) <= MAX_DURATION_MS)) {
+  if (!between(minMs, MAX_DURATION_MS).accepts(durationMs)) {
     throw invalid(`expected from ${minMs} ms to 100 years, in whole ms or as ${DURATION_FORMS}: ${name}=${given}`);
   }
-  return durationMs as number;
+  return durationMs;
 }
 
 export function boundedBytes(name: string, given: Size, minLength: number): number {
   const length = typeof given === 'string' ? parseSize(given) : given;
-  if (!(isCount(length) && (length as number) >= minLength)) {
+  if (!between(minLength).accepts(length)) {
     throw invalid(`expected at least ${minLength} bytes, as a number or as ${SIZE_FORMS}: ${name}=${given}`);
   }
-  return length as number;
+  return length;
 }
 
 export function countOf(name: string, given: number, maxCount = Number.MAX_SAFE_INTEGER): number {
@@ -225,11 +230,11 @@ export function startOf({ host }: TopicLink, name: string, given: Position): Sta
     throw invalid(`a place can't be in the future: ${name}=${(given as Date).toISOString()}`);
   }
   const offset = (given as { offset?: number } | undefined)?.offset;
-  const start = isCount(timeMs) ? { timeMs } : isCount(offset) ? { offset } : parseCheckpoint(given);
+  const start = COUNT.accepts(timeMs) ? { timeMs } : COUNT.accepts(offset) ? { offset } : parseCheckpoint(given);
   if (start === undefined) {
     const reason =
       typeof given === 'number' ? '. A number alone is refused, because a restored cluster uses offsets again' : '';
     throw invalid(`expected "start", "now", a Date, a checkpoint or { offset }: ${name}=${String(given)}${reason}`);
   }
-  return start as Start;
+  return start;
 }

@@ -4,19 +4,18 @@
  * messages and asks for more. See ADR 240.
  */
 
-import type { Duration } from '@aeron/core/portable';
-import { AeronError } from '@aeron/core/portable';
+import { AeronError, type Duration, fail } from '@aeron/core/portable';
 import { CallError, messageOf } from '../wire/call-error.ts';
-import { bufferOf, decodeRecord } from '../wire/records.ts';
+import { bufferOf, type DecodedRecord, decodeRecord } from '../wire/records.ts';
 import {
-  type Held,
   MAX_ERROR_LENGTH,
   MAX_FAILED_COUNT,
   MAX_TAKE_COUNT,
   type RetryPolicy,
+  type Settlement,
   type Start,
   type Taken,
-} from '../wire/topic-calls.ts';
+} from '../wire/topic-values.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
 import type { MessageFacts } from './messages.ts';
 import { type Source, untilAborted } from './reading.ts';
@@ -31,7 +30,7 @@ const MAX_QUEUED_MS = 1000;
 const SMOOTHING = 0.1;
 const MIN_HANDLER_MS = 0.01;
 /** Upper bound for an entry of a report, besides its text. */
-const REPORT_ENTRY_LENGTH = 32;
+const REPORT_ENTRY_LENGTH = 36;
 
 /** What a worker's message has besides its contents. */
 export interface Delivered {
@@ -69,7 +68,7 @@ export interface FailedDelivery {
 /** A message that this worker holds. */
 interface Holding {
   readonly taken: Taken;
-  readonly lease: number;
+  readonly record: DecodedRecord;
   /** When its request was sent. The cluster counts the deadline from a later time. */
   readonly sentMs: number;
   deadlineMs: number;
@@ -91,7 +90,7 @@ class Delivery implements Delivered {
   readonly #holding: Holding;
 
   constructor(holding: Holding, extend: Delivered['extend']) {
-    this.deliveryCount = holding.taken[1];
+    this.deliveryCount = holding.taken.deliveryCount;
     this.extend = extend;
     this.#holding = holding;
   }
@@ -108,9 +107,9 @@ export class Worker {
   readonly #plan: WorkPlan;
   readonly #queued: Holding[] = [];
   readonly #running = new Set<Holding>();
-  readonly #done: Held[] = [];
-  readonly #failed: (readonly [...Held, string])[] = [];
-  readonly #returned: Held[] = [];
+  readonly #done: number[] = [];
+  readonly #failed: Settlement['failed'][number][] = [];
+  readonly #returned: number[] = [];
   readonly #extensions: Extension[] = [];
   readonly #abort = new AbortController();
   #handlerMs = WITHOUT_END;
@@ -216,7 +215,7 @@ export class Worker {
         Math.min(MAX_FAILED_COUNT, Math.ceil((reportCount * REPORT_ENTRY_LENGTH) / (4 * MAX_ERROR_LENGTH))),
       ),
       returned: this.#returned.splice(0, reportCount),
-      extended: extensions.map(({ holding, durationMs }) => [holding.taken[0], holding.lease, durationMs] as const),
+      extended: extensions.map(({ holding, durationMs }) => ({ lease: holding.taken.lease, durationMs })),
     };
     const sentMs = link.nowMs();
     this.#mayHaveWork = false;
@@ -232,11 +231,11 @@ export class Worker {
     if (result === undefined) {
       return;
     }
-    const { lease, messages, hasMore, lost } = result;
+    const { messages, hasMore, lost } = result;
     this.#requestMs = link.nowMs() - sentMs;
     this.#mayHaveWork ||= hasMore;
     for (const { holding, durationMs, resolve, reject } of extensions) {
-      if (lost.includes(holding.taken[0]) || holding.isOverdue) {
+      if (lost.includes(holding.taken.lease) || holding.isOverdue) {
         this.#lose(holding, 'its deadline has passed, or its consumer was reset');
         reject(this.#lostError(holding, 'its deadline has passed, or its consumer was reset'));
       } else {
@@ -245,7 +244,8 @@ export class Worker {
       }
     }
     for (const taken of messages) {
-      this.#queued.push({ taken, lease, sentMs, deadlineMs: sentMs + deadlineMs, isOverdue: false, abort: undefined });
+      const record = decodeRecord(bufferOf(taken.record), 0);
+      this.#queued.push({ taken, record, sentMs, deadlineMs: sentMs + deadlineMs, isOverdue: false, abort: undefined });
     }
     this.#startMore();
     this.#checkAt(sentMs + (this.#queued.length > 0 ? this.#maxQueuedMs : deadlineMs));
@@ -275,7 +275,7 @@ export class Worker {
   #startMore(): void {
     const { link } = this.#source;
     while (this.#queued.length > 0 && (this.#isStopping || this.#running.size < this.#plan.concurrency)) {
-      const holding = this.#queued.shift() as Holding;
+      const holding = this.#queued.shift() ?? fail('the queue of the worker is empty');
       const nowMs = link.nowMs();
       // After a failover or a pause of this process, most of the deadline can be over.
       if (this.#isStopping || holding.deadlineMs - nowMs < this.#plan.deadlineMs / 2) {
@@ -290,32 +290,29 @@ export class Worker {
     }
   }
 
-  #giveBack({ taken, lease }: Holding): void {
-    this.#returned.push([taken[0], lease]);
+  #giveBack({ taken }: Holding): void {
+    this.#returned.push(taken.lease);
     this.#wake?.();
   }
 
   async #handle(holding: Holding, startMs: number): Promise<void> {
     const { link, topic, decode } = this.#source;
     const { consumer, handle } = this.#plan;
-    const [item, deliveryCount, storedTimeMs, bytes] = holding.taken;
-    const record = decodeRecord(bufferOf(bytes), 0);
-    const { headers } = record;
-    const offset = item < 0 ? Number(headers['aeron-offset']) : item;
+    const { record } = holding;
+    const { lease, offset, timeMs } = holding.taken;
     try {
-      const timeMs = item < 0 ? Number(headers['aeron-time-ms']) : storedTimeMs;
       const message = this.#delivered(decode(record, offset, timeMs, undefined), holding);
-      await inConsumerSpan({ topic, consumer, offset, traceparent: headers.traceparent }, () =>
+      await inConsumerSpan({ topic, consumer, offset, traceparent: record.headers.traceparent }, () =>
         handle(message as never),
       );
-      this.#done.push([item, holding.lease]);
+      this.#done.push(lease);
     } catch (error) {
       const text = messageOf(error)
         .slice(0, MAX_ERROR_LENGTH)
         .replace(/[\p{Cs}\ufeff]/gu, '?');
-      this.#failed.push([item, holding.lease, text]);
+      this.#failed.push({ lease, error: text });
       if (!holding.isOverdue) {
-        this.#report(error, { offset, key: record.key, deliveryCount });
+        this.#report(error, holding);
       }
     } finally {
       const durationMs = link.nowMs() - startMs;
@@ -341,16 +338,17 @@ export class Worker {
     return Object.assign(new Delivery(holding, extend), facts);
   }
 
-  #report(error: unknown, facts: Omit<FailedDelivery, 'isLast'>): void {
+  #report(error: unknown, { taken, record }: Holding): void {
+    const { offset, deliveryCount } = taken;
     const { consumer, maxDeliveries, onError } = this.#plan;
     const { link, topic } = this.#source;
-    const isLast = facts.deliveryCount >= maxDeliveries;
+    const isLast = deliveryCount >= maxDeliveries;
     if (onError !== undefined) {
-      onError(error, { ...facts, isLast });
+      onError(error, { offset, key: record.key, deliveryCount, isLast });
       return;
     }
     const consequence = isLast ? 'it becomes a dead letter' : 'it will come again';
-    const details = `topic=${topic} consumer=${consumer} offset=${facts.offset} delivery=${facts.deliveryCount}/${maxDeliveries}`;
+    const details = `topic=${topic} consumer=${consumer} offset=${offset} delivery=${deliveryCount}/${maxDeliveries}`;
     const text = `a message has failed, so ${consequence}: ${details}: ${messageOf(error)}`;
     link.report(new AeronError('CLUSTER', text, { category: isLast ? 'ERROR' : 'WARN', cause: error }));
   }
@@ -367,17 +365,15 @@ export class Worker {
     const nowMs = this.#source.link.nowMs();
     this.#timer = undefined;
     while (nowMs >= (this.#queued[0]?.sentMs ?? WITHOUT_END) + this.#maxQueuedMs) {
-      this.#giveBack(this.#queued.shift() as Holding);
+      this.#giveBack(this.#queued.shift() ?? fail('the queue of the worker is empty'));
       this.#handlerMs = WITHOUT_END; // the handlers have become slow
     }
     let dueMs = (this.#queued[0]?.sentMs ?? WITHOUT_END) + this.#maxQueuedMs;
     for (const holding of this.#running) {
       if (!holding.isOverdue && holding.deadlineMs <= nowMs) {
         const error = this.#lose(holding, 'its deadline has passed. Raise deadline, or call extend() in the handler');
-        const { key, headers } = decodeRecord(bufferOf(holding.taken[3]), 0);
-        const [item, deliveryCount] = holding.taken;
         try {
-          this.#report(error, { offset: item < 0 ? Number(headers['aeron-offset']) : item, key, deliveryCount });
+          this.#report(error, holding);
         } catch (thrown) {
           this.#fail(thrown);
         }
@@ -396,7 +392,7 @@ export class Worker {
   }
 
   #lostError({ taken }: Holding, reason: string): CallError {
-    const facts = `topic=${this.#source.topic} consumer=${this.#plan.consumer} deliveryCount=${taken[1]}`;
+    const facts = `topic=${this.#source.topic} consumer=${this.#plan.consumer} deliveryCount=${taken.deliveryCount}`;
     return new CallError('FENCED', `the worker no longer holds the message: ${reason}: ${facts}`, {
       outcome: 'not-applied',
     });

@@ -7,6 +7,9 @@
  * All other code has objects with named fields, and converts them here:
  * `decodeX` takes the array, and `xFields` makes it.
  */
+
+import { BUILT_IN_CALLS } from './built-in-calls.ts';
+import { COUNT, type Field, field, isCount, isName, NAME, orNull } from './fields.ts';
 import { skipPackedValues } from './scanning.ts';
 import { isTraceparent } from './tracing.ts';
 
@@ -19,10 +22,8 @@ export const MAX_LIST_LENGTH = 8000;
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** No list of `MAX_LIST_LENGTH` bytes has more commands. */
 export const MAX_LIST_COUNT = 1000;
-export const MAX_FILTER_COUNT = 64;
 /** The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may still run. */
 export const NOT_LOGGED = 'not-logged';
-const MAX_NAME_LENGTH = 255;
 
 export const HELLO = 0;
 export const COMMAND = 1;
@@ -104,8 +105,10 @@ export interface FirstVersion {
   readonly version: number;
   readonly outline: string;
   readonly secret: string;
-  /** The heap of the leader. The default limits follow from it. */
+  /** The heap, the disk and the storage reserve of the leader. The default limits follow from them. */
   readonly heapLength: number;
+  readonly diskLength: number;
+  readonly reserveLength: number;
 }
 
 export interface Failure {
@@ -142,39 +145,42 @@ export interface ServiceStatus {
   readonly tableMemoryUsed: number;
   /** The limits that are in force, in bytes. */
   readonly memoryLimits: Readonly<Record<`${'table' | 'key' | 'answer'}MemoryLength`, number>>;
+  readonly diskLimits: Readonly<Record<`${'topic' | 'deadLetter'}DiskLength`, number>>;
 }
 
-type Check = (field: unknown) => boolean;
+/** The row of `BUILT_IN_CALLS` for each type of request that has no name in its fields. */
+export const REQUEST_NAMES = {
+  [HELLO]: 'hello',
+  [STATUS]: 'status',
+  [ANNOUNCE]: 'announce',
+  [ACTIVATE]: 'activate',
+  [SET_LIMIT]: 'setLimit',
+} as const;
 
-export const isCount: Check = (field) => Number.isSafeInteger(field) && (field as number) >= 0;
-const isCountOrNull: Check = (field) => field === null || isCount(field);
-/** Names are stored, so they must come back unchanged from a snapshot. */
-export const isName: Check = (field) =>
-  typeof field === 'string' && field !== '' && field.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(field);
-export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
+const CALL_NAME = field('a name, alone or with a traceparent', (value) =>
+  Array.isArray(value) ? value.length === 2 && isName(value[0]) && isTraceparent(value[1]) : isName(value),
+);
+const INPUT = field('any value, or none', () => true);
 
-const isIds: Check = (field) => Array.isArray(field) && field.length <= MAX_FILTER_COUNT && field.every(isCount);
-const isCallName: Check = (field) =>
-  Array.isArray(field) ? isName(field[0]) && isTraceparent(field[1]) : isName(field);
-
-/** The fields after the type, by type. Further fields are ignored. */
-const FIELDS: readonly (readonly Check[])[] = [
-  [isCount, isCount, isCount],
-  [isCount, isCount, isCount, isCount, (key) => key === null || isName(key), isCallName],
-  [isCount, isCallName],
-  [isCount],
-  [isCount, isIds, isCount, isCount, isName, (field) => typeof field === 'boolean', isName],
-  [isCount, isCount],
-  [isCount, isName, isCountOrNull],
-];
+/** The fields after the type, by type. A further field could carry junk into the log, so it is refused. */
+const FIELDS = new Map<unknown, readonly Field[]>([
+  [COMMAND, [COUNT, COUNT, COUNT, COUNT, orNull(NAME), CALL_NAME, INPUT]],
+  [QUERY, [COUNT, CALL_NAME, INPUT]],
+  ...Object.entries(REQUEST_NAMES).map(
+    ([type, name]) => [Number(type), Object.values(BUILT_IN_CALLS[name].fields)] as const,
+  ),
+]);
 
 function isRequest(message: unknown): message is RequestFields {
-  const checks = Array.isArray(message) && isCount(message[0]) ? FIELDS[message[0]] : undefined;
+  if (!Array.isArray(message)) {
+    return false;
+  }
+  const fields = FIELDS.get(message[0]);
   let index = 0;
-  while (checks?.[index]?.((message as unknown[])[index + 1]) === true) {
+  while (fields?.[index]?.accepts(message[index + 1])) {
     index++;
   }
-  return index === checks?.length;
+  return index === fields?.length && message.length <= index + 1;
 }
 
 /** The name of a command or a query, alone or with its `traceparent`. */
@@ -276,7 +282,7 @@ function callNameOf({ name, traceparent }: HandlerCall): CallName {
 
 /** The id for the answer to any message, even to one that does not follow the envelope. */
 export function idOf(message: unknown): number | null {
-  return Array.isArray(message) && isCount(message[1]) ? (message[1] as number) : null;
+  return Array.isArray(message) && COUNT.accepts(message[1]) ? message[1] : null;
 }
 
 /** @param fields of a checked request, or from a snapshot. */
@@ -292,14 +298,21 @@ export function announcementFields(announcement: Announcement): AnnouncementFiel
 
 /** @returns undefined for any other message. */
 export function decodeFirstVersion(message: unknown): FirstVersion | undefined {
-  const [version, outline, secret, heapLength] = Array.isArray(message) ? message : [];
-  return isCount(version) && isName(outline) && isName(secret) && isCount(heapLength)
-    ? { version, outline, secret, heapLength }
+  const [version, outline, secret, heapLength, diskLength, reserveLength] = Array.isArray(message) ? message : [];
+  return isCount(version) && isName(outline) && isName(secret) && [heapLength, diskLength, reserveLength].every(isCount)
+    ? { version, outline, secret, heapLength, diskLength, reserveLength }
     : undefined;
 }
 
-export function firstVersionFields({ version, outline, secret, heapLength }: FirstVersion): unknown[] {
-  return [version, outline, secret, heapLength];
+export function firstVersionFields({
+  version,
+  outline,
+  secret,
+  heapLength,
+  diskLength,
+  reserveLength,
+}: FirstVersion): unknown[] {
+  return [version, outline, secret, heapLength, diskLength, reserveLength];
 }
 
 /** @returns undefined for any other message. */

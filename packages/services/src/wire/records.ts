@@ -98,8 +98,20 @@ export function recordEndOf(records: Uint8Array, start: number): number {
   return valueStartOf(records, start) + uint16At(records, start) + ((uint16At(records, start + 2) & 0x7fff) << 16);
 }
 
-/** Checks what a client has sent. @returns the number of records; undefined unless the bytes are whole, valid records. */
-export function countRecords(records: Uint8Array): number | undefined {
+function isOwnHeaderAt(records: Buffer, position: number): boolean {
+  const nameStart = position + FIELD_HEADER_LENGTH;
+  return (
+    records[nameStart] === OWN_HEADER_PREFIX.charCodeAt(0) &&
+    records.toString('latin1', nameStart, nameStart + records.readUInt8(position)).startsWith(OWN_HEADER_PREFIX)
+  );
+}
+
+/**
+ * Checks what a client has sent.
+ *
+ * @returns the number of records; undefined unless the bytes are whole, valid records without headers of the cluster.
+ */
+export function countRecords(records: Buffer): number | undefined {
   let count = 0;
   for (let start = 0; start < records.length; count++) {
     if (start + PREFIX_LENGTH > records.length) {
@@ -112,6 +124,9 @@ export function countRecords(records: Uint8Array): number | undefined {
     const valueStart = valueStartOf(records, start);
     let position = headersStartOf(records, start);
     while (position + FIELD_HEADER_LENGTH <= valueStart) {
+      if (isOwnHeaderAt(records, position)) {
+        return undefined;
+      }
       position += FIELD_HEADER_LENGTH + (records[position] as number) + uint16At(records, position + 1);
     }
     if (position !== valueStart) {
@@ -154,10 +169,8 @@ export function withOwnHeaders(record: Buffer, headers: MessageHeaders): Buffer 
   let position = headersStartOf(record, 0);
   const parts = [record.subarray(0, position)];
   while (position < valueStart) {
-    const nameStart = position + FIELD_HEADER_LENGTH;
-    const textStart = nameStart + (record[position] as number);
-    const end = textStart + uint16At(record, position + 1);
-    if (!record.toString('latin1', nameStart, textStart).startsWith(OWN_HEADER_PREFIX)) {
+    const end = position + FIELD_HEADER_LENGTH + record.readUInt8(position) + uint16At(record, position + 1);
+    if (!isOwnHeaderAt(record, position)) {
       parts.push(record.subarray(position, end));
     }
     position = end;

@@ -9,7 +9,7 @@ import { ConfigurationError, findCommand } from '@aeron/core/internal';
 import { type ProgramCall, runProgram } from '@aeron/core/program';
 import { connect, serve, type TopicClient } from '../server/topic-server.ts';
 import { COMMANDS, type Command } from '../tool/commands.ts';
-import { PLACES } from '../tool/texts.ts';
+import { PLACES, RIGHTS } from '../tool/texts.ts';
 import { type OptionName, TOOL_OPTIONS, type ToolSettings, toolSettings } from '../tool/tool-settings.ts';
 
 const SERVE: Command = {
@@ -25,7 +25,7 @@ type Call = ProgramCall<typeof toolSettings>;
 
 void runProgram({
   name: 'aeron-topics',
-  description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.`,
+  description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.\nRights are ${RIGHTS}.`,
   commands: ALL,
   arguments: [
     { usage: '<command>', doc: 'what to do' },
@@ -41,6 +41,7 @@ void runProgram({
     'aeron-topics create trips --max-age 7d --max-bytes 10g',
     'aeron-topics tail trips --from 15m --json',
     'aeron-topics reset trips mailer start',
+    'aeron-topics grant mailer read,consume trips --security-key-file node.key',
   ],
   isServer: process.argv.includes('serve'),
   advise: (error) => (error instanceof CallError ? [] : undefined),

@@ -4,8 +4,19 @@
 import type { Message, Position, Schema, Topic } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
+import { EVERY_CALLER } from '@aeron/services/internal';
 import type { TopicClient } from '../server/topic-server.ts';
-import { consumerTable, messageLine, parsePlace, settingsOf, toJson, topicTable } from './texts.ts';
+import {
+  callerTable,
+  consumerTable,
+  grantTable,
+  messageLine,
+  parsePlace,
+  parseRights,
+  settingsOf,
+  toJson,
+  topicTable,
+} from './texts.ts';
 import type { OptionName, ToolSettings } from './tool-settings.ts';
 
 const TAIL_COUNT = 10;
@@ -21,6 +32,7 @@ const TOPIC_OPTIONS: readonly OptionName[] = [
   'allowPublish',
   'allowRead',
   'allowConsume',
+  'allowShare',
   'allowManage',
 ];
 
@@ -169,7 +181,61 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
     },
   },
+  grant: {
+    group: 'Rights',
+    usage: '<caller> <rights> <topics>',
+    doc: "Gives a key rights on a topic, or on all topics that match a pattern such as 'orders.*'.",
+    async run(call, caller, rights, topics) {
+      await call.client.admin.grant(caller, parseRights(rights), topics, { signal: call.signal });
+      await showGrants(call, caller);
+    },
+  },
+  revoke: {
+    group: 'Rights',
+    usage: '<caller> <rights> <topics>',
+    doc: 'Takes rights out of a grant, and shows the grants that the key still has.',
+    async run(call, caller, rights, topics) {
+      await call.client.admin.revoke(caller, parseRights(rights), topics, { signal: call.signal });
+      await showGrants(call, caller);
+    },
+  },
+  grants: {
+    group: 'Rights',
+    usage: '[caller]',
+    doc: 'Lists the grants.',
+    run: showGrants,
+  },
+  callers: {
+    group: 'Rights',
+    doc: 'Shows what each key holds: topics, consumers, bytes and dead letters.',
+    run: async (call) => show(call, await call.client.admin.callers({ signal: call.signal }), callerTable),
+  },
+  'remove-caller': {
+    group: 'Rights',
+    usage: '<caller>',
+    doc: 'Deletes the topics, consumers, dead letters and grants of a revoked key.',
+    options: ['heir', 'force'],
+    async run(call, caller) {
+      const { heir, force } = call.settings;
+      const removed = await call.client.admin.removeCaller(caller, { heir, force, signal: call.signal });
+      const { topicCount, consumerCount, grantCount } = removed;
+      await show(call, [{ caller, heir, ...removed }], () => [
+        `${heir === undefined ? 'deleted' : `passed on to ${heir}`}: topics=${topicCount} consumers=${consumerCount}`,
+        `revoked: grants=${grantCount}`,
+      ]);
+    },
+  },
 };
+
+/** The grants for every key apply to this caller too. */
+async function showGrants(call: ToolCall, caller?: string): Promise<void> {
+  const grants = await call.client.admin.grants({ signal: call.signal });
+  await show(
+    call,
+    grants.filter((each) => caller === undefined || [caller, EVERY_CALLER].includes(each.caller)),
+    grantTable,
+  );
+}
 
 /** A typing error must not create a topic. */
 function open({ client, signal }: ToolCall, name: string): Promise<Topic<unknown, unknown>> {

@@ -1,10 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What aeron-topics reads from its command line, and how it shows topics, consumers and messages. */
-import type { ConsumerInfo, Message, Position, TopicInfo, TopicSettingsOptions } from '@aeron/cluster/typed';
+import type {
+  CallerInfo,
+  ConsumerInfo,
+  Grant,
+  Message,
+  Position,
+  TopicInfo,
+  TopicRight,
+  TopicSettingsOptions,
+} from '@aeron/cluster/typed';
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
+import { TOPIC_RIGHTS } from '@aeron/services/internal';
 import type { ToolSettings } from './tool-settings.ts';
 
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
+export const RIGHTS = `all, or some of ${TOPIC_RIGHTS} with commas between them`;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** A terminal would act on these, and a producer chooses them. */
@@ -27,6 +38,16 @@ export function parsePlace(text: string, nowMs: number): Position {
   return new Date(Math.max(0, timeMs));
 }
 
+/** @throws ConfigurationError. */
+export function parseRights(text: string): TopicRight[] {
+  const words = text.split(',');
+  const rights = TOPIC_RIGHTS.filter((right) => text === 'all' || words.includes(right));
+  if (text !== 'all' && rights.length !== new Set(words).size) {
+    throw new ConfigurationError(`expected ${RIGHTS}: rights=${text}`);
+  }
+  return rights;
+}
+
 /** The client checks the amounts. @throws ConfigurationError. */
 export function settingsOf(given: ToolSettings): TopicSettingsOptions {
   const { maxAge, maxBytes, keepUnread, duplicateWindow } = given;
@@ -34,6 +55,7 @@ export function settingsOf(given: ToolSettings): TopicSettingsOptions {
     publish: given.allowPublish,
     read: given.allowRead,
     consume: given.allowConsume,
+    share: given.allowShare,
     manage: given.allowManage,
   };
   const access = Object.entries(lists)
@@ -79,18 +101,19 @@ export function messageLine({ offset, timeMs, key, id, headers, value }: Message
 }
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {
-  const rows = topics.map(({ name, firstOffset, nextOffset, bytes, maxAgeMs, maxBytes, keepUnread, access }) => [
+  const rows = topics.map(({ name, firstOffset, nextOffset, bytes, maxAgeMs, maxBytes, keepUnread, owner, access }) => [
     name,
     nextOffset - firstOffset,
     nextOffset,
     sizeText(bytes),
     maxAgeMs === null ? '-' : durationText(maxAgeMs),
     `${maxBytes === null ? '-' : sizeText(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
+    owner || '-',
     Object.entries(access)
       .map(([action, names]) => `${action}=${names}`)
       .join(' ') || '-',
   ]);
-  return columns([['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'ACCESS'], ...rows]);
+  return columns([['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'OWNER', 'ACCESS'], ...rows]);
 }
 
 export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
@@ -102,8 +125,26 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
     durationText(each.lagMs),
     each.kind === 'shared' ? each.deadLetterCount : '-',
     each.hasLostMessages ? 'retention has passed it; reset it' : each.isActive ? 'active' : 'idle',
+    each.owner || '-',
   ]);
-  return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE'], ...rows]);
+  return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE', 'OWNER'], ...rows]);
+}
+
+export function grantTable(grants: readonly Grant[]): string[] {
+  return columns([
+    ['CALLER', 'RIGHTS', 'TOPICS'],
+    ...grants.map(({ caller, rights, topics }) => [caller, rights, topics]),
+  ]);
+}
+
+export function callerTable(callers: readonly CallerInfo[]): string[] {
+  const rows = callers.map((each) => [
+    each.name,
+    each.topicCount,
+    each.consumerCount,
+    ...[each.topicBytes, each.deadLetterBytes, each.heldBytes].map(sizeText),
+  ]);
+  return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'MESSAGES', 'DEAD LETTERS', 'HELD MEMORY'], ...rows]);
 }
 
 function columns(rows: readonly (readonly unknown[])[]): string[] {

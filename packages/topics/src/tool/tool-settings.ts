@@ -3,7 +3,9 @@
 import { boolean, durationInMs, list, type SettingsConfig, settingsTable, text } from '@aeron/core/internal';
 
 const callers = (action: string) =>
-  text({ doc: `The names of the keys that may ${action}, with commas between them. "default" removes the list.` });
+  text({
+    doc: `The names of the keys that may ${action}, with commas between them. "*" is every key, and "default" removes the list.`,
+  });
 
 export const toolSettings = settingsTable({
   peers: list({
@@ -36,13 +38,16 @@ export const toolSettings = settingsTable({
   duplicateWindow: text({ doc: 'How long the id of a message is sure to remove duplicates, such as 10m.' }),
   allowPublish: callers('publish'),
   allowRead: callers('read'),
-  allowConsume: callers('use named consumers'),
+  allowConsume: callers('use named consumers of their own'),
+  allowShare: callers('also use, reset and drop the consumers of others'),
   allowManage: callers('change and delete the topic'),
   from: text({ doc: 'The place at which tail begins. Default: the last 10 messages.' }),
   end: text({ doc: 'The place at which tail ends, such as now. Default: it follows the topic.' }),
   key: text({ doc: 'The key of the messages.' }),
   id: text({ doc: 'The id of the message, which removes duplicates.' }),
   typed: boolean({ default: false, doc: 'Each value is JSON, and is published for consumers that have a schema.' }),
+  heir: text({ doc: 'The caller that gets the topics and consumers of a removed one, so that none is deleted.' }),
+  force: boolean({ default: false, doc: 'Deletes the topics of a removed caller even if other callers use them.' }),
 });
 
 export type ToolSettings = SettingsConfig<typeof toolSettings>;
@@ -65,10 +70,13 @@ export const TOOL_OPTIONS: Readonly<Record<OptionName, string>> = {
   allowPublish: '--allow-publish <names>',
   allowRead: '--allow-read <names>',
   allowConsume: '--allow-consume <names>',
+  allowShare: '--allow-share <names>',
   allowManage: '--allow-manage <names>',
   from: '--from <place>',
   end: '--end <place>',
   key: '--key <key>',
   id: '--id <id>',
   typed: '--typed',
+  heir: '--heir <caller>',
+  force: '--force',
 };

@@ -3,10 +3,11 @@
 
 import { Deliveries } from '@aeron/cluster/topics/store/deliveries';
 import { Topics } from '@aeron/cluster/topics/store/topics';
+import { Calls } from '@aeron/services/session/calls';
 import { Producer } from '@aeron/services/topics/producer';
 import { TopicLink } from '@aeron/services/topics/topic-link';
 import { NO_KEY } from '@aeron/services/wire/records';
-import type { ReadResult } from '@aeron/services/wire/topic-calls';
+import type { ReadResult } from '@aeron/services/wire/topic-values';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
 
@@ -47,7 +48,7 @@ it('notices a service that confirms a batch and does not store it', () => {
 });
 
 it('notices a producer that sends a batch twice', () => {
-  replace(TopicLink.prototype, 'command', (command, name, ...args) => {
+  replace(Calls.prototype, 'command', (command, name, ...args) => {
     const result = command(name, ...args);
     if (name === 'aeron.publish') {
       command(name, ...args).catch(() => undefined);
@@ -66,7 +67,7 @@ it('notices a producer that lets a message pass another one', () => {
 });
 
 it('notices a stored message whose call is reported as not applied', () => {
-  replace(TopicLink.prototype, 'command', async (command, name, input, ...args) => {
+  replace(Calls.prototype, 'command', async (command, name, input, ...args) => {
     const result = await command(name, input, ...args);
     const isHit = name === 'aeron.publish' && result[0] % 7 === 0;
     return isHit ? Promise.reject(Object.assign(new Error('refused'), { outcome: 'not-applied' })) : result;
@@ -83,7 +84,7 @@ it('notices a read that leaves a batch out', () => {
 });
 
 it('notices retention that is not asked for', () => {
-  replace(Topics.prototype, 'trim', (_, { log }) => log.nextOffset > 100 && log.deleteBefore(50));
+  replace(Topics.prototype, 'onProgress', (_, { log }) => log.nextOffset > 100 && log.deleteBefore(50));
   return expectFinding(/^lost: the topic lacks/m);
 });
 
@@ -94,7 +95,10 @@ it('notices shared work that gives one key to two workers', () => {
 
 it('notices a failed message that is dropped', () => {
   replace(Deliveries.prototype, 'settle', (settle, report, rules) =>
-    settle({ ...report, done: [...report.done, ...report.failed], failed: [] }, rules),
+    settle(
+      { ...report, done: [...report.done, ...report.failed.map(({ lease }: { lease: number }) => lease)], failed: [] },
+      rules,
+    ),
   );
   return expectFinding(/^gap: .*consumer=shared/m);
 });

@@ -2,80 +2,98 @@
 /** Hands out the messages of shared consumers, and stores their dead letters. It runs on all members. See ADR 240. */
 
 import {
+  type CallInput,
   decodeRecord,
   keyHashOf,
   MAX_VALUE_LENGTH,
+  TAKEN_LENGTH,
   type Taken,
-  type TopicInput,
-  type TopicResult,
+  type TakeResult,
   withOwnHeaders,
 } from '@aeron/services/internal';
 import { type Work, workOfBytes } from '../../machine/budgets.ts';
-import type { Delivery, FailureRules } from '../store/deliveries.ts';
-import type { Batch } from '../store/topic-log.ts';
-import { type Moment, rejectGone, type SharedConsumer, type Topic, type Topics } from '../store/topics.ts';
-import type { RecordFilter } from './topic-guard.ts';
+import type { Moment } from '../../machine/cluster-time.ts';
+import type { Delivery, FailureRules, MessagePlace } from '../store/deliveries.ts';
+import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
+import { type DeadLetters, type RootTopic, rejectGone, type SharedConsumer } from '../store/topic.ts';
+import type { Batch, TopicLog } from '../store/topic-log.ts';
+import type { Topics } from '../store/topics.ts';
+import type { CommandCall } from './command-handler.ts';
+import type { RecordFilter } from './guard.ts';
 
-/** The heap for the messages that are not done: of one consumer, of all, and what each gets although all have used theirs. */
-const CONSUMER_MEMORY_LENGTH = 4 * 1024 ** 2;
-const TOTAL_MEMORY_LENGTH = 64 * 1024 ** 2;
-const SURE_MEMORY_LENGTH = 8 * 1024;
 /** The work of looking at one message, and of reading its block. One call or one timer stops at the limit. */
 const MESSAGE_WORK = 16;
 const BLOCK_WORK = 4096;
 const WORK_LIMIT = 64 * BLOCK_WORK;
-/** Upper bound for the fields of a message in an answer, besides its record. */
-export const TAKEN_LENGTH = 36;
 
-/** Turns the item of a dead letter into its offset, and back. */
-const mirrored = (number: number): number => -1 - number;
-
-export function hasWork(topics: Topics, topic: Topic, consumer: SharedConsumer): boolean {
-  const hasUnseen =
-    consumer.offset < topic.log.nextOffset ||
-    consumer.deadOffset < (topics.deadLettersOf(topic, consumer.name) as Topic).sentBackOffset;
-  return !consumer.isReset && (consumer.deliveries.ready.size > 0 || (hasUnseen && hasRoom(topics, consumer)));
+export function hasWork({ holdings }: Topics, consumer: SharedConsumer): boolean {
+  const { dead, deliveries } = consumer;
+  const hasUnseen = consumer.offset < dead.root.log.nextOffset || consumer.deadOffset < dead.sentBackOffset;
+  return !consumer.isReset && (deliveries.ready.size > 0 || (hasUnseen && holdings.mayHoldMore(consumer)));
 }
 
-function hasRoom({ deliveryMemoryLength }: Topics, { deliveries }: SharedConsumer): boolean {
-  const limit = deliveryMemoryLength < TOTAL_MEMORY_LENGTH ? CONSUMER_MEMORY_LENGTH : SURE_MEMORY_LENGTH;
-  return deliveries.memoryLength < limit;
+/** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
+type StoredMessage = Pick<Taken, 'offset' | 'timeMs'> & { readonly record: Buffer };
+
+/** Reads one topic for one entry of the log, and charges each block once. */
+class CountedReader {
+  readonly #log: TopicLog;
+  readonly #work: Work;
+  /** The cache must not change the work, because that differs between the members. */
+  readonly #blockOffsets = new Set<number>();
+  #last: Batch | undefined;
+
+  constructor(log: TopicLog, work: Work) {
+    this.#log = log;
+    this.#work = work;
+  }
+
+  /** @returns undefined if the message was deleted. */
+  batchAt(offset: number): Batch | undefined {
+    if (offset < this.#log.firstOffset) {
+      return undefined;
+    }
+    if (this.#last === undefined || offset < this.#last.firstOffset || offset >= this.#last.nextOffset) {
+      this.#last = this.#log.batchAt(offset);
+      this.#work.total += this.#blockOffsets.has(this.#last.blockOffset) ? 0 : BLOCK_WORK;
+      this.#blockOffsets.add(this.#last.blockOffset);
+    }
+    return this.#last;
+  }
 }
 
 /** What one entry of the log does with one shared consumer. */
 export class SharedWork {
   readonly #topics: Topics;
-  readonly #topic: Topic;
-  readonly #dead: Topic;
+  readonly #topic: RootTopic;
+  readonly #dead: DeadLetters;
   readonly #consumer: SharedConsumer;
   readonly #moment: Moment;
   readonly #work: Work;
   readonly #workEnd: number;
   readonly #rules: FailureRules;
-  /** The blocks that it has read. The cache must not change the work, because that differs between the members. */
-  readonly #blocks = new Set<number>();
-  #batch: Batch | undefined;
-  #isBatchDead = false;
+  readonly #deadLetterDiskLength: number;
+  readonly #messages: CountedReader;
+  readonly #letters: CountedReader;
 
-  /** @param workStart the total of `work` at which the limit begins to count. */
+  /** @param workShare the part of one entry's work that this consumer gets. */
   constructor(
-    { topics, work }: { readonly topics: Topics; readonly work: Work },
-    { topic, consumer }: { readonly topic: Topic; readonly consumer: SharedConsumer },
-    moment: Moment,
-    workStart = work.total,
+    { state, moment, rules }: Pick<CommandCall<'aeron.take'>, 'state' | 'moment' | 'rules'>,
+    consumer: SharedConsumer,
+    workShare = 1,
   ) {
-    this.#topics = topics;
-    this.#topic = topic;
-    this.#dead = topics.deadLettersOf(topic, consumer.name) as Topic;
+    const { dead, policy } = consumer;
+    this.#topics = state.topics;
+    this.#topic = dead.root;
+    this.#dead = dead;
     this.#consumer = consumer;
     this.#moment = moment;
-    this.#work = work;
-    this.#workEnd = workStart + WORK_LIMIT;
-    this.#rules = {
-      policy: consumer.policy,
-      nowMs: moment.nowMs,
-      bury: (delivery, error) => this.#bury(delivery, error),
-    };
+    this.#work = state.work;
+    this.#workEnd = state.work.total + Math.floor(workShare * WORK_LIMIT);
+    this.#rules = { policy, nowMs: moment.nowMs, bury: (delivery, error) => this.#bury(delivery, error) };
+    this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
+    this.#messages = new CountedReader(dead.root.log, state.work);
+    this.#letters = new CountedReader(dead.log, state.work);
   }
 
   /**
@@ -83,39 +101,14 @@ export class SharedWork {
    *
    * @throws Rejection MESSAGES_GONE, after the report has been applied.
    */
-  take(input: TopicInput<'aeron.take'>, filter: RecordFilter | undefined): TopicResult<'aeron.take'> {
-    const { deliveries } = this.#consumer;
-    const lease = this.#topics.nextToken(this.#moment.nowMs);
-    const deadlineMs = this.#moment.nowMs + input.deadlineMs;
-    const messages: Taken[] = [];
-    const lost = this.#changing(() => {
-      const settled = deliveries.settle(input, this.#rules);
+  take(input: CallInput<'aeron.take'>, filter: RecordFilter | undefined): TakeResult {
+    const consumer = this.#consumer;
+    const { messages, lost } = this.#changing(() => {
+      const settled = consumer.deliveries.settle(input, this.#rules);
       this.#wakeAt(settled.dueMs);
-      let room = Math.min(input.maxLength, MAX_VALUE_LENGTH);
-      for (const delivery of this.#candidates(() => messages.length < input.count && !this.#consumer.isReset)) {
-        const batch = delivery === undefined ? undefined : this.#batchOf(delivery.item);
-        if (delivery === undefined || (batch === undefined && delivery.item >= 0)) {
-          if (messages.length === 0) {
-            rejectGone(this.#topic, `offset=${delivery?.item ?? this.#consumer.offset}`, this.#consumer.name);
-          }
-          break;
-        }
-        const record = batch?.recordAt(offsetOf(delivery.item));
-        if (batch === undefined || record === undefined || filter?.(record) === false) {
-          deliveries.finish(delivery); // a dead letter that was deleted, or an event that the caller may not see
-          continue;
-        }
-        room -= TAKEN_LENGTH + record.length;
-        if (room < 0 && messages.length > 0) {
-          break;
-        }
-        this.#wakeAt(deadlineMs);
-        deliveries.hold(delivery, lease, deadlineMs);
-        messages.push([delivery.item, delivery.count, batch.timeMs, record]);
-      }
-      return settled.lost;
+      return { messages: consumer.isReset ? [] : this.#handOut(input, filter), lost: settled.lost };
     });
-    return { lease, messages, hasMore: hasWork(this.#topics, this.#topic, this.#consumer), lost };
+    return { messages, hasMore: hasWork(this.#topics, consumer), lost };
   }
 
   /** Ends the deadlines and the waits that are over. */
@@ -125,9 +118,38 @@ export class SharedWork {
     this.#wakeAt(this.#changing(() => deliveries.expire(this.#rules, () => this.#mayGoOn())));
   }
 
+  #handOut({ count, maxLength, deadlineMs }: CallInput<'aeron.take'>, filter: RecordFilter | undefined): Taken[] {
+    const { deliveries, name } = this.#consumer;
+    const { nowMs } = this.#moment;
+    const messages: Taken[] = [];
+    let room = Math.min(maxLength, MAX_VALUE_LENGTH);
+    for (const delivery of this.#candidates(() => messages.length < count)) {
+      const message = delivery && this.#messageAt(delivery);
+      if (delivery === undefined || (message === undefined && !delivery.isSentBack)) {
+        const offset = delivery?.offset ?? this.#consumer.offset;
+        return messages.length > 0 ? messages : rejectGone(this.#topic, `offset=${offset}`, name);
+      }
+      if (message === undefined || filter?.(message.record) === false) {
+        deliveries.finish(delivery); // it is a dead letter that was deleted, or an event that the caller may not see
+        continue;
+      }
+      const { offset, timeMs, record } = message;
+      room -= TAKEN_LENGTH + record.length;
+      if (room < 0 && messages.length > 0) {
+        break;
+      }
+      const lease = this.#topics.nextToken(nowMs);
+      this.#wakeAt(nowMs + deadlineMs);
+      deliveries.hold(delivery, lease, nowMs + deadlineMs);
+      messages.push({ lease, offset, timeMs, deliveryCount: delivery.count, record });
+    }
+    return messages;
+  }
+
   #changing<Result>(change: () => Result): Result {
     const consumer = this.#consumer;
-    const { memoryLength } = consumer.deliveries;
+    const topics = this.#topics;
+    const { nowMs } = this.#moment;
     try {
       return change();
     } finally {
@@ -135,14 +157,21 @@ export class SharedWork {
         consumer.deliveries = consumer.deliveries.held();
         consumer.isReset = consumer.deliveries.count > 0;
       }
-      if (consumer.deliveries.sentBackCount === 0) {
-        this.#dead.doneOffset = consumer.deadOffset;
+      if (consumer.deliveries.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+        this.#onLettersDone();
       }
-      this.#topics.deliveryMemoryLength += consumer.deliveries.memoryLength - memoryLength;
-      this.#topics.changed.add(this.#topic);
-      this.#topics.trim(this.#topic);
-      this.#topics.trim(this.#dead);
+      topics.holdings.recountConsumer(consumer);
+      topics.onProgress(this.#topic, nowMs);
     }
+  }
+
+  /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
+  #onLettersDone(): void {
+    const dead = this.#dead;
+    const { used, limit } = this.#topics.holdings.deadLetterBytes.usageOf(dead.owner, this.#deadLetterDiskLength);
+    dead.doneOffset = this.#consumer.deadOffset;
+    const endOffset = used > limit / 2 ? Math.min(dead.doneOffset, keptOffsetOf(dead)) : 0;
+    this.#topics.deleteBefore(dead, endOffset, this.#moment.nowMs);
   }
 
   #mayGoOn(): boolean {
@@ -155,68 +184,61 @@ export class SharedWork {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
     const { log, sentBackOffset } = this.#dead;
+    consumer.deadOffset = Math.max(consumer.deadOffset, Math.min(log.firstOffset, sentBackOffset));
     for (const delivery of deliveries.ready) {
       if (!(isWanted() && this.#mayGoOn())) {
         return;
       }
       yield delivery;
     }
-    consumer.deadOffset = Math.max(consumer.deadOffset, Math.min(log.firstOffset, sentBackOffset));
-    while (isWanted() && hasRoom(this.#topics, consumer) && this.#mayGoOn()) {
-      const isDead = consumer.deadOffset < sentBackOffset;
-      if (!isDead && consumer.offset === this.#topic.log.nextOffset) {
+    while (isWanted() && this.#topics.holdings.mayHoldMore(consumer) && this.#mayGoOn()) {
+      const isSentBack = consumer.deadOffset < sentBackOffset;
+      if (!isSentBack && consumer.offset === this.#topic.log.nextOffset) {
         return;
       }
-      const item = isDead ? mirrored(consumer.deadOffset) : consumer.offset;
-      const batch = this.#batchOf(item);
+      const place = { isSentBack, offset: isSentBack ? consumer.deadOffset : consumer.offset };
+      const batch = this.#batchAt(place);
       if (batch === undefined) {
         return yield undefined;
       }
-      consumer[isDead ? 'deadOffset' : 'offset']++;
-      const delivery = deliveries.add(item, keyHashOf(batch.records, batch.startOf(offsetOf(item))));
+      consumer[isSentBack ? 'deadOffset' : 'offset']++;
+      const delivery = deliveries.add(place, keyHashOf(batch.records, batch.startOf(place.offset)));
       if (delivery !== undefined) {
         yield delivery;
       }
     }
   }
 
-  /** @returns undefined if the message was deleted. */
-  #batchOf(item: number): Batch | undefined {
-    const isDead = item < 0;
-    const { log } = isDead ? this.#dead : this.#topic;
-    const offset = offsetOf(item);
-    const last = this.#isBatchDead === isDead ? this.#batch : undefined;
-    if (offset < log.firstOffset) {
-      return undefined;
-    }
-    if (last !== undefined && offset >= last.firstOffset && offset < last.nextOffset) {
-      return last;
-    }
-    const batch = log.batchAt(offset);
-    const { size } = this.#blocks;
-    this.#blocks.add(isDead ? mirrored(batch.blockOffset) : batch.blockOffset);
-    this.#work.total += BLOCK_WORK * (this.#blocks.size - size);
-    this.#batch = batch;
-    this.#isBatchDead = isDead;
-    return batch;
+  #batchAt({ isSentBack, offset }: MessagePlace): Batch | undefined {
+    return (isSentBack ? this.#letters : this.#messages).batchAt(offset);
   }
 
-  #bury({ item, count }: Delivery, error: string): ReturnType<FailureRules['bury']> {
-    const batch = this.#batchOf(item);
+  /** @returns undefined if the message was deleted. */
+  #messageAt(place: MessagePlace): StoredMessage | undefined {
+    const batch = this.#batchAt(place);
     if (batch === undefined) {
+      return undefined;
+    }
+    const record = batch.recordAt(place.offset);
+    if (!place.isSentBack) {
+      return { offset: place.offset, timeMs: batch.timeMs, record };
+    }
+    const { headers } = decodeRecord(record, 0);
+    return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
+  }
+
+  #bury(delivery: Delivery, error: string): ReturnType<FailureRules['bury']> {
+    const message = this.#messageAt(delivery);
+    if (message === undefined) {
       return 'gone';
     }
-    // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
-    const hasAllowance = item < 0 && this.#dead.log.length < 2 * (this.#dead.settings.maxBytes ?? 0);
-    if (!hasAllowance && this.#topics.isFull(this.#dead)) {
+    if (!this.#hasRoomToBury(delivery)) {
       return 'full';
     }
-    const record = batch.recordAt(offsetOf(item));
-    const earlier = item < 0 ? decodeRecord(record, 0).headers : {};
-    const letter = withOwnHeaders(record, {
-      'aeron-offset': earlier['aeron-offset'] ?? String(item),
-      'aeron-time-ms': earlier['aeron-time-ms'] ?? String(batch.timeMs),
-      'aeron-deliveries': String(count),
+    const letter = withOwnHeaders(message.record, {
+      'aeron-offset': String(message.offset),
+      'aeron-time-ms': String(message.timeMs),
+      'aeron-deliveries': String(delivery.count),
       'aeron-error': error,
     });
     this.#work.total += workOfBytes(letter.length);
@@ -224,14 +246,18 @@ export class SharedWork {
     return 'stored';
   }
 
+  #hasRoomToBury({ isSentBack }: Delivery): boolean {
+    const dead = this.#dead;
+    // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
+    const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
+    const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, this.#deadLetterDiskLength);
+    return !isShareFull && (hasAllowance || !isTopicFull(dead));
+  }
+
   #wakeAt(dueMs: number): void {
     if (dueMs < (this.#consumer.dueMs ?? Number.POSITIVE_INFINITY)) {
       this.#consumer.dueMs = dueMs;
-      this.#topics.wakeAtMs = Math.min(this.#topics.wakeAtMs, dueMs);
+      this.#topics.wakeAt(dueMs);
     }
   }
-}
-
-function offsetOf(item: number): number {
-  return item < 0 ? mirrored(item) : item;
 }

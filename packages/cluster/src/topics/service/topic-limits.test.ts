@@ -5,11 +5,12 @@ import { outlineOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
 import { decode, encode } from '@aeron/services/wire/encoding';
 import { encodeRecord } from '@aeron/services/wire/records';
-import type { TopicResult } from '@aeron/services/wire/topic-calls';
+import { TAKE_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import { Requests } from '../../typed/service/requests.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
+import { consumerInfo } from '../store/topic.ts';
 
 const MIB = 1024 ** 2;
 const OF = { topic: 't', consumer: 'c' };
@@ -22,7 +23,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 const recordOf = (length: number, id?: string): Buffer =>
   encodeRecord({ key: undefined, id, headers: {}, value: new Uint8Array(length), isPacked: false });
 
-function start({ rules }: Definition = server) {
+function start({ rules }: Definition = server.allow('topics', () => true)) {
   const answers: unknown[][] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
@@ -35,6 +36,7 @@ function start({ rules }: Definition = server) {
     time: 1e12,
     logPosition: 0,
     markRefused: nothing,
+    aeron: { platform: { clock: { nanoTime: () => 0 } } },
     scheduleTimer: nothing,
     asQuery: (act: () => void) => act(),
   };
@@ -46,7 +48,7 @@ function start({ rules }: Definition = server) {
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29]);
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
@@ -58,7 +60,7 @@ function start({ rules }: Definition = server) {
     const command = (call: string, input: unknown) => [1, id, callerId, 7, id++, null, call, input];
     const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
     const take = (input: object = {}) =>
-      send(name, command('aeron.take', { ...OF, ...TAKE, ...input }))[2] as TopicResult<'aeron.take'>;
+      TAKE_RESULT.unpack(send(name, command('aeron.take', { ...OF, ...TAKE, ...input }))[2]);
     return { command, codeOf, take };
   };
   const ask = (name: string, call: string, input: unknown) => requests.onQuery(sessionOf(name), [2, id++, call, input]);
@@ -110,12 +112,12 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
     codeOf('aeron.reset', { ...OF, from: 'start' });
     codeOf('aeron.redeliver', OF);
     for (let taken = take(); taken.messages.length > 0; ) {
-      taken = take({ failed: [[taken.messages[0]?.[0], taken.lease, '']] });
+      taken = take({ failed: [{ lease: taken.messages[0]?.lease, error: '' }] });
     }
   }
   const topic = state.topics.get('t');
   expect([...files.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThan(3 * MIB);
-  expect(state.topics.consumerInfo(topic, topic.consumers.get('c') as never, 0)).toMatchObject({ lagMessages: 1 });
+  expect(consumerInfo(topic, topic.consumers.get('c') as never, 0)).toMatchObject({ lagMessages: 1 });
 });
 
 it('access lists and the files of a topic are bounded', () => {
@@ -137,7 +139,7 @@ it('waits without news cost an entry nothing, and a change of access ends them',
   let askedCount = 0;
   const { callerOf, ask, answers } = start(server.allow('topics', () => ++askedCount > 0));
   const { codeOf } = callerOf('ann');
-  codeOf('aeron.create', { topic: 't', settings: {} });
+  codeOf('aeron.create', { topic: 't', settings: { access: { share: ['eve'] } } });
   codeOf('aeron.acquire', { ...OF, from: 'start', instance: 1 });
   for (const reader of range(100)) {
     ask('eve', 'aeron.await', { ...OF, reader: 2 * reader });
@@ -149,7 +151,7 @@ it('waits without news cost an entry nothing, and a change of access ends them',
   change();
   expect([askedCount, answers.length]).toEqual([2, 0]);
   codeOf('aeron.configure', { topic: 't', settings: { access: { read: [] } } });
-  expect(answers.map(([, code]) => code)).toEqual(Array(100).fill('FORBIDDEN'));
+  expect(answers.map(([, code]) => code)).toEqual(Array(200).fill('FORBIDDEN'));
 });
 
 it('a worker that may not see an event does not take it from one that may', () => {
@@ -165,9 +167,9 @@ it('a worker that may not see an event does not take it from one that may', () =
   expect([eve.codeOf('aeron.take', { ...of, ...TAKE }), ann.take(of).messages.length]).toEqual(['FORBIDDEN', 1]);
 });
 
-it('a standby answers a query with a stray field', () => {
+it('a standby refuses a query with a stray field', () => {
   const { requests, sessionOf, answers } = start();
   const query = [2, 1, 'aeron.topics', { after: '', maxLength: 100, from: null }];
   requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
-  expect(answers).toEqual([[1, null, [0, null, []]]]);
+  expect(answers).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
 });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of a shared consumer that have been looked at, but are not done. These are pure rules: they know items and
+ * The messages of a shared consumer that have been looked at, but are not done. These are pure rules: they know offsets and
  * hashes of keys, and no bytes. See ADR 240.
  *
  * ```text
@@ -11,37 +11,43 @@
  *
  * Of the messages with one key, only the oldest is ready, held or delayed. So no two workers hold the same key.
  */
+
+import { assert, fail } from '@aeron/core/internal';
 import { NO_KEY, type RetryPolicy, type Settlement } from '@aeron/services/internal';
 
-/** What the heap needs for a delivery with the entry of its key, and for an item behind it. */
+/** What the heap needs for a delivery with the entry of its key, and for a message or a dead letter behind it. */
 const DELIVERY_LENGTH = 384;
 const BEHIND_LENGTH = 16;
-const NOT_HELD = 0;
+const BEHIND_LETTER_LENGTH = 64;
 /** The least wait of a message for which the dead letters have no room. */
 const FULL_WAIT_MS = 10_000;
 const DEADLINE_ERROR = 'the deadline has passed';
 
-export interface Delivery {
-  /** The offset of the message. For a dead letter that was sent back, -1 less its offset in the dead-letter topic. */
-  readonly item: number;
+/** Where a message is stored. */
+export interface MessagePlace {
+  /** Whether it is a dead letter that was sent back. Then the offset is one of the consumer's dead letters. */
+  readonly isSentBack: boolean;
+  readonly offset: number;
+}
+
+export interface Delivery extends MessagePlace {
   readonly keyHash: number;
   /** How often a worker has got it. */
   count: number;
-  /** Names the `aeron.take` that has handed it out. */
-  lease: number;
+  /** Names this delivery while a worker holds it; otherwise null. */
+  lease: number | null;
   /** The deadline while it is held, and the end of the wait while it is delayed. */
   dueMs: number;
 }
 
-/** A delivery in a snapshot, with the items behind it. */
-export type DeliveryRow = readonly [
-  item: number,
-  keyHash: number,
-  count: number,
-  lease: number,
-  dueMs: number | null,
-  behind: readonly number[],
-];
+/** A key can have many messages behind it, so each message of the topic itself is kept as its bare offset. */
+type Behind = number | MessagePlace;
+
+/** A delivery in a snapshot, with the messages behind it. */
+export interface DeliveryRow extends Readonly<Delivery> {
+  readonly isReady: boolean;
+  readonly behind: readonly Behind[];
+}
 
 export interface FailureRules {
   readonly policy: RetryPolicy;
@@ -49,6 +55,10 @@ export interface FailureRules {
   /** Stores a dead letter, unless the message no longer exists, or the dead letters have no room. */
   readonly bury: (delivery: Delivery, error: string) => 'stored' | 'gone' | 'full';
 }
+
+const placeOf = (behind: Behind): MessagePlace =>
+  typeof behind === 'number' ? { isSentBack: false, offset: behind } : behind;
+const behindLengthOf = ({ isSentBack }: MessagePlace): number => (isSentBack ? BEHIND_LETTER_LENGTH : BEHIND_LENGTH);
 
 export class Deliveries {
   /** Oldest first. */
@@ -59,166 +69,161 @@ export class Deliveries {
   sentBackCount = 0;
   /** An estimate of the heap that they take. It is the same on all members. */
   memoryLength = 0;
-  /** The held and the delayed ones, by item. */
-  readonly #timed = new Map<number, Delivery>();
-  /** Each key that has a delivery, and the items behind that. */
-  readonly #behind = new Map<number, number[]>();
-
+  /** By lease. */
+  readonly #held = new Map<number, Delivery>();
+  readonly #delayed = new Set<Delivery>();
+  /** Each key that has a delivery, and the messages behind that. */
+  readonly #behind = new Map<number, Behind[]>();
   /** Undefined when it has to be searched. Each publish to a full topic asks for it. */
   #lowestOffset: number | undefined;
 
   constructor(rows: readonly DeliveryRow[] = []) {
-    for (const [item, keyHash, count, lease, dueMs, behind] of rows) {
-      const delivery = this.add(item, keyHash) as Delivery;
-      Object.assign(delivery, { count, lease });
-      if (dueMs !== null) {
-        this.#time(delivery, dueMs);
+    for (const row of rows) {
+      const delivery = this.add(row, row.keyHash) ?? fail(`a key has two deliveries: offset=${row.offset}`);
+      if (row.lease !== null) {
+        this.hold(delivery, row.lease, row.dueMs);
+      } else if (!row.isReady) {
+        this.#delay(delivery, row.dueMs);
       }
-      for (const each of behind) {
-        this.add(each, keyHash);
+      delivery.count = row.count;
+      for (const each of row.behind) {
+        this.add(placeOf(each), row.keyHash);
       }
     }
   }
 
   get isHeld(): boolean {
-    return [...this.#timed.values()].some(({ lease }) => lease !== NOT_HELD);
+    return this.#held.size > 0;
   }
 
-  /** The lowest offset among them; Infinity if there is none. */
+  /** The lowest offset among the messages of the topic itself; Infinity if there is none. */
   get lowestOffset(): number {
-    this.#lowestOffset ??= this.#findLowestOffset();
+    this.#lowestOffset ??= this.#all().reduce((lowest, { isSentBack, offset, keyHash }) => {
+      const first = isSentBack ? this.#behind.get(keyHash)?.find((each) => typeof each === 'number') : offset;
+      return Math.min(lowest, first ?? lowest);
+    }, Number.POSITIVE_INFINITY);
     return this.#lowestOffset;
   }
 
-  #findLowestOffset(): number {
-    let lowest = Number.POSITIVE_INFINITY;
-    for (const { item, keyHash } of [...this.ready, ...this.#timed.values()]) {
-      const offset = item >= 0 ? item : this.#behind.get(keyHash)?.find((each) => each >= 0);
-      lowest = Math.min(lowest, offset ?? lowest);
-    }
-    return lowest;
-  }
-
   rows(): DeliveryRow[] {
-    const rowOf = ({ item, keyHash, count, lease }: Delivery, dueMs: number | null): DeliveryRow => [
-      item,
-      keyHash,
-      count,
-      lease,
-      dueMs,
-      this.#behind.get(keyHash)?.slice() ?? [],
-    ];
-    return [
-      ...Array.from(this.ready, (each) => rowOf(each, null)),
-      ...Array.from(this.#timed.values(), (each) => rowOf(each, each.dueMs)),
-    ];
+    return this.#all().map((delivery) => {
+      const { isSentBack, offset, keyHash, count, lease, dueMs } = delivery;
+      const behind = this.#behind.get(keyHash)?.slice() ?? [];
+      return { isSentBack, offset, keyHash, count, lease, dueMs, isReady: this.ready.has(delivery), behind };
+    });
   }
 
   /** Only the messages that workers hold, without those behind them. */
   held(): Deliveries {
-    const held = [...this.#timed.values()].filter(({ lease }) => lease !== NOT_HELD);
-    return new Deliveries(
-      held.map(({ item, keyHash, count, lease, dueMs }) => [item, keyHash, count, lease, dueMs, []]),
-    );
+    return new Deliveries(Array.from(this.#held.values(), (each) => ({ ...each, isReady: false, behind: [] })));
   }
 
   /** Takes note of the next message. @returns its delivery, which is ready; undefined if it waits behind its key. */
-  add(item: number, keyHash: number): Delivery | undefined {
+  add(place: MessagePlace, keyHash: number): Delivery | undefined {
+    const { isSentBack, offset } = place;
     const behind = this.#behind.get(keyHash);
     this.count++;
-    this.sentBackCount += item < 0 ? 1 : 0;
+    this.sentBackCount += isSentBack ? 1 : 0;
     this.#lowestOffset = undefined;
     if (behind !== undefined) {
-      behind.push(item);
-      this.memoryLength += BEHIND_LENGTH;
+      behind.push(isSentBack ? { isSentBack, offset } : offset);
+      this.memoryLength += behindLengthOf(place);
       return undefined;
     }
     if (keyHash !== NO_KEY) {
       this.#behind.set(keyHash, []);
     }
     this.memoryLength += DELIVERY_LENGTH;
-    return this.#makeReady(item, keyHash);
+    return this.#makeReady(place, keyHash);
   }
 
   /** Gives a ready message to a worker. */
   hold(delivery: Delivery, lease: number, deadlineMs: number): void {
+    assert(this.ready.delete(delivery), 'only a ready message can be given to a worker');
     delivery.count++;
     delivery.lease = lease;
-    this.#time(delivery, deadlineMs);
+    delivery.dueMs = deadlineMs;
+    this.#held.set(lease, delivery);
   }
 
   /** Ends a message, and makes the next one of its key ready. */
   finish(delivery: Delivery): void {
-    const { item, keyHash } = delivery;
+    const { isSentBack, keyHash } = delivery;
     const next = this.#behind.get(keyHash)?.shift();
-    this.ready.delete(delivery);
-    this.#timed.delete(item);
+    this.#takeOut(delivery);
     this.count--;
-    this.sentBackCount -= item < 0 ? 1 : 0;
+    this.sentBackCount -= isSentBack ? 1 : 0;
     this.#lowestOffset = undefined;
     if (next === undefined) {
       this.#behind.delete(keyHash);
       this.memoryLength -= DELIVERY_LENGTH;
     } else {
-      this.memoryLength -= BEHIND_LENGTH;
-      this.#makeReady(next, keyHash);
+      this.memoryLength -= behindLengthOf(this.#makeReady(placeOf(next), keyHash));
     }
   }
 
   /**
    * Applies the report of a worker. What it says about a message that it no longer holds is ignored.
    *
-   * @returns the items whose deadline could not be extended, and the earliest time that was set.
+   * @returns the leases whose deadline could not be extended, and the earliest time that was set.
    */
   settle({ done, failed, returned, extended }: Settlement, rules: FailureRules): { lost: number[]; dueMs: number } {
     const lost: number[] = [];
     let dueMs = Number.POSITIVE_INFINITY;
-    for (const [item, lease] of done) {
-      const delivery = this.#held(item, lease);
+    for (const lease of done) {
+      const delivery = this.#held.get(lease);
       if (delivery !== undefined) {
         this.finish(delivery);
       }
     }
-    for (const [item, lease, error] of failed) {
-      const delivery = this.#held(item, lease);
+    for (const { lease, error } of failed) {
+      const delivery = this.#held.get(lease);
       dueMs = delivery === undefined ? dueMs : Math.min(dueMs, this.#fail(delivery, error, rules));
     }
-    for (const [item, lease] of returned) {
-      const delivery = this.#held(item, lease);
+    for (const lease of returned) {
+      const delivery = this.#held.get(lease);
       if (delivery !== undefined) {
         delivery.count--;
         this.#release(delivery);
       }
     }
-    for (const [item, lease, deadlineMs] of extended) {
-      const delivery = this.#held(item, lease);
+    for (const { lease, durationMs } of extended) {
+      const delivery = this.#held.get(lease);
       if (delivery === undefined) {
-        lost.push(item);
+        lost.push(lease);
       } else {
-        delivery.dueMs = Math.max(delivery.dueMs, rules.nowMs + deadlineMs);
+        delivery.dueMs = Math.max(delivery.dueMs, rules.nowMs + durationMs);
       }
     }
     return { lost, dueMs };
   }
 
-  /** Ends the deadlines and the waits that are over, as far as `mayGoOn` allows. @returns when the next one ends. */
+  /**
+   * Ends the deadlines and the waits that are over, the earliest first, and as far as `mayGoOn` allows.
+   *
+   * @returns when the next one ends.
+   */
   expire(rules: FailureRules, mayGoOn: () => boolean): number {
-    let dueMs = Number.POSITIVE_INFINITY;
-    for (const delivery of this.#timed.values()) {
-      if (delivery.dueMs > rules.nowMs || !mayGoOn()) {
-        dueMs = Math.min(dueMs, delivery.dueMs);
-      } else if (delivery.lease === NOT_HELD) {
+    const due = this.#timed().filter(({ dueMs }) => dueMs <= rules.nowMs);
+    for (const delivery of due.sort((a, b) => a.dueMs - b.dueMs)) {
+      if (!mayGoOn()) {
+        break;
+      }
+      if (delivery.lease === null) {
         this.#release(delivery);
       } else {
-        dueMs = Math.min(dueMs, this.#fail(delivery, DEADLINE_ERROR, rules));
+        this.#fail(delivery, DEADLINE_ERROR, rules);
       }
     }
-    return dueMs;
+    return this.#timed().reduce((earliestMs, { dueMs }) => Math.min(earliestMs, dueMs), Number.POSITIVE_INFINITY);
   }
 
-  #held(item: number, lease: number): Delivery | undefined {
-    const delivery = this.#timed.get(item);
-    return lease !== NOT_HELD && delivery?.lease === lease ? delivery : undefined;
+  #timed(): Delivery[] {
+    return [...this.#held.values(), ...this.#delayed];
+  }
+
+  #all(): Delivery[] {
+    return [...this.ready, ...this.#timed()];
   }
 
   /** @returns the end of its wait; Infinity if it does not wait. */
@@ -231,27 +236,35 @@ export class Deliveries {
     } else if (burial === 'gone' || waitMs === 0) {
       this.#release(delivery); // if retention has deleted the message, the next worker learns of that
     } else {
-      delivery.lease = NOT_HELD;
-      delivery.dueMs = nowMs + waitMs;
+      this.#delay(delivery, nowMs + waitMs);
       return delivery.dueMs;
     }
     return Number.POSITIVE_INFINITY;
   }
 
-  #time(delivery: Delivery, dueMs: number): void {
+  #delay(delivery: Delivery, dueMs: number): void {
+    this.#takeOut(delivery);
     delivery.dueMs = dueMs;
-    this.ready.delete(delivery);
-    this.#timed.set(delivery.item, delivery);
+    this.#delayed.add(delivery);
   }
 
   #release(delivery: Delivery): void {
-    delivery.lease = NOT_HELD;
-    this.#timed.delete(delivery.item);
+    this.#takeOut(delivery);
     this.ready.add(delivery);
   }
 
-  #makeReady(item: number, keyHash: number): Delivery {
-    const delivery = { item, keyHash, count: 0, lease: NOT_HELD, dueMs: 0 };
+  /** Ends the present state of a delivery, whichever that is. */
+  #takeOut(delivery: Delivery): void {
+    const { lease } = delivery;
+    const wasFound =
+      lease === null ? this.ready.delete(delivery) || this.#delayed.delete(delivery) : this.#held.delete(lease);
+    assert(wasFound, 'a delivery is neither ready, held nor delayed');
+    delivery.lease = null;
+    delivery.dueMs = 0;
+  }
+
+  #makeReady({ isSentBack, offset }: MessagePlace, keyHash: number): Delivery {
+    const delivery = { isSentBack, offset, keyHash, count: 0, lease: null, dueMs: 0 };
     this.ready.add(delivery);
     return delivery;
   }

@@ -34,7 +34,8 @@ describe('a record', () => {
         const letter = withOwnHeaders(withOwnHeaders(record, { 'aeron-a': '1' }), { 'aeron-b': '2' });
         expect(decodeRecord(record, 0)).toEqual(given);
         expect(decodeRecord(letter, 0)).toEqual({ ...given, headers: { ...given.headers, 'aeron-b': '2' } });
-        expect([countRecords(Buffer.concat([record, letter])), countRecords(record.subarray(0, -1))]).toEqual([
+        expect(countRecords(Buffer.concat([record, letter]))).toBeUndefined(); // a client must not forge one
+        expect([countRecords(Buffer.concat([record, record])), countRecords(record.subarray(0, -1))]).toEqual([
           2,
           undefined,
         ]);
@@ -129,7 +130,7 @@ it('deliveries end each message once, in the order of its key, and never give a 
     const ended: number[] = [];
     const held = new Map<number, number>();
     const policy = { maxDeliveries: 2, backoffMs: 1, maxBackoffMs: 5 };
-    const bury = ({ item }: Delivery) => (ended.push(item) > 0 ? 'stored' : 'gone');
+    const bury = ({ offset }: Delivery) => (ended.push(offset) > 0 ? 'stored' : 'gone');
     const none = { done: [], failed: [], returned: [], extended: [] };
     let deliveries = new Deliveries();
     let [nowMs, lease] = [0, 0];
@@ -137,13 +138,14 @@ it('deliveries end each message once, in the order of its key, and never give a 
       const ready = [...deliveries.ready][choice % deliveries.ready.size];
       const [item, itemLease] = [...held][choice % held.size] ?? [0, 0];
       if (kind === 'add') {
-        deliveries.add(keys.push(choice % 4) - 1, choice % 4);
+        deliveries.add({ isSentBack: false, offset: keys.push(choice % 4) - 1 }, choice % 4);
       } else if (kind === 'hold' && ready !== undefined) {
         expect(ready.keyHash !== NO_KEY && [...held.keys()].some((each) => keys[each] === ready.keyHash)).toBe(false);
         deliveries.hold(ready, ++lease, nowMs + 10);
-        held.set(ready.item, lease);
+        held.set(ready.offset, lease);
       } else if (kind === 'late') {
-        deliveries.settle({ ...none, done: [[item, itemLease - 1]] }, { policy, nowMs, bury });
+        const done = [...Array(lease).keys()].filter((each) => ![...held.values()].includes(each));
+        deliveries.settle({ ...none, done }, { policy, nowMs, bury });
       } else if (kind === 'wait') {
         nowMs += 10;
         held.clear();
@@ -152,7 +154,10 @@ it('deliveries end each message once, in the order of its key, and never give a 
         deliveries = new Deliveries(deliveries.rows());
       } else if (kind !== 'hold' && held.delete(item)) {
         ended.push(...(kind === 'done' ? [item] : []));
-        deliveries.settle({ ...none, [kind]: [[item, itemLease, 'error']] }, { policy, nowMs, bury });
+        deliveries.settle(
+          { ...none, [kind]: [kind === 'failed' ? { lease: itemLease, error: 'error' } : itemLease] },
+          { policy, nowMs, bury },
+        );
       }
       expect(deliveries.lowestOffset).toBe(Math.min(...[...keys.keys()].filter((each) => !ended.includes(each))));
     };

@@ -12,7 +12,7 @@
  * A block is a row of batches that is read and checked as a whole.
  */
 import { crc32 } from 'node:zlib';
-import { mix } from '@aeron/core/internal';
+import { fail, mix } from '@aeron/core/internal';
 import { bufferOf, type Place, recordEndOf } from '@aeron/services/internal';
 import type { ServiceFiles } from '../../service/service-files.ts';
 
@@ -20,6 +20,7 @@ const BATCH_HEADER_LENGTH = 36;
 const CHECKED_START = 8;
 const INDEX_ENTRY_LENGTH = 20;
 const CHECKSUM_LENGTH = 4;
+const FILE_PAGE_LENGTH = 4096;
 const BLOCK_LENGTH = 64 * 1024;
 const MAX_SEGMENT_LENGTH = 32 * 1024 ** 2;
 /** Retention frees whole segments, so a topic with a limit has about this many. */
@@ -59,7 +60,14 @@ export interface LogScalars {
   index: Uint8Array;
 }
 
-export type SegmentRow = readonly [number, number, number, number, number, number];
+export type SegmentRow = readonly [
+  firstOffset: number,
+  firstTimeMs: number,
+  fingerprint: number,
+  lastTimeMs: number,
+  length: number,
+  indexLength: number,
+];
 
 /** Messages that were appended together. */
 export class Batch {
@@ -98,7 +106,7 @@ export class Batch {
         this.#starts.push(start);
       }
     }
-    return this.#starts[offset - this.firstOffset] as number;
+    return itemAt(this.#starts, offset - this.firstOffset);
   }
 
   recordAt(offset: number): Buffer {
@@ -183,6 +191,11 @@ export class TopicLog {
     return this.firstOffset === this.nextOffset;
   }
 
+  /** About what its files take on a disk, which gives even a short file a whole page. */
+  get diskLength(): number {
+    return this.length + FILE_PAGE_LENGTH * this.#segments.length;
+  }
+
   /** The offset behind the oldest segment. */
   get oldestSegmentEnd(): number {
     return this.#segments[1]?.firstOffset ?? this.nextOffset;
@@ -245,7 +258,7 @@ export class TopicLog {
     const { scalars } = this;
     const segments = this.#segments;
     while (segments.length > 0 && this.oldestSegmentEnd <= offset) {
-      const oldest = segments.shift() as Segment;
+      const oldest = segments.shift() ?? fail('the topic has no segment');
       this.#files.delete(this.#nameOf(oldest));
       this.length -= oldest.length + oldest.indexLength;
       scalars.deletedTimeMs = oldest.lastTimeMs;
@@ -276,7 +289,7 @@ export class TopicLog {
   /** The offset of the first retained message that is not older than the time, or `nextOffset`. */
   offsetAt(timeMs: number): number {
     const segments = this.#segments;
-    const segment = segments[countWhile(segments.length, (at) => (segments[at] as Segment).lastTimeMs < timeMs)];
+    const segment = segments[countWhile(segments.length, (at) => itemAt(segments, at).lastTimeMs < timeMs)];
     if (segment === undefined) {
       return this.nextOffset;
     }
@@ -286,36 +299,37 @@ export class TopicLog {
       (at) => index.readDoubleLE(at * INDEX_ENTRY_LENGTH + 8) < timeMs,
     );
     const batches = this.#block(segment, index, Math.max(0, olderCount - 1));
-    const found = batches.find((batch) => batch.timeMs >= timeMs)?.firstOffset ?? (batches.at(-1) as Batch).nextOffset;
+    const found =
+      batches.find((batch) => batch.timeMs >= timeMs)?.firstOffset ?? itemAt(batches, batches.length - 1).nextOffset;
     return Math.max(found, this.firstOffset);
   }
 
   /** @param offset of a retained message. */
   batchAt(offset: number): Batch {
-    const [batches, at] = this.#find(offset);
-    return batches[at] as Batch;
+    const { batches, at } = this.#find(offset);
+    return itemAt(batches, at);
   }
 
   /** The batch with a retained message, and all later ones. */
   *batchesFrom(offset: number): Generator<Batch, void> {
     for (let next = offset; next < this.nextOffset; ) {
-      const [batches, first] = this.#find(next);
+      const { batches, at: first } = this.#find(next);
       for (let at = first; at < batches.length; at++) {
-        const batch = batches[at] as Batch;
+        const batch = itemAt(batches, at);
         next = batch.nextOffset;
         yield batch;
       }
     }
   }
 
-  #find(offset: number): [batches: readonly Batch[], at: number] {
+  #find(offset: number): { readonly batches: readonly Batch[]; readonly at: number } {
     const segments = this.#segments;
-    const segmentCount = countWhile(segments.length, (at) => (segments[at] as Segment).firstOffset <= offset);
-    const segment = segments[segmentCount - 1] as Segment;
+    const segmentCount = countWhile(segments.length, (at) => itemAt(segments, at).firstOffset <= offset);
+    const segment = itemAt(segments, segmentCount - 1);
     const index = this.#indexOf(segment);
     const blockCount = countWhile(blockCountOf(index), (at) => index.readDoubleLE(at * INDEX_ENTRY_LENGTH) <= offset);
     const batches = this.#block(segment, index, blockCount - 1);
-    return [batches, countWhile(batches.length, (at) => (batches[at] as Batch).nextOffset <= offset)];
+    return { batches, at: countWhile(batches.length, (at) => itemAt(batches, at).nextOffset <= offset) };
   }
 
   #block(segment: Segment, index: Buffer, at: number): readonly Batch[] {
@@ -394,6 +408,10 @@ export class TopicLog {
   #nameOf({ firstOffset }: Segment): string {
     return `topic-${this.scalars.topicId}-${firstOffset}.seg`;
   }
+}
+
+function itemAt<Item>(items: readonly Item[], at: number): Item {
+  return items[at] ?? fail(`a topic was read outside of its retained messages: at=${at} count=${items.length}`);
 }
 
 function blockCountOf(index: Uint8Array): number {

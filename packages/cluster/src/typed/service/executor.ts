@@ -4,12 +4,10 @@ import { AeronError, AgentTerminationError, type Duration, millisecondsOf } from
 import { mix, mixText } from '@aeron/core/internal';
 import {
   checkpointText,
-  currentTracer,
   EVENTS_TOPIC,
   encode,
   encodeRecord,
   endingWith,
-  type Failure,
   FrozenCopier,
   type Handler,
   type HandlerKind,
@@ -23,19 +21,21 @@ import {
   type Outcome,
   type Permission,
   type Rules,
+  type RulesInForce,
   type Schema,
-  usesValue,
   validate,
-  withMemoryLimits,
+  withLimitsInForce,
 } from '@aeron/services/internal';
-import { type Execution, Rejection, refusal, WRITE_WORK, workOfBytes } from '../../machine/budgets.ts';
+import { type Execution, Rejection, refusal, reject, WRITE_WORK, workOfBytes } from '../../machine/budgets.ts';
+import { deadlineOf, type Moment, nowMsOf } from '../../machine/cluster-time.ts';
 import type { Replies } from '../../machine/replies.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import type { Moment } from '../../topics/store/topics.ts';
+import type { PermissionQuestion, TopicHost } from '../../topics/service/topic-host.ts';
+import { isTopicFull } from '../../topics/store/retention.ts';
 import { type ServiceState, TIMER_LENGTH } from '../state/service-state.ts';
 import type { TableStore } from '../state/tables.ts';
+import { type ClusterValues, runDeterministically } from './deterministic-globals.ts';
 
-const UNITS_PER_MS = { MILLIS: 1, MICROS: 1000, NANOS: 1_000_000 } as const;
 /** A migration gives up the thread after this much work, which takes a few milliseconds. */
 const STEP_WORK = 30_000;
 const EFFECTS_PER_STEP = 1000;
@@ -68,9 +68,8 @@ export interface RequestDependencies extends ExecutorDependencies {
   executor: Executor;
 }
 
-export class Executor {
-  /** With the limits that are in force. */
-  readonly rules: Rules;
+export class Executor implements TopicHost {
+  readonly rules: RulesInForce;
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
@@ -80,12 +79,14 @@ export class Executor {
   readonly #callerContext: object;
   readonly #values: ClusterValues;
   #caller = '';
+  /** Whether the present call has passed its permission and its schema. */
+  #hasRun = false;
   /** Most commands have none. */
   #effects: Effects | undefined;
 
   /** @param tables those of the state, or the copy on which this version's migration runs. */
   constructor({ cluster, state, replies }: ExecutorDependencies, rules: Rules, tables = state.tables) {
-    this.rules = withMemoryLimits(rules, state.scalars);
+    this.rules = withLimitsInForce(rules, state.scalars);
     this.#cluster = cluster;
     this.#state = state;
     this.#replies = replies;
@@ -137,7 +138,7 @@ export class Executor {
       }
     } catch (thrown) {
       tables.rollBack();
-      return this.#failed(thrown);
+      return { ...this.#failed(thrown), hasRun: this.#hasRun };
     }
     this.#addToResultHash(resultCopier.hash);
     tables.commit();
@@ -186,7 +187,7 @@ export class Executor {
     try {
       return this.#run(caller, () => success(this.#call(handler, this.#queryContext, input, name)), false);
     } catch (thrown) {
-      return executionOf(thrown);
+      return { ...executionOf(thrown), hasRun: this.#hasRun };
     }
   }
 
@@ -197,40 +198,13 @@ export class Executor {
       return this.#unknown('commands', name).outcome;
     }
     try {
-      this.#run(caller, () => this.#validInput(handler, input, name), false);
+      this.#run(caller, () => this.#permittedInput(handler, input, name), false);
       return { code: null, result: undefined };
     } catch (thrown) {
       return executionOf(thrown).outcome;
     }
   }
 
-  /** Whether the caller may call nothing and see no event, whatever the input. For the leader alone. */
-  forbidsAll(caller: string): boolean {
-    const { commands, queries, events, permissions, version, hasTopics } = this.rules;
-    const own = [...['consumers', 'admin'].filter((name) => permissions.has(name)), ...(hasTopics ? ['topics'] : [])];
-    const isForbidden = (name: string): boolean => {
-      const permission = this.#permissionOf(name);
-      return permission !== undefined && !usesValue(permission) && !this.#isAllowed(name, () => undefined);
-    };
-    const forbidsAll = () => [...commands.keys(), ...queries.keys(), ...events.keys(), ...own].every(isForbidden);
-    try {
-      return version > 0 && permissions.size > 0 && this.#run(caller, forbidsAll, false);
-    } catch (thrown) {
-      executionOf(thrown); // it passes on the end of the node. The call that meets any other failure reports it
-      return false;
-    }
-  }
-
-  /** Runs permissions on all members. */
-  read<Result>(caller: string, run: () => Outcome<Result>): Outcome<Result> {
-    try {
-      return this.#run(caller, run);
-    } catch (thrown) {
-      return this.#replies.track(this.#failed(thrown), 'of a permission').outcome as Failure;
-    }
-  }
-
-  /** Runs a command or a query about topics. It must refuse before it changes anything. */
   runBuiltIn(isInLog: boolean, run: () => Execution): Execution {
     try {
       return run();
@@ -239,31 +213,30 @@ export class Executor {
     }
   }
 
-  /** Call it within `runBuiltIn`. The permission gets a frozen copy of the value. */
-  allows(
-    caller: string,
-    { name, value, fallback }: { name: string; value: unknown; fallback: boolean },
-    isInLog: boolean,
-  ): boolean {
-    const ask = () => this.#isAllowed(name, () => inputCopier.copy(value, name, MAX_VALUE_LENGTH), fallback);
-    return this.#permissionOf(name, fallback) === undefined ? fallback : this.#run(caller, ask, isInLog);
-  }
-
-  #permissionOf(name: string, fallback = true): Permission | undefined {
+  allows(caller: string, question: PermissionQuestion, isInLog: boolean): boolean {
+    const { name, value, fallback } = question;
     const { permissions } = this.rules;
-    return permissions.get(name) ?? (name === 'admin' || !fallback ? undefined : permissions.get('*'));
+    const own = permissions.get(name);
+    // `*` can only narrow what is allowed without it, and never locks out an operator.
+    const permission = own ?? (fallback && name !== 'admin' ? permissions.get('*') : undefined);
+    if (permission === undefined) {
+      return fallback;
+    }
+    return this.#run(
+      caller,
+      () => this.#ask(permission, own && inputCopier.copy(value, name, MAX_VALUE_LENGTH)),
+      isInLog,
+    );
   }
 
-  /** @param fallback applies if the name has no permission of its own. `*` can only narrow it. */
-  #isAllowed(name: string, value: () => unknown, fallback = true): boolean {
-    const permission = this.#permissionOf(name, fallback);
-    return permission === undefined ? fallback : permission(this.#callerContext as never, value() as never) === true;
+  #ask(permission: Permission, value: unknown): boolean {
+    return permission(this.#callerContext as never, value as never) === true;
   }
 
-  /** Call it within `read` or a handler. @throws Rejection FORBIDDEN. */
-  requirePermission(name: string, value: unknown, fallback?: boolean): void {
-    if (!this.#isAllowed(name, () => value, fallback)) {
-      throw new Rejection(refusal('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`));
+  /** @throws Rejection FORBIDDEN. */
+  #requirePermission(name: string, permission: Permission | undefined, value: unknown): void {
+    if (permission !== undefined && !this.#ask(permission, value)) {
+      reject('FORBIDDEN', `the caller has no permission: name=${name} caller=${this.#caller}`);
     }
   }
 
@@ -282,26 +255,22 @@ export class Executor {
 
   #call(handler: Handler, context: object, input: unknown, permissionName: string | undefined): unknown {
     const { run } = handler;
-    return run(context as never, this.#validInput(handler, input, permissionName) as never);
+    this.#hasRun = false;
+    const valid =
+      permissionName === undefined
+        ? validInputOf(handler, input)
+        : this.#permittedInput(handler, input, permissionName);
+    this.#hasRun = true;
+    return run(context as never, valid as never);
   }
 
-  /** The permission comes before the schema, unless it needs the input. */
-  #validInput({ schema }: Handler, input: unknown, permissionName: string | undefined): unknown {
-    const permission = permissionName === undefined ? undefined : this.#permissionOf(permissionName);
-    const isLate = permission !== undefined && usesValue(permission);
-    if (permission !== undefined && !isLate) {
-      this.requirePermission(permissionName as string, undefined);
-    }
-    let valid: unknown;
-    try {
-      // The copy also detaches bytes from the log.
-      valid = validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
-    } catch (error) {
-      throw new Rejection(refusal('INVALID_INPUT', messageOf(error)));
-    }
-    if (isLate) {
-      this.requirePermission(permissionName as string, valid);
-    }
+  /** A call's own permission gets the valid input. `*` gets none, so a caller that it refuses causes no validation. */
+  #permittedInput(handler: Handler, input: unknown, name: string): unknown {
+    const { permissions } = this.rules;
+    const own = permissions.get(name);
+    this.#requirePermission(name, own === undefined ? permissions.get('*') : undefined, undefined);
+    const valid = validInputOf(handler, input);
+    this.#requirePermission(name, own, valid);
     return valid;
   }
 
@@ -333,7 +302,7 @@ export class Executor {
   #requireRoomForEvents(): void {
     const { topics } = this.#state;
     const { limits } = this.rules;
-    if (this.#effects?.hasEvents && topics.isFull(topics.get(EVENTS_TOPIC))) {
+    if (this.#effects?.hasEvents && isTopicFull(topics.get(EVENTS_TOPIC))) {
       const problem = 'there is no room for events, because a consumer is behind';
       throw new Rejection(refusal('LIMIT_REACHED', `${problem}: eventDiskLength=${limits.eventDiskLength}`));
     }
@@ -447,13 +416,14 @@ export class Executor {
   }
 }
 
-export function nowMsOf({ time, timeUnit = 'MILLIS' }: Pick<Cluster, 'time' | 'timeUnit'>): number {
-  return Math.floor(time / UNITS_PER_MS[timeUnit]);
-}
-
-/** A time in the unit of the cluster's timers. */
-export function deadlineOf({ timeUnit = 'MILLIS' }: Pick<Cluster, 'timeUnit'>, timeMs: number): bigint {
-  return BigInt(timeMs) * BigInt(UNITS_PER_MS[timeUnit]);
+/** @throws Rejection INVALID_INPUT. */
+function validInputOf({ schema }: Handler, input: unknown): unknown {
+  try {
+    // The copy also detaches bytes from the log.
+    return validate(schema, inputCopier.copy(input, 'input', MAX_VALUE_LENGTH), 'input');
+  } catch (error) {
+    return reject('INVALID_INPUT', messageOf(error));
+  }
 }
 
 /** Empty until the first version has begun. */
@@ -487,7 +457,7 @@ function success(result: unknown): Execution {
     result.then(undefined, () => undefined); // copying it fails, and says why
   }
   const plain = resultCopier.copy(result, 'result', MAX_VALUE_LENGTH);
-  return { outcome: { code: null, result: plain }, length: resultCopier.length };
+  return { outcome: { code: null, result: plain }, length: resultCopier.length, hasRun: true };
 }
 
 function executionOf(thrown: unknown): Execution {
@@ -506,81 +476,4 @@ function checked(schemas: ReadonlyMap<string, Schema>, kind: string, name: strin
     throw new AeronError('INVALID_ARGUMENT', `the service declares no such ${kind}: name=${name}`);
   }
   return copier.copy(validate(schema, data, kind), kind, MAX_VALUE_LENGTH);
-}
-
-// While a handler runs for an entry of the log, the usual globals for time and randomness give the cluster's values, or
-// throw. Handlers are synchronous, so no other code of the process sees that.
-
-export interface ClusterValues {
-  nowMs(): number;
-  random(): number;
-}
-
-const refuse = (name: string, advice: string) => (): never => {
-  throw new AeronError(
-    'CLUSTER_CALL_NOT_ALLOWED',
-    `${name} is not possible in a handler, because members would differ: ${advice}`,
-  );
-};
-
-const OWN_VALUES: ClusterValues = { nowMs: Date.now, random: Math.random };
-let values = OWN_VALUES;
-
-const clusterNow = (): number => values.nowMs();
-const clusterRandom = (): number => values.random();
-const ClusterDate = new Proxy(Date, {
-  construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [clusterNow()], newTarget),
-  apply: (target) => new target(clusterNow()).toString(),
-  get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
-});
-const noRandomUuid = refuse('crypto.randomUUID()', 'pass the id as input');
-const noRandomValues = refuse('crypto.getRandomValues()', 'pass the bytes as input');
-const webCrypto = globalThis.crypto;
-const exempted = new WeakSet<object>();
-
-/** Each global has its own line, because a loop over a table of them costs several times as much. */
-function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
-  const RealDate = Date;
-  const { now } = RealDate;
-  const { random } = Math;
-  const { randomUUID, getRandomValues } = webCrypto;
-  exemptTracer();
-  values = current;
-  RealDate.now = clusterNow;
-  globalThis.Date = ClusterDate;
-  Math.random = clusterRandom;
-  webCrypto.randomUUID = noRandomUuid;
-  webCrypto.getRandomValues = noRandomValues;
-  try {
-    return run();
-  } finally {
-    values = OWN_VALUES;
-    RealDate.now = now;
-    globalThis.Date = RealDate;
-    Math.random = random;
-    webCrypto.randomUUID = randomUUID;
-    webCrypto.getRandomValues = getRandomValues;
-  }
-}
-
-/**
- * Lets a tracer see this member's own time and random numbers. It draws the ids of spans from `Math.random`, and
- * must not change what the handler draws next: other members may trace differently, or not at all.
- */
-function exemptTracer(): void {
-  const tracer = currentTracer();
-  const owner: Record<string, (...args: unknown[]) => unknown> | undefined = tracer && Object.getPrototypeOf(tracer);
-  const method = owner?.['startSpan'];
-  if (owner !== undefined && method !== undefined && !exempted.has(owner)) {
-    exempted.add(owner);
-    owner['startSpan'] = function (...args) {
-      const outer = values;
-      values = OWN_VALUES;
-      try {
-        return method.apply(this, args);
-      } finally {
-        values = outer;
-      }
-    };
-  }
 }

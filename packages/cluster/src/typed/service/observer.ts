@@ -4,21 +4,23 @@ import type { Counter } from '@aeron/client';
 import { AeronError, AgentTerminationError } from '@aeron/core';
 import {
   currentTracer,
-  EVENTS_TOPIC,
   hasContext,
   heapProblem,
-  isTopicCommand,
+  isBuiltInCommand,
   type Outcome,
+  POOL_NAMES,
+  type Pool,
   parentOf,
   type Rules,
   SPAN,
 } from '@aeron/services/internal';
-import type { Execution, Usage } from '../../machine/budgets.ts';
+import type { Execution } from '../../machine/budgets.ts';
+import { type Usage, usageText } from '../../machine/shares.ts';
 import type { Cluster } from '../../service/cluster.ts';
-import { deadLetterCountOf } from '../../topics/store/topics.ts';
-import type { Resource, ServiceState } from '../state/service-state.ts';
-import type { Call } from './requests.ts';
-import { isJunk } from './screening.ts';
+import { shownConsumers, shownTopics } from '../../topics/service/topic-usage.ts';
+import { consumerInfo } from '../../topics/store/topic.ts';
+import type { ServiceState } from '../state/service-state.ts';
+import type { Call, Requests } from './requests.ts';
 
 /** The label of such a counter is a sample in the text format of Prometheus, without the prefix and the value. */
 export const SERVICE_METRIC_TYPE_ID = 10_030;
@@ -30,14 +32,17 @@ export const SERVICE_METRICS = {
   call_seconds: ['histogram', 'The time that their handlers took.'],
   consumer_lag_messages: [
     'gauge',
-    'Messages that a named consumer has not done, for the 100 that are furthest behind.',
+    'Messages that a named consumer has not done, for 100 consumers: those of each owner that are furthest behind.',
   ],
   consumer_lag_seconds: ['gauge', 'The age of the oldest of them.'],
   consumer_dead_letters: [
     'gauge',
     'Its dead letters that have not been sent back. Consumers with some are shown first.',
   ],
-  topic_messages_total: ['counter', 'Messages that were published to a topic, for the 100 largest.'],
+  topic_messages_total: [
+    'counter',
+    'Messages that were published to a topic, for 100 topics: the largest of each owner.',
+  ],
   topic_bytes: ['gauge', 'What the files of a topic take on this member.'],
   rows: ['gauge', 'Rows of a table.'],
   used: ['gauge', 'How much of a limit is used. Where each caller has a share, by the caller that is nearest to it.'],
@@ -46,8 +51,6 @@ export const SERVICE_METRICS = {
 } as const;
 
 const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
-/** Each sample takes a counter of the media driver. */
-const SHOWN_COUNT = 100;
 /** A lag in seconds grows while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
@@ -55,22 +58,13 @@ const INTERVAL_MS = 250;
 const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
 const HEAP_WARNING = 'heap';
-const CONSEQUENCES: Readonly<Record<Resource | 'eventDiskLength', string>> = {
-  tableMemoryLength:
-    'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool set-limit',
-  keyMemoryLength: 'idempotency keys are dropped after keyTtlMs, and if that is not enough, new ones are refused',
-  answerMemoryLength: 'the longest silent clients are forgotten',
-  eventDiskLength: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
-  topicNames: 'new topics are refused',
-  consumerNames: 'new consumer names are refused',
-};
 
 type Tally = { sumNs: number; readonly buckets: number[]; readonly errors: Map<string, number> };
 
 export class Observer {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
-  readonly #rules: () => Rules;
+  readonly #requests: Requests;
   readonly #tallies = new Map<string, Tally>();
   readonly #warned = new Set<string>();
   #counters = new Map<string, Promise<Counter | undefined>>();
@@ -83,10 +77,10 @@ export class Observer {
   /** The rules whose limits were last compared with this member's heap. */
   #checkedRules: Rules | undefined;
 
-  constructor(cluster: Cluster, state: ServiceState, rules: () => Rules) {
+  constructor(cluster: Cluster, state: ServiceState, requests: Requests) {
     this.#cluster = cluster;
     this.#state = state;
-    this.#rules = rules;
+    this.#requests = requests;
     this.onChange();
   }
 
@@ -94,7 +88,7 @@ export class Observer {
     const { clock } = this.#cluster.aeron.platform;
     // Clients choose names, and must not be able to add counters.
     const name =
-      this.#rules()[call.kind].has(call.name) || (call.kind === 'commands' && isTopicCommand(call.name))
+      this.#requests.rules[call.kind].has(call.name) || (call.kind === 'commands' && isBuiltInCommand(call.name))
         ? call.name
         : '?';
     const startNs = clock.nanoTime();
@@ -112,12 +106,7 @@ export class Observer {
     }
     (tally.buckets[bucket] as number)++;
     const { code } = execution.outcome;
-    if (
-      name !== '?' &&
-      (code === null || !isJunk(execution.outcome)) &&
-      code !== 'NOT_STARTED' &&
-      execution.isRepeated !== true
-    ) {
+    if (execution.hasRun) {
       this.#cluster.noteCall(name, durationNs);
     }
     if (code !== null) {
@@ -132,9 +121,10 @@ export class Observer {
     const { clock } = this.#cluster.aeron.platform;
     const startNs = clock.nanoTime();
     const outcome = answer();
-    if (outcome === undefined || !isJunk(outcome)) {
+    if (outcome === undefined || outcome.code === null) {
       this.#cluster.noteCall(name, clock.nanoTime() - startNs);
     }
+    this.onChange();
     return outcome;
   }
 
@@ -201,7 +191,7 @@ export class Observer {
 
   #checkHeap(): void {
     const { aeron, context } = this.#cluster;
-    const rules = this.#rules();
+    const rules = this.#requests.rules;
     if (rules === this.#checkedRules) {
       return;
     }
@@ -215,40 +205,15 @@ export class Observer {
     }
   }
 
-  /** How much of `eventDiskLength` the slowest consumer lacks, if all events are of the same length. */
-  #eventUsage(): Usage & { readonly consumer: string | undefined } {
-    const { log, consumers } = this.#state.topics.get(EVENTS_TOPIC);
-    const [slowest] = [...consumers.values()].sort((a, b) => a.offset - b.offset);
-    const share =
-      slowest === undefined || log.isEmpty ? 0 : (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset);
-    const used = Math.round(Math.min(1, share) * log.length);
-    return {
-      identity: slowest?.owner ?? '',
-      used,
-      limit: this.#rules().limits.eventDiskLength,
-      consumer: slowest?.name,
-    };
-  }
-
   *#topicSamples(): Generator<readonly [label: string, value: number]> {
     const { topics } = this.#state;
-    const all = [...topics.all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
-    for (const { name, log } of all.sort((a, b) => b.log.length - a.log.length).slice(0, SHOWN_COUNT)) {
+    for (const { name, log } of shownTopics(topics)) {
       yield [labelOf('topic_messages_total', { topic: name }), log.nextOffset];
       yield [labelOf('topic_bytes', { topic: name }), log.length];
     }
-    const ranked = all.flatMap((topic) =>
-      Array.from(topic.consumers.values(), (consumer) => {
-        const dead = topics.deadLettersOf(topic, consumer.name);
-        const isDead = dead !== undefined && deadLetterCountOf(dead) > 0;
-        const count =
-          topic.log.nextOffset - consumer.offset + (consumer.kind === 'shared' ? consumer.deliveries.count : 0);
-        return { topic, consumer, rank: isDead ? Number.MAX_SAFE_INTEGER : count };
-      }),
-    );
     const nowMs = this.#cluster.aeron.platform.clock.epochMs();
-    for (const { topic, consumer } of ranked.sort((a, b) => b.rank - a.rank).slice(0, SHOWN_COUNT)) {
-      const { lagMessages, lagMs, deadLetterCount } = topics.consumerInfo(topic, consumer, nowMs);
+    for (const { topic, consumer } of shownConsumers(topics)) {
+      const { lagMessages, lagMs, deadLetterCount } = consumerInfo(topic, consumer, nowMs);
       const labels = { topic: topic.name, consumer: consumer.name };
       yield [labelOf('consumer_lag_messages', labels), lagMessages];
       yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];
@@ -263,7 +228,7 @@ export class Observer {
 
   *#samples(): Generator<readonly [label: string, value: number]> {
     const { scalars, tables } = this.#state;
-    const rules = this.#rules();
+    const rules = this.#requests.rules;
     yield ['version', scalars.version];
     for (const [name, { sumNs, buckets, errors }] of this.#tallies) {
       let count = 0;
@@ -281,24 +246,27 @@ export class Observer {
     }
     yield* this.#topicSamples();
     // The limits are known only when the first version has begun.
-    const usage =
-      scalars.version === 0 ? {} : { ...this.#state.usage(rules.limits), eventDiskLength: this.#eventUsage() };
-    for (const [name, { identity, used, limit }] of Object.entries<Usage>(usage)) {
-      yield [labelOf('used', { name }), used];
-      yield [labelOf('limit', { name }), limit];
-      if (used < RELIEF_SHARE * limit) {
-        if (this.#warned.delete(name)) {
-          this.#cluster.context.notice(
-            `a limit of the service is no longer near: name=${name} used=${used} limit=${limit}`,
-          );
-        }
-      } else if (used >= WARNING_SHARE * limit && !this.#warned.has(name)) {
-        const consumer = name === 'eventDiskLength' ? ` consumer=${this.#eventUsage().consumer}` : '';
-        const facts = `name=${name} used=${used} limit=${limit}${identity === undefined ? '' : ` caller=${identity}`}${consumer}`;
-        const text = `a limit of the service is near: ${facts}. At the limit, ${CONSEQUENCES[name as Resource]}`;
-        this.#warned.add(name);
-        this.#cluster.context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    if (scalars.version > 0) {
+      const usages = this.#requests.usage();
+      for (const name of POOL_NAMES) {
+        yield [labelOf('used', { name }), usages[name].used];
+        yield [labelOf('limit', { name }), Math.max(1, usages[name].limit)];
+        this.#warnAbout(name, usages[name]);
       }
+    }
+  }
+
+  #warnAbout(pool: Pool, usage: Usage): void {
+    const { context } = this.#cluster;
+    const { used, limit } = usage;
+    if (used < RELIEF_SHARE * limit) {
+      if (this.#warned.delete(pool)) {
+        context.notice(`a limit of the service is no longer near: name=${pool} used=${used} limit=${limit}`);
+      }
+    } else if (used >= WARNING_SHARE * limit && !this.#warned.has(pool)) {
+      this.#warned.add(pool);
+      const text = `a limit of the service is near: ${usageText(pool, usage)}`;
+      context.onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
     }
   }
 }

@@ -6,7 +6,7 @@ import { type Definition, defineService } from '@aeron/services/definition/servi
 import { table } from '@aeron/services/definition/shape';
 import { decode, encode } from '@aeron/services/wire/encoding';
 import { bufferOf, decodeRecord } from '@aeron/services/wire/records';
-import type { ReadResult } from '@aeron/services/wire/topic-calls';
+import { READ_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
@@ -23,8 +23,8 @@ const readOf = (fields: object) => [2, 1, 'aeron.read', { ...READ, ...fields }];
 const consumerOf = (consumer: string) => ({ topic: '$events', consumer, from: 'start', instance: 1 });
 /** Each event is a batch of its own. */
 const eventsOf = (answer: unknown[] | undefined): unknown[] =>
-  ((answer as unknown[])[2] as ReadResult).runs.map(
-    ([, , , record]) => (decode(decodeRecord(bufferOf(record), 0).value) as { data: unknown }).data,
+  READ_RESULT.unpack(answer?.[2]).runs.map(
+    ({ records: record }) => (decode(decodeRecord(bufferOf(record), 0).value) as { data: unknown }).data,
   );
 
 function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = []) {
@@ -56,6 +56,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     session: (id: number) => sessions.get(id),
     reportFailure: () => isCompared && compared.push('failure'),
     markRefused() {},
+    aeron: { platform: { clock: { nanoTime: () => 0 } } },
     scheduleTimer: (id: number) => compared.push(`timer ${id}`),
     asQuery(act: () => void) {
       const outer = isCompared;
@@ -77,7 +78,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
     return answers.pop();
   };
   beforeFirstVersion.forEach((message) => void send(message));
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29]);
   const callerId = send([0, 0, 1, SECRET])?.[2];
   let nextId = 1;
   const call = (name: string, input?: unknown) =>
@@ -89,7 +90,7 @@ function start({ rules }: Definition, beforeFirstVersion: readonly unknown[] = [
       send([1, nextId, id, SECRET, nextId++, key, name, input], principal)?.slice(1);
   };
   compared.length = 0;
-  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message, false);
+  const screen = (message: unknown) => requests.screening.screen(sessionOf(''), message, 100, false);
   return { screen, send, call, callerId, callerOf, answers, compared, state, cluster };
 }
 
@@ -224,20 +225,24 @@ describe('a permission', () => {
   const service = base.command('set', v.string(), () => undefined);
   const isAda = (_: unknown, name?: string) => name === 'ada';
 
-  it.each<[string, string, (context: { caller: string }, name: string) => boolean]>([
-    ['no parameter', 'FORBIDDEN', () => false],
-    ['only the context', 'FORBIDDEN', ({ caller }) => caller === 'ada'],
-    ['the input', 'INVALID_INPUT', isAda],
-    ['a default for the input', 'INVALID_INPUT', (_, name = '') => name === 'ada'],
-    ['a rest parameter', 'INVALID_INPUT', (...args) => isAda(...args)],
-  ])('with %s answers an invalid input with %s', (_, code, permission) => {
+  it.each<[string, (context: { caller: string }, name: string) => boolean]>([
+    ['the input', isAda],
+    ['a default for the input', (_, name = '') => name === 'ada'],
+    ['a rest parameter', (...args) => isAda(...args)],
+    ['no text of its own', isAda.bind(undefined)],
+  ])('with %s gets the valid input', (_, permission) => {
     const { call } = start(service.allow('set', permission));
-    expect([call('set', 1)?.[0], call('set', 'ada')?.[0]]).toEqual([code, code === 'FORBIDDEN' ? code : null]);
+    expect([1, 'ada', 'eve'].map((input) => call('set', input)?.[0])).toEqual(['INVALID_INPUT', null, 'FORBIDDEN']);
+  });
+
+  it('for all calls is asked before the schema, and so can take no input', () => {
+    expect(start(service.allow('*', () => false)).call('set', 1)?.[0]).toBe('FORBIDDEN');
+    expect(() => service.allow('*', isAda)).toThrow('gets no value');
   });
 });
 
 describe('screening', () => {
-  it('lets the copy of a command that has run pass, although its caller has lost the permission', () => {
+  it('gives the copy of a command that has run its first answer, although its caller has lost the permission', () => {
     const service = base
       .command('once', v.void(), ({ state }) => void state.rows.set('done', 1))
       .allow('once', ({ state }) => !state.rows.has('done'));
@@ -245,8 +250,9 @@ describe('screening', () => {
     const command = (id: number, key: string | null) => [1, id, callerId, SECRET, 0, key, 'once'];
     expect(send(command(1, 'key'))).toEqual([1, null]);
     const messages = [command(1, null), command(2, 'key'), [command(3, null), command(1, null)], command(3, null)];
-    expect(messages.map(screen)).toEqual([true, true, true, false]);
-    expect(answers).toEqual([[3, 'FORBIDDEN', expect.any(String), 'not-logged']]);
+    expect(messages.map(screen)).toEqual([false, true, false, false]);
+    const refused = [3, 'FORBIDDEN', expect.any(String), 'not-logged'];
+    expect(answers).toEqual([[1, null], refused, [1, null], refused]);
   });
 });
 
@@ -356,14 +362,14 @@ describe('the members', () => {
   it('drop only some expired keys in one entry', () => {
     const { send, callerId, state, cluster } = start(base.command('run', v.void(), () => 1));
     for (let key = 0; key < 12_000; key++) {
-      state.keys.add('', `${key}`, { outcome: encode([null]), callHash: 0, timeMs: 0 });
+      state.keys.add({ owner: '' }, `${key}`, { outcome: encode([null]), callHash: 0, timeMs: 0 });
     }
     const list = (from: number) => [0, 1, 2].map((id) => [1, from + id, callerId, SECRET, 0, null, 'run']);
     send(list(0));
-    expect(state.keys.get('', '1000')).toBeDefined();
+    expect(state.keys.get({ owner: '' }, '1000')).toBeDefined();
     cluster.time += 1000;
     send(list(3));
-    expect(state.keys.get('', '1000')).toBeUndefined();
+    expect(state.keys.get({ owner: '' }, '1000')).toBeUndefined();
   });
 });
 
@@ -401,18 +407,29 @@ describe('events', () => {
     const codes = (definition: Definition) => {
       const { callerOf } = start(definition);
       callerOf('ada')('aeron.acquire', consumerOf('name'));
-      const calls = ['aeron.acquire', 'aeron.reset', 'aeron.dropConsumer'];
-      return ['bob', 'member'].map((name) => calls.map((call) => callerOf(name)(call, consumerOf('name'))?.[0]).join());
+      const named = { topic: '$events', consumer: 'name' };
+      const calls = Object.entries({
+        acquire: consumerOf('name'),
+        reset: { ...named, from: 'now' },
+        dropConsumer: named,
+      });
+      return ['bob', 'member'].map((name) =>
+        calls.map(([call, input]) => callerOf(name)(`aeron.${call}`, input)?.[0]).join(),
+      );
     };
-    expect(codes(base)).toEqual(['FORBIDDEN,FORBIDDEN,FORBIDDEN', ',,']);
-    expect(codes(base.allow('consumers', () => true))).toEqual([',,', ',,']);
+    expect(codes(service)).toEqual(['FORBIDDEN,FORBIDDEN,FORBIDDEN', ',,']);
+    expect(codes(service.allow('consumers', () => true))).toEqual([',,', ',,']);
   });
 
   it('come only from the service, which has no other topics', () => {
     const { call } = start(service);
-    const input = { topic: '$events', records: new Uint8Array(8), settings: { maxAgeMs: 1000 } };
-    const calls = ['aeron.publish', 'aeron.configure', 'aeron.delete'].map((name) => call(name, input)?.[0]);
-    expect([...calls, call('aeron.create', { topic: 'own', settings: {} })?.[0]]).toEqual(Array(4).fill('FORBIDDEN'));
+    const answers = [
+      call('aeron.publish', { topic: '$events', records: new Uint8Array(8) }),
+      call('aeron.configure', { topic: '$events', settings: { maxAgeMs: 1000 } }),
+      call('aeron.delete', { topic: '$events' }),
+      call('aeron.create', { topic: 'own', settings: {} }),
+    ];
+    expect(answers.map((answer) => answer?.[0])).toEqual(Array(4).fill('FORBIDDEN'));
   });
 
   it('have fingerprints that do not confirm the guess of a forbidden event', () => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Applies requests and timers to the replicated state. Everything here is the same on all members. */
 
-import { mixText } from '@aeron/core/internal';
+import { fail, mixText } from '@aeron/core/internal';
 import {
   ACTIVATE,
   type Activate,
@@ -11,10 +11,13 @@ import {
   type Announcement,
   agedOutcomeFields,
   answerFields,
+  type BuiltInCommand,
+  type BuiltInName,
   COMMAND,
   type Command,
   decodeFirstVersion,
   decodeRequest,
+  diskLimitsOf,
   encode,
   type FirstVersion,
   FrozenCopier,
@@ -24,9 +27,9 @@ import {
   HELLO,
   type Hello,
   idOf,
+  isBuiltInCommand,
+  isBuiltInQuery,
   isList,
-  isTopicCommand,
-  isTopicQuery,
   limitProblem,
   MAX_LIST_COUNT,
   MAX_LIST_LENGTH,
@@ -35,10 +38,13 @@ import {
   messageOf,
   NO_RULES,
   type Outcome,
+  POOLS,
+  type Pool,
   PROTOCOL_VERSION,
   QUERY,
   type Request,
   type Rules,
+  type RulesInForce,
   SET_LIMIT,
   type ServiceStatus,
   type SetLimit,
@@ -55,21 +61,24 @@ import {
   unpacked,
   workOfBytes,
 } from '../../machine/budgets.ts';
-import { identityOf, isMember, mayBeMember, Replies, type Reply } from '../../machine/replies.ts';
+import { identityOf } from '../../machine/identity.ts';
+import { Replies, type Reply } from '../../machine/replies.ts';
+import type { Usage } from '../../machine/shares.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
-import { TOPICS_TIMER_ID, TopicCommands } from '../../topics/service/topic-commands.ts';
-import { TopicQueries } from '../../topics/service/topic-queries.ts';
+import { applyBuiltIn, checkRequest } from '../../topics/service/built-in-commands.ts';
+import { answerBuiltIn, type QueryOrigin } from '../../topics/service/built-in-queries.ts';
+import { configureEvents } from '../../topics/service/topic-commands.ts';
+import { onTopicsTimer, setTopicsTimer, TOPICS_TIMER_ID } from '../../topics/service/topic-timer.ts';
+import { WaitingReaders } from '../../topics/service/waiting-readers.ts';
 import type { Caller, ServiceState } from '../state/service-state.ts';
 import { checkpointOf, Executor, type RequestDependencies } from './executor.ts';
-import { forgotten, INVALID_MESSAGE, isJunk, Screening } from './screening.ts';
+import { forgotten, INVALID_MESSAGE, Screening } from './screening.ts';
 import { isAgreed, NO_VERSION, requireRules } from './versions.ts';
 
 /** A message begins no more commands when it has done the most work of this many. */
 const COMMANDS_OF_WORK = 2;
-/** After these refusals the same call may succeed later, so they do not use up a key. */
-const PASSING_REFUSALS = ['UNKNOWN_CALL', 'INVALID_INPUT', 'FORBIDDEN', 'LIMIT_REACHED'];
 const INVALID = refusal('INVALID_MESSAGE', INVALID_MESSAGE.message);
 const SKIPPED = refusal(
   'HANDLER_FAILED',
@@ -111,11 +120,12 @@ export class Requests {
   readonly #cluster: Cluster;
   readonly #state: ServiceState;
   readonly #replies: Replies;
-  readonly #topicCommands: TopicCommands;
-  readonly #topicQueries: TopicQueries;
+  readonly #readers: WaitingReaders;
   readonly #newest: Rules;
   readonly #listener: RequestListener;
   #isMigrating = false;
+  /** Whether the present message has a command whose handler has run. */
+  #hasRun = false;
 
   /** @throws AgentTerminationError if this code lacks the version of the state. */
   constructor(cluster: Cluster, state: ServiceState, newest: Rules, listener: RequestListener) {
@@ -128,26 +138,36 @@ export class Requests {
     this.#replies = new Replies(cluster);
     const parts = { cluster, state, replies: this.#replies };
     this.#dependencies = { ...parts, executor: new Executor(parts, rules) };
-    this.#topicCommands = new TopicCommands(this.#dependencies);
-    this.#topicQueries = new TopicQueries(this.#dependencies);
-    this.screening = new Screening(this.#dependencies, this.#topicCommands, (session, request) =>
-      this.#query(session, request),
-    );
+    this.#readers = new WaitingReaders(this.#dependencies);
+    this.screening = new Screening(this.#dependencies, (session, request) => this.#query(session, request));
   }
 
   /** The rules of the current version. */
-  get rules(): Rules {
+  get rules(): RulesInForce {
     return this.#dependencies.executor.rules;
+  }
+
+  /** How full each pool is. Ask only after the first version has begun. */
+  usage(): Readonly<Record<Pool, Usage>> {
+    return {
+      ...this.#state.usage(this.rules),
+      readers: this.#readers.shares.usage(POOLS.readers.limit),
+      reserveLogLength: this.screening.reserveUsage,
+    };
   }
 
   /** A message of the log. One without a session is from a service. */
   onMessage(session: ClientSession | undefined, message: unknown): void {
+    this.#hasRun = false;
     if (session === undefined) {
       this.#onFirstVersion(decodeFirstVersion(message));
     } else if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
     } else {
       this.#onRequest(session, message);
+    }
+    if (session !== undefined && !this.#hasRun && !this.#isMigrating) {
+      this.#cluster.asQuery(() => this.screening.isJunk(session, message) && this.#cluster.markRefused());
     }
     this.#endEntry();
   }
@@ -200,12 +220,12 @@ export class Requests {
       return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
     }
     const { id, name, input } = request;
-    if (isTopicQuery(name)) {
-      return this.#listener.runTopicQuery(name, () =>
+    if (isBuiltInQuery(name)) {
+      const origin: QueryOrigin =
         atStandby === undefined
-          ? this.#topicQueries.onQuery(session, id, name, input)
-          : this.#topicQueries.onStandbyQuery(session, name, input, atStandby),
-      );
+          ? { at: 'leader', session, readers: this.#readers, requestId: id }
+          : { at: 'standby', session, query: atStandby };
+      return this.#listener.runTopicQuery(name, () => answerBuiltIn(this.#dependencies, origin, name, input));
     }
     const call = callOf('queries', request, identityOf(session));
     const { executor } = this.#dependencies;
@@ -216,7 +236,7 @@ export class Requests {
   onTimer(timerId: number): void {
     const [name, input] = this.#state.timers.delete(timerId) ?? [];
     if (timerId === TOPICS_TIMER_ID) {
-      this.#topicCommands.onTimer();
+      onTopicsTimer(this.#dependencies);
     } else if (name !== undefined) {
       const execute = (): Execution => this.#dependencies.executor.apply('timers', name, input);
       const execution = this.#listener.run(callOf('timers', { name, input, traceparent: undefined }, ''), execute);
@@ -228,13 +248,13 @@ export class Requests {
 
   onSessionClose(session: ClientSession): void {
     this.#state.onSessionClose(session.id);
-    this.#topicQueries.onSessionClose(session.id);
-    this.#topicQueries.serveWaiting();
+    this.#readers.onSessionClose(session.id);
+    this.#readers.serveWaiting();
     this.#listener.onChange();
   }
 
   onNewLeader(): void {
-    this.#topicQueries.onNewLeader();
+    this.#readers.onNewLeader();
   }
 
   /** Each leader of a new cluster offers one. The first in the log counts. */
@@ -245,6 +265,8 @@ export class Requests {
       const rules = requireRules(this.#newest, version, outline, this.#cluster.logPosition);
       scalars.memberSecret = secret;
       scalars.heapLength = first.heapLength;
+      scalars.diskLength = first.diskLength;
+      scalars.reserveLength = first.reserveLength;
       tables.declare(rules.tables);
       this.#begin(new Executor(this.#dependencies, rules), outline);
       this.#listener.onSwitch(false);
@@ -253,10 +275,10 @@ export class Requests {
 
   #endEntry(): void {
     if (!this.#isMigrating) {
-      this.#topicCommands.setTimer();
+      setTopicsTimer(this.#dependencies);
       this.#listener.onEntryEnd();
       this.#replies.flush();
-      this.#topicQueries.serveWaiting();
+      this.#readers.serveWaiting();
     }
   }
 
@@ -265,14 +287,8 @@ export class Requests {
     if (request === undefined || request.type === COMMAND) {
       const outcome = request === undefined ? packed(INVALID) : this.#onCommand(session, request);
       this.#replies.answerCommand(session, idOf(message), outcome);
-      if (isJunk(outcome)) {
-        this.#cluster.markRefused();
-      }
       return;
     }
-    // A query needs no entry either. Screening answers it, where the read barrier is possible.
-    const isQuery = request.type === QUERY || request.type === STATUS;
-    this.#cluster.asQuery(() => (isQuery || this.screening.isOutsider(session)) && this.#cluster.markRefused());
     switch (request.type) {
       case HELLO:
         this.#onHello(session, request);
@@ -312,14 +328,12 @@ export class Requests {
     const workEnd = work.total + COMMANDS_OF_WORK * this.rules.limits.maxWork;
     let list: Reply | undefined;
     let room = 0;
-    let isAllJunk = true;
     for (const message of messages) {
       const request = decodeRequest(message);
       // A publish that came again later would lose its place. Its work is bounded by its length.
       const refused =
-        work.total < workEnd || (request as Command | undefined)?.name === PUBLISH ? undefined : EXHAUSTED;
+        work.total < workEnd || (request?.type === COMMAND && request.name === PUBLISH) ? undefined : EXHAUSTED;
       const stored = request?.type === COMMAND ? this.#onCommand(session, request, refused) : packed(INVALID);
-      isAllJunk &&= (refused !== undefined && stored?.code === refused.outcome.code) || isJunk(stored);
       // Beyond the budget, a long answer is not sent again. A client that lacks it repeats its command later.
       if (stored !== undefined && (refused === undefined || stored.length <= MAX_LIST_LENGTH)) {
         work.total += workOfBytes(stored.length);
@@ -330,9 +344,6 @@ export class Requests {
         }
         this.#replies.addToList(list, request?.type === COMMAND ? request.id : idOf(message), stored);
       }
-    }
-    if (isAllJunk) {
-      this.#cluster.markRefused();
     }
   }
 
@@ -360,14 +371,15 @@ export class Requests {
     keys.expire(nowMs, rules.limits);
     const call = callOf('commands', command, identity, key);
     const apply = (): Execution => {
-      if (isTopicCommand(name)) {
-        return this.#applyToTopic(session, caller, command);
+      if (isBuiltInCommand(name)) {
+        return this.#applyBuiltIn(session, caller, name, command);
       }
       return key === null
         ? executor.apply('commands', name, input, identity)
         : this.#applyOnce(identity, key, name, input);
     };
     const execution = this.#listener.run(call, refused === undefined ? apply : () => refused);
+    this.#hasRun ||= execution.hasRun === true;
     // Refusals are stored too. Otherwise a second copy could succeed after the caller was told "not applied".
     const outcome = execution.packed ?? packed(execution);
     callers.store(caller, id, storable(outcome));
@@ -378,12 +390,13 @@ export class Requests {
   }
 
   /** A publish that one leader has refused before the log can reach the next one, behind a later publish. */
-  #applyToTopic(session: ClientSession, caller: Caller, { id, name, input }: Command): Execution {
+  #applyBuiltIn(session: ClientSession, caller: Caller, name: BuiltInCommand, command: Command): Execution {
+    const { id } = command;
     if (name === PUBLISH && id < caller.lastPublishId) {
       return OUT_OF_ORDER;
     }
     caller.lastPublishId = name === PUBLISH ? id : caller.lastPublishId;
-    return this.#topicCommands.apply(session, name as typeof PUBLISH, input);
+    return applyBuiltIn(this.#dependencies, session, name, command);
   }
 
   #applyOnce(identity: string, key: string, name: string, input: unknown): Execution {
@@ -396,7 +409,8 @@ export class Requests {
       return refusal('INVALID_INPUT', messageOf(error));
     }
     const callHash = mixText(copier.hash, name);
-    const first = keys.get(identity, key);
+    const scope = { owner: identity };
+    const first = keys.get(scope, key);
     if (first !== undefined) {
       return first.callHash === callHash
         ? {
@@ -407,16 +421,19 @@ export class Requests {
           }
         : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
-    if (!keys.makeRoom(identity, nowMs, rules.limits)) {
-      const facts = `keyMemoryLength=${rules.limits.keyMemoryLength} keyTtlMs=${rules.limits.keyTtlMs}`;
+    const { keyMemoryLength, keyTtlMs } = rules.limits;
+    const usage = keys.makeRoom(scope, nowMs - keyTtlMs, () => keys.shares.usageOf(identity, keyMemoryLength));
+    if (usage.used >= usage.limit) {
+      const facts = `keyMemoryLength=${keyMemoryLength} keyTtlMs=${keyTtlMs}`;
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);
     }
     const execution = executor.apply('commands', name, input, identity);
-    if (PASSING_REFUSALS.includes(execution.outcome.code as string)) {
+    // After these refusals the same call may succeed later, so they do not use up a key.
+    if (!execution.hasRun || execution.outcome.code === 'LIMIT_REACHED') {
       return execution;
     }
     execution.packed = packed(execution);
-    keys.add(identity, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
+    keys.add(scope, key, { outcome: storable(execution.packed), callHash, timeMs: nowMs });
     return execution;
   }
 
@@ -427,10 +444,9 @@ export class Requests {
       return; // a standby announces too, but an upgrade does not wait for it
     }
     // A forged version would stop all members, again at each replay.
-    if (secret !== scalars.memberSecret || !mayBeMember(session)) {
+    if (secret !== scalars.memberSecret || this.#permission(session, 'announce').code !== null) {
       const problem = secret === scalars.memberSecret ? 'it is not from a member' : 'its secret is wrong';
       const facts = `memberId=${memberId} clusterSessionId=${session.id} principal=${identityOf(session)}`;
-      this.#cluster.markRefused();
       // It is no failure of the entry, or any client could make all answers wait for a vote.
       this.#cluster.asQuery(() =>
         this.#cluster.reportFailure(`an announcement of a version is ignored: ${problem}: ${facts}`),
@@ -448,7 +464,7 @@ export class Requests {
   #onActivate(session: ClientSession, { id, version }: Activate): void {
     const { scalars } = this.#state;
     const answer = (outcome: Outcome): void => this.#replies.answer(session, id, outcome);
-    const permission = this.#asAdmin(session);
+    const permission = this.#permission(session, 'activate');
     const ready = this.#announced().filter((each) => each.version === version);
     const agreed = ready.find((each) => isAgreed(each, ready));
     if (permission.code !== null || version === scalars.version) {
@@ -465,10 +481,13 @@ export class Requests {
 
   #onSetLimit(session: ClientSession, { name, length }: SetLimit): Outcome {
     const { scalars } = this.#state;
-    const permission = this.#asAdmin(session);
+    const permission = this.#permission(session, 'setLimit');
     const problem = limitProblem(name, length);
-    if (permission.code !== null || problem !== undefined) {
-      return permission.code === null ? failure('INVALID_INPUT', problem as string) : permission;
+    if (permission.code !== null) {
+      return permission;
+    }
+    if (problem !== undefined) {
+      return failure('INVALID_INPUT', problem);
     }
     if (scalars.version === 0) {
       return failure('NOT_READY', 'the first version of the service has not begun');
@@ -480,12 +499,8 @@ export class Requests {
     return { code: null, result: this.#status() };
   }
 
-  #asAdmin(session: ClientSession): Outcome {
-    const { executor } = this.#dependencies;
-    return executor.read(identityOf(session), () => {
-      executor.requirePermission('admin', undefined, isMember(session));
-      return { code: null, result: undefined };
-    });
+  #permission(session: ClientSession, name: BuiltInName): Outcome {
+    return this.#replies.track(checkRequest(this.#dependencies, session, name, true), 'of a permission').outcome;
   }
 
   #announced(): Announcement[] {
@@ -521,10 +536,10 @@ export class Requests {
     this.#dependencies.executor = executor;
     scalars.version = executor.rules.version;
     scalars.outline = outline;
-    this.#topicCommands.onRules();
+    configureEvents(this.#dependencies);
     for (const [sessionId, hello] of earlyHellos) {
       earlyHellos.delete(sessionId);
-      this.#onHello(this.#cluster.session(sessionId) as ClientSession, hello);
+      this.#onHello(this.#cluster.session(sessionId) ?? fail('an early hello has outlived its session'), hello);
     }
     this.#listener.onChange();
   }
@@ -538,6 +553,7 @@ export class Requests {
       checkpoint: checkpointOf(this.#state),
       tableMemoryUsed: this.#state.tableMemoryUsed,
       memoryLimits: memoryLimitsOf(this.rules),
+      diskLimits: diskLimitsOf(this.rules),
     };
   }
 }

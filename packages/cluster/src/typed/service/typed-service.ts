@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A definition as a `ClusteredService`. It joins the replicated part with what only this member does. */
 import type { AtomicBuffer } from '@aeron/core';
+import { resolveSettings, settingsTable } from '@aeron/core/internal';
 import {
   type Definition,
   decode,
   encode,
   firstVersionFields,
+  listCount,
+  MAX_LIST_LENGTH,
   MAX_MESSAGE_LENGTH,
   outlineOf,
   type Rules,
 } from '@aeron/services/internal';
+import { directorySettings } from '../../config/directory-settings.ts';
 import type { Cluster } from '../../service/cluster.ts';
 import type { ClusteredService } from '../../service/clustered-service.ts';
 import { ServiceState } from '../state/service-state.ts';
@@ -25,6 +29,12 @@ const SNAPSHOT_REQUEST_INTERVAL_NS = 100_000_000;
 const MAX_SNAPSHOT_MESSAGE_LENGTH = 128 * 1024;
 /** The length of the secret, in 32-bit words. */
 const SECRET_WORDS = 4;
+/** The default reserve of a node. It stands in if there is none, or if this container has not got that setting. */
+const USUAL_RESERVE_LENGTH = 640 * 1024 ** 2;
+/** The header of a list, and the longer `oldestPendingId` that a client may put into its first command. */
+const LIST_SLACK_LENGTH = 192;
+
+const reserveSetting = settingsTable({ storageReserveLength: directorySettings.rows.storageReserveLength });
 
 export interface TypedServiceOptions extends MemberCredentials {
   /** The newest version. A simulation gives each member its own. */
@@ -89,7 +99,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       },
     });
     const record = new ResultRecord(cluster);
-    const observer = new Observer(cluster, state, () => requests.rules);
+    const observer = new Observer(cluster, state, requests);
     closeables = [announcer, record, observer];
     if (state.scalars.version > 0) {
       planWork(false);
@@ -116,7 +126,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
       session && requests.onSkippedMessage(session, decodeMessage(buffer, offset, length)),
     onQuery: (session, buffer, offset, length) => requests.onQuery(session, decodeMessage(buffer, offset, length)),
     onScreen: (session, buffer, offset, length, isDiskFull) =>
-      requests.screening.screen(session, decodeMessage(buffer, offset, length), isDiskFull),
+      requests.screening.screen(session, decodeMessage(buffer, offset, length), length, isDiskFull),
     onStandbyQuery: (session, query) =>
       requests.onStandbyQuery(session, query.data.length > MAX_MESSAGE_LENGTH ? undefined : decode(query.data), query),
     onTimerEvent: (timerId) => requests.onTimer(Number(timerId)),
@@ -129,6 +139,7 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
     },
     onTakeSnapshot() {
       isSnapshotDue = false;
+      requests.screening.onSnapshot();
       return { inBackground: state.snapshot(), maxMessageLength: MAX_SNAPSHOT_MESSAGE_LENGTH };
     },
     onTerminate() {
@@ -141,17 +152,23 @@ export function serviceOfRules(options: TypedServiceOptions): ClusteredService {
 }
 
 function offerFirstVersion(cluster: Cluster, rules: Rules): void {
-  const { host } = cluster.aeron.platform;
+  const { host, files } = cluster.aeron.platform;
+  const { config, environment, properties } = cluster.context;
+  const { storageReserveLength } = resolveSettings(reserveSetting, { environment, properties });
   const secret = Array.from({ length: SECRET_WORDS }, () => (host.randomInt32() >>> 0).toString(16).padStart(8, '0'));
   const first = {
     version: rules.version,
     outline: outlineOf(rules),
     secret: secret.join(''),
     heapLength: host.heapLength,
+    diskLength: Math.min(Math.floor(files.totalSpace(config.clusterDirectoryName)), Number.MAX_SAFE_INTEGER),
+    reserveLength: storageReserveLength || USUAL_RESERVE_LENGTH,
   };
   cluster.offerOwn(encode(firstVersionFields(first)));
 }
 
-export function decodeMessage(buffer: AtomicBuffer, offset: number, length: number): unknown {
-  return length > MAX_MESSAGE_LENGTH ? undefined : decode(buffer.bytes.subarray(offset, offset + length));
+/** @returns undefined for an invalid message. In a long list, one valid command could take much junk into the log. */
+export function decodeMessage({ bytes }: AtomicBuffer, offset: number, length: number): unknown {
+  const isLongList = length > MAX_LIST_LENGTH + LIST_SLACK_LENGTH && listCount(bytes, offset, offset + length) > 1;
+  return isLongList || length > MAX_MESSAGE_LENGTH ? undefined : decode(bytes.subarray(offset, offset + length));
 }

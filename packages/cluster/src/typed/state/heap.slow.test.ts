@@ -101,7 +101,7 @@ describe.each(['keys', 'callers'] as const)('what the %s keep', (part) => {
       const stored = storable(packed(executor.apply('commands', 'echo', inputOf(shape, index))));
       caller ??= state.callers.add(1, '', 0, 0);
       if (part === 'keys') {
-        state.keys.add('', received(`key-${index}`) as string, {
+        state.keys.add({ owner: '' }, received(`key-${index}`) as string, {
           outcome: stored,
           callHash: index,
           timeMs: 1.7e12 + index,
@@ -121,7 +121,7 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
   const keyOf = (index: number): string => `${index}`.padStart(36, '0'); // as long as a UUID
   const before = usage();
   for (let index = 0; index < 1_000_000; index++) {
-    keys.add('', keyOf(index), { outcome, callHash: index, timeMs: 1.7e12 + index });
+    keys.add({ owner: '' }, keyOf(index), { outcome, callHash: index, timeMs: 1.7e12 + index });
   }
   const after = usage();
   const heapLength = after.heapUsed - before.heapUsed;
@@ -129,7 +129,7 @@ it('a million keys take at most 150 MiB, nearly all of it outside the heap, and 
   expect(length).toBeLessThan(150 * 1024 ** 2);
   expect(heapLength).toBeLessThan(length / 6);
   expect(length).toBeLessThan(1.25 * keys.shares.usage(1).used);
-  expect([0, 500_000, 999_999, -1].map((index) => keys.get('', keyOf(index))?.callHash)).toEqual([
+  expect([0, 500_000, 999_999, -1].map((index) => keys.get({ owner: '' }, keyOf(index))?.callHash)).toEqual([
     0,
     500_000,
     999_999,

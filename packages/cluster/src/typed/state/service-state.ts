@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
 import { AeronError } from '@aeron/core';
+import { fail } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -9,16 +10,18 @@ import {
   endingWith,
   FrozenCopier,
   type Hello,
+  type LimitFacts,
   MAX_VALUE_LENGTH,
-  type MemoryFacts,
   NO_RULES,
   type Rules,
+  type RulesInForce,
   requestFields,
   type ServiceLimits,
-  withMemoryLimits,
+  withLimitsInForce,
 } from '@aeron/services/internal';
-import { Shares, type Usage, Work } from '../../machine/budgets.ts';
-import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from '../../machine/record-queue.ts';
+import { Work } from '../../machine/budgets.ts';
+import { IdempotencyKeys, keyRecordOf, MAX_DROPS_PER_STEP } from '../../machine/idempotency-keys.ts';
+import { QUEUE_LENGTH, RecordQueue, type StoredRecord } from '../../machine/record-queue.ts';
 import {
   type Pieces,
   type RowLoader,
@@ -27,8 +30,11 @@ import {
   type SectionName,
   writeSections,
 } from '../../machine/sections.ts';
+import { Shares } from '../../machine/shares.ts';
+import { topicUsage } from '../../topics/service/topic-usage.ts';
 import type { TopicFiles } from '../../topics/store/topic-log.ts';
-import { MAX_CONSUMERS, MAX_TOPICS, type Topic, Topics } from '../../topics/store/topics.ts';
+import { topicLoaderOf, topicSections } from '../../topics/store/topic-snapshot.ts';
+import { Topics } from '../../topics/store/topics.ts';
 import { OrderedMap } from './ordered-map.ts';
 import { TableStore } from './tables.ts';
 
@@ -36,12 +42,7 @@ export type StoredTimer = readonly [name: string, input?: unknown];
 
 /** The entry in the service's trees, and the timer of the consensus module, which shares the process. */
 export const TIMER_LENGTH = 512;
-/** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
-const MAX_DROPS_PER_STEP = 1000;
 const copier = new FrozenCopier('state');
-
-/** What can run out. */
-export type Resource = 'tableMemoryLength' | 'keyMemoryLength' | 'answerMemoryLength' | 'topicNames' | 'consumerNames';
 
 export class ServiceState {
   readonly scalars = {
@@ -56,7 +57,9 @@ export class ServiceState {
     /** The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics. */
     resultHash: 0,
     heapLength: 0,
-    operatorLimits: {} as MemoryFacts['operatorLimits'],
+    diskLength: 0,
+    reserveLength: 0,
+    operatorLimits: {} as LimitFacts['operatorLimits'],
     lastCallerId: 0,
     lastTimerId: 0,
     nextKeySweepMs: 0,
@@ -78,7 +81,7 @@ export class ServiceState {
   readonly earlyHellos = new Map<number, Hello>();
 
   constructor(files: TopicFiles) {
-    this.topics = new Topics(files, this.scalars);
+    this.topics = new Topics(files, this.keys, this.scalars);
   }
 
   /** Later changes do not show in the result. */
@@ -98,7 +101,7 @@ export class ServiceState {
       [['earlyHellos'], earlyHellos],
       ...this.callers.sections(),
       ...this.keys.sections(),
-      ...this.topics.sections(),
+      ...topicSections(this.topics),
       ...this.tables.sections(),
     ]);
   }
@@ -112,7 +115,7 @@ export class ServiceState {
     let rules: Rules | undefined;
     return readSections(pieces, (name) => {
       if (name[0] !== 'scalars' && rules === undefined) {
-        rules = this.scalars.version === 0 ? NO_RULES : withMemoryLimits(rulesOf(this.scalars), this.scalars);
+        rules = this.scalars.version === 0 ? NO_RULES : withLimitsInForce(rulesOf(this.scalars), this.scalars);
         this.tables.declare(rules.tables);
       }
       return this.#loaderOf(name);
@@ -124,14 +127,12 @@ export class ServiceState {
     return this.tables.heapLength + this.timers.heapLength;
   }
 
-  usage(limits: ServiceLimits): Readonly<Record<Resource, Usage>> {
-    const { callers, keys, topics } = this;
+  usage(rules: RulesInForce) {
+    const { limits } = rules;
     return {
       tableMemoryLength: { identity: undefined, used: this.tableMemoryUsed, limit: limits.tableMemoryLength },
-      keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
-      answerMemoryLength: callers.shares.usage(limits.answerMemoryLength),
-      topicNames: topics.topicShares.usage(MAX_TOPICS),
-      consumerNames: topics.consumerShares.usage(MAX_CONSUMERS),
+      answerMemoryLength: this.callers.shares.usage(limits.answerMemoryLength),
+      ...topicUsage(this, rules),
     };
   }
 
@@ -145,7 +146,7 @@ export class ServiceState {
     }
   }
 
-  #loaderOf([kind, detail]: SectionName): RowLoader<never, never> {
+  #loaderOf([kind, detail, topicId]: SectionName): RowLoader<never, never> {
     switch (kind) {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
@@ -163,20 +164,19 @@ export class ServiceState {
       case 'callers':
         return this.callers.load;
       case 'answers':
-        return this.callers.answerLoader(detail as number);
+        return this.callers.answerLoader(Number(detail));
       case 'keys':
-        return (key, [timeMs, callHash, outcome]: StoredRecord) =>
-          this.keys.add(detail as string, key, { timeMs, callHash, outcome });
-      case 'topics':
-        return this.topics.loadTopic;
-      case 'consumers':
-        return this.topics.loadConsumer;
+        return (key, record) => this.keys.add({ owner: String(detail), topicId }, key, keyRecordOf(record));
       case 'table':
-        return this.tables.loader(detail as string);
+        return this.tables.loader(String(detail));
       default:
-        throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
+        return topicLoaderOf(this.topics, kind) ?? refuseSection(kind);
     }
   }
+}
+
+function refuseSection(kind: string): never {
+  throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot has an unknown section: name=${kind}`);
 }
 
 // Makes a repeated command harmless. A caller outlives its sessions. Its answers are kept until it says that it has
@@ -240,7 +240,7 @@ class Callers {
   };
 
   answerLoader(callerId: number): RowLoader<Uint8Array, StoredRecord> {
-    return (_key, [id, , outcome]) => this.store(this.#callers.get(callerId) as Caller, id, outcome);
+    return (_key, [id, , outcome]) => this.store(this.#known(callerId), id, outcome);
   }
 
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
@@ -300,9 +300,18 @@ class Callers {
     }
   }
 
+  /** Forgets all callers of this identity, with their answers. */
+  forget(identity: string): void {
+    this.#forgetWhile(this.#idsByIdentity.get(identity) ?? [], () => true);
+  }
+
+  #known(callerId: number): Caller {
+    return this.#callers.get(callerId) ?? fail(`a caller is listed, but does not exist: callerId=${callerId}`);
+  }
+
   #forgetWhile(callerIds: Iterable<number>, goesOn: (caller: Caller) => boolean): void {
     for (const callerId of callerIds) {
-      const caller = this.#callers.get(callerId) as Caller;
+      const caller = this.#known(callerId);
       if (!goesOn(caller)) {
         return;
       }
@@ -325,116 +334,5 @@ class Callers {
     if (ids?.delete(callerId) && ids.size === 0) {
       this.#idsByIdentity.delete(identity);
     }
-  }
-}
-
-// The first result for each idempotency key of each identity. A key holds for `keyMaxTtlMs` if there is room, and
-// always for `keyTtlMs`. When an identity's younger keys use all of its memory, its new ones are refused.
-
-/** So many of the shortest keys make room for the longest. */
-const MAX_DROPS_FOR_ROOM = 10_000;
-const SWEEP_INTERVAL_MS = 1000;
-
-export interface KeyRecord {
-  readonly outcome: Uint8Array;
-  /** The hash of the command's name and input. */
-  readonly callHash: number;
-  readonly timeMs: number;
-}
-
-/** No identity of a caller begins like this. */
-const TOPIC_IDS = 'hex:topic-';
-
-/** The ids of a topic's messages are keys of this identity. They count for the share of the topic's creator. */
-export function identityOfIds({ log, owner }: Topic): string {
-  return `${TOPIC_IDS}${log.scalars.topicId} ${owner}`;
-}
-
-function holderOf(identity: string): string {
-  return identity.startsWith(TOPIC_IDS) ? identity.slice(identity.indexOf(' ') + 1) : identity;
-}
-
-class IdempotencyKeys {
-  readonly shares = new Shares();
-  readonly #byIdentity = new Map<string, RecordQueue>();
-  readonly #scalars: { nextKeySweepMs: number };
-
-  constructor(scalars: { nextKeySweepMs: number }) {
-    this.#scalars = scalars;
-  }
-
-  sections(): Section[] {
-    return Array.from(this.#byIdentity, ([identity, records]) => [['keys', identity], records.frozen()]);
-  }
-
-  get(identity: string, key: string): KeyRecord | undefined {
-    const record = this.#byIdentity.get(identity)?.get(key);
-    return record && { timeMs: record[0], callHash: record[1], outcome: record[2] };
-  }
-
-  add(identity: string, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
-    let records = this.#byIdentity.get(identity);
-    if (records === undefined) {
-      records = new RecordQueue();
-      this.#byIdentity.set(identity, records);
-      this.shares.add(holderOf(identity), QUEUE_LENGTH);
-    }
-    const { memoryLength } = records;
-    records.add(key, timeMs, callHash, outcome);
-    this.shares.add(holderOf(identity), records.memoryLength - memoryLength);
-  }
-
-  /** @returns whether the identity has room for another key. */
-  makeRoom(identity: string, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): boolean {
-    for (let count = 0; this.shares.isFull(holderOf(identity), keyMemoryLength); count++) {
-      if (count === MAX_DROPS_FOR_ROOM || !this.#dropOldest(identity, nowMs - keyTtlMs)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  expire(nowMs: number, { keyTtlMs, keyMaxTtlMs, keyMemoryLength }: ServiceLimits): void {
-    if (nowMs < this.#scalars.nextKeySweepMs) {
-      return;
-    }
-    let dropsLeft = MAX_DROPS_PER_STEP;
-    for (const identity of this.#byIdentity.keys()) {
-      while (
-        dropsLeft > 0 &&
-        this.#dropOldest(
-          identity,
-          nowMs - (identity.startsWith(TOPIC_IDS) || this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs),
-        )
-      ) {
-        dropsLeft--;
-      }
-    }
-    // All commands of an entry have the same time, so only the first one sweeps.
-    this.#scalars.nextKeySweepMs = nowMs + (dropsLeft === 0 ? 1 : SWEEP_INTERVAL_MS);
-  }
-
-  /** Drops all keys of the identity. */
-  delete(identity: string): void {
-    const records = this.#byIdentity.get(identity);
-    if (records !== undefined) {
-      this.#byIdentity.delete(identity);
-      this.shares.add(holderOf(identity), -records.memoryLength - QUEUE_LENGTH);
-    }
-  }
-
-  /** @returns false if the identity has no key from before that time. */
-  #dropOldest(identity: string, beforeMs: number): boolean {
-    const records = this.#byIdentity.get(identity);
-    const memoryLength = records?.memoryLength ?? 0;
-    if (records === undefined || !records.dropOldest(beforeMs)) {
-      return false;
-    }
-    this.shares.add(holderOf(identity), records.memoryLength - memoryLength);
-    if (records.size === 0) {
-      this.#byIdentity.delete(identity);
-      this.shares.add(holderOf(identity), -QUEUE_LENGTH);
-    }
-    return true;
   }
 }

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createHash } from 'node:crypto';
 import { NO_RULES, nextRules } from '@aeron/services/definition/rules';
-import { type Bounds, type Table, type TableKey, table } from '@aeron/services/definition/shape';
+import { type Bounds, type ServiceLimits, type Table, type TableKey, table } from '@aeron/services/definition/shape';
 import { decode, encode } from '@aeron/services/wire/encoding';
 import type { Outcome } from '@aeron/services/wire/envelope';
 import { decodeRecord, encodeRecord } from '@aeron/services/wire/records';
+import { EVENTS_TOPIC } from '@aeron/services/wire/topic-values';
 import fc from 'fast-check';
-import { packed, Shares, storable } from '../../machine/budgets.ts';
+import { packed, storable } from '../../machine/budgets.ts';
+import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
+import { Shares } from '../../machine/shares.ts';
 import { Deliveries } from '../../topics/store/deliveries.ts';
 import { memoryFiles } from '../../topics/store/fixtures/memory-files.ts';
-import { DEFAULT_SETTINGS } from '../../topics/store/topics.ts';
+import { DEFAULT_SETTINGS, rootOf } from '../../topics/store/topic.ts';
 import { ServiceState } from './service-state.ts';
 
 interface Row {
@@ -56,15 +59,20 @@ async function load(pieces: Iterable<Uint8Array>, files?: Map<string, Buffer>): 
 /** The first call makes the topic, with a consumer of each kind. */
 function publish({ topics }: ServiceState, count: number): void {
   const moment = { nowMs: 1, logPosition: 32 };
-  const topic = topics.all.get('t') ?? topics.create('t', 'shop', DEFAULT_SETTINGS, moment);
+  const owned = { owner: 'shop', isOwnerMember: false, settings: DEFAULT_SETTINGS };
+  const topic = rootOf(topics.all.get('t') ?? topics.create({ kind: 'messages', name: 't', ...owned }, moment));
   if (topic.consumers.size === 0) {
     const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
-    const deliveries = new Deliveries([[0, 7, 1, 99, 500, [1, 2]]]);
+    topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, moment);
+    topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
+    const held = { isSentBack: false, offset: 0, keyHash: 7, count: 1, lease: 99, dueMs: 500 };
+    const deliveries = new Deliveries([{ ...held, isReady: false, behind: [1, 2] }]);
     const named = { owner: 'shop', offset: 3, isReset: false };
     topics.addConsumer(topic, {
       kind: 'shared',
       name: 'billing',
       ...named,
+      dead: topics.createDeadLetters(topic, 'billing', 'shop', moment),
       policy,
       deliveries,
       dueMs: 500,
@@ -205,7 +213,7 @@ describe('a snapshot', () => {
       }
     });
     state.callers.store(state.callers.add(7, 'shop', 42, 0), 4, bytesOf({ code: null, result: 'kept' }));
-    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
+    state.keys.add({ owner: 'shop' }, 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     publish(state, 101);
     state.timers.set(1, ['expire', 'id'], 538);
     return state;
@@ -219,7 +227,7 @@ describe('a snapshot', () => {
     for (const consumer of state.topics.get('t').consumers.values()) {
       consumer.offset++;
       if (consumer.kind === 'shared') {
-        consumer.deliveries.add(3, 7);
+        consumer.deliveries.add({ isSentBack: false, offset: 3 }, 7);
       }
     }
     publish(state, 10);
@@ -238,7 +246,8 @@ describe('a snapshot', () => {
     expect([...rowsOf(loaded).range('both')]).toEqual([...rowsOf(filled()).range('both')]);
     expect(Object.isFrozen(rowsOf(loaded).get('key 1'))).toBe(true);
     expect(valuesOf(loaded)).toEqual([...Array(101).keys()]);
-    expect(loaded.usage(limits)).toEqual(filled().usage(limits));
+    const inForce = { ...rules, anonymousDiskLength: 1 };
+    expect(loaded.usage(inForce)).toEqual(filled().usage(inForce));
     expect(Buffer.concat([...loaded.snapshot()]).equals(Buffer.concat([...filled().snapshot()]))).toBe(true);
   });
 
@@ -247,7 +256,7 @@ describe('a snapshot', () => {
     const caller = state.callers.add(7, 'shop', 42, 0);
     state.callers.store(caller, 4, bytesOf({ code: null, result: 'kept' }));
     state.callers.store(caller, 5, bytesOf({ code: 'SOLD_OUT', message: 'text', data: 3 }));
-    state.keys.add('shop', 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
+    state.keys.add({ owner: 'shop' }, 'key', { outcome: NO_RESULT, callHash: -1, timeMs: 5 });
     const announcement = {
       memberId: 1,
       voterIds: [0, 1],
@@ -264,7 +273,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['3d91345764f170db', '3d91345764f170db']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ce82ccd31a1b05a6', 'ce82ccd31a1b05a6']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {
@@ -302,6 +311,26 @@ it('a caller keeps only the answers that it may lack, and no other identity can 
   expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
 });
 
+function makesRoom(
+  keys: IdempotencyKeys,
+  owner: string,
+  nowMs: number,
+  { keyTtlMs, keyMemoryLength }: ServiceLimits,
+): boolean {
+  const { used, limit } = keys.makeRoom({ owner }, nowMs - keyTtlMs, () => keys.shares.usageOf(owner, keyMemoryLength));
+  return used < limit;
+}
+
+it('a sweep drops the keys that have been due for longest, wherever their caller stands in the list', () => {
+  const { keys } = newState();
+  for (let key = 0; key < 5000; key++) {
+    keys.add({ owner: 'busy' }, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs: 2 });
+  }
+  keys.add({ owner: 'quiet' }, 'key', { outcome: NO_RESULT, callHash: 0, timeMs: 1 });
+  keys.expire(1e9, NO_RULES.limits);
+  expect([...keys.shares.identities]).toEqual(['busy']);
+});
+
 it('identities that have gone leave room for new ones', () => {
   const { callers, keys } = newState();
   const scaled = { ...NO_RULES.limits, keyMemoryLength: 40_000, answerMemoryLength: 40_000 };
@@ -310,10 +339,12 @@ it('identities that have gone leave room for new ones', () => {
     callers.add(id, identity, 42, timeMs);
     callers.trim(identity, timeMs, scaled);
     keys.expire(timeMs, scaled);
-    for (let key = 0; key < 20 && keys.makeRoom(identity, timeMs, scaled); key++) {
-      keys.add(identity, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs });
+    for (let key = 0; key < 20 && makesRoom(keys, identity, timeMs, scaled); key++) {
+      keys.add({ owner: identity }, `${key}`, { outcome: NO_RESULT, callHash: 0, timeMs });
     }
-    return callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get(identity, '19') !== undefined;
+    return (
+      callers.onCommand(id, identity, 42, 0, timeMs) !== undefined && keys.get({ owner: identity }, '19') !== undefined
+    );
   });
   expect(admitted.indexOf(false)).toBe(-1);
 });
@@ -325,12 +356,14 @@ it('the default limits carry 10,000 keys a second for good, each for two minutes
   const scaled = { ...NO_RULES.limits, keyMemoryLength: keyMemoryLength / 100 };
   const keyAt = (timeMs: number) => String(timeMs).padStart(36);
   for (let timeMs = 0; timeMs <= 3 * keyTtlMs; timeMs += 10) {
-    if (keys.makeRoom('', timeMs, scaled)) {
-      keys.add('', keyAt(timeMs), { outcome: new Uint8Array(100), callHash: 0, timeMs });
+    if (makesRoom(keys, '', timeMs, scaled)) {
+      keys.add({ owner: '' }, keyAt(timeMs), { outcome: new Uint8Array(100), callHash: 0, timeMs });
     }
   }
-  const held = Array.from({ length: keyTtlMs / 10 }, (_, age) => keys.get('', keyAt(3 * keyTtlMs - 10 * age)));
-  expect([keyTtlMs, held.includes(undefined), keys.get('', keyAt(0))]).toEqual([120_000, false, undefined]);
+  const held = Array.from({ length: keyTtlMs / 10 }, (_, age) =>
+    keys.get({ owner: '' }, keyAt(3 * keyTtlMs - 10 * age)),
+  );
+  expect([keyTtlMs, held.includes(undefined), keys.get({ owner: '' }, keyAt(0))]).toEqual([120_000, false, undefined]);
 });
 
 it('identities that take all they can get leave room for the next, and stay below twice the limit', () => {

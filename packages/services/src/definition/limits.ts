@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how much memory a service may use. The limits are replicated, so all members refuse the same commands. An
- * operator's value wins, then one that the code declares, then a share of the first leader's heap. See ADR 229.
+ * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same commands. An
+ * operator's value wins, then one that the code declares, then a share of the first leader's heap or disk. See ADR 229.
  */
-import { isCount } from '../wire/envelope.ts';
+import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';
-import type { MemoryLimits } from './shape.ts';
+import type { DiskLimits, MemoryLimits } from './shape.ts';
 
 /**
  * The default of each limit is at most this share of the heap. The rest is for the garbage collector, for the old rows
@@ -23,22 +23,46 @@ const SAFE_HEAP_SHARE = 3 / 4;
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
 const MEMORY_LIMIT_NAMES = Object.keys(HEAP_SHARES) as readonly (keyof MemoryLimits)[];
+const DISK_LIMIT_NAMES = ['topicDiskLength', 'deadLetterDiskLength'] as const;
+const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
-/** The replicated facts from which the limits follow. */
-export interface MemoryFacts {
-  /** The heap of the member that led when the first version began. */
+/** The replicated facts from which the limits follow. The sizes are those of the leader when the first version began. */
+export interface LimitFacts {
   readonly heapLength: number;
-  readonly operatorLimits: Readonly<Partial<MemoryLimits>>;
+  readonly diskLength: number;
+  readonly reserveLength: number;
+  readonly operatorLimits: Readonly<Partial<MemoryLimits & DiskLimits>>;
 }
 
-/** The rules with the limits that are in force. */
-export function withMemoryLimits(rules: Rules, { heapLength, operatorLimits }: MemoryFacts): Rules {
+export interface RulesInForce extends Rules {
+  /** `topicDiskLength` in a cluster whose callers have no names. They share with nobody, so it has no default. */
+  readonly anonymousDiskLength: number;
+}
+
+export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce {
+  const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
+    facts.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
   for (const name of MEMORY_LIMIT_NAMES) {
-    const fitted = Math.min(limits[name], Math.floor(heapLength * HEAP_SHARES[name]));
-    limits[name] = operatorLimits[name] ?? (rules.declaredLimits.has(name) ? limits[name] : fitted);
+    limits[name] = chosen(name) ?? Math.min(limits[name], Math.floor(facts.heapLength * HEAP_SHARES[name]));
   }
-  return { ...rules, limits };
+  for (const name of DISK_LIMIT_NAMES) {
+    limits[name] = chosen(name) ?? Math.floor(defaultDiskLimits(facts)[name]);
+  }
+  return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
+}
+
+/**
+ * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
+ * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
+ */
+function defaultDiskLimits({ diskLength, reserveLength }: LimitFacts): DiskLimits {
+  const keptLength = Math.min(reserveLength, (3 / 4) * diskLength);
+  return { topicDiskLength: (diskLength - keptLength) / 3, deadLetterDiskLength: keptLength / 4 };
+}
+
+export function diskLimitsOf({ limits: { topicDiskLength, deadLetterDiskLength } }: Rules): DiskLimits {
+  return { topicDiskLength, deadLetterDiskLength };
 }
 
 export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
@@ -48,8 +72,8 @@ export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
 
 /** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */
 export function limitProblem(name: string, length: number | null): string | undefined {
-  if (!Object.hasOwn(HEAP_SHARES, name)) {
-    return `an operator can't set this limit: name=${name} known=${MEMORY_LIMIT_NAMES}`;
+  if (!LIMIT_NAMES.some((each) => each === name)) {
+    return `an operator can't set this limit: name=${name} known=${LIMIT_NAMES}`;
   }
   return length === null || (isCount(length) && length >= MIN_LIMIT_LENGTH)
     ? undefined

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How callers share the pools of `POOLS`, so that none can use up what the others need. See ADR 254. */
+import { POOLS, type Pool } from '@aeron/services/internal';
+import { reject } from './budgets.ts';
+
+/** How full the share of one identity is. */
+export interface Usage {
+  /** Undefined for a limit that all share. */
+  readonly identity: string | undefined;
+  readonly used: number;
+  readonly limit: number;
+  /** Further `name=value` pairs that say where it is used. */
+  readonly facts?: string | undefined;
+}
+
+/**
+ * The amount of something that each identity holds. One may hold the limit, less half of what the others hold. So one
+ * that takes all it can get leaves half of the limit to the next, and all together hold less than twice the limit.
+ */
+export class Shares {
+  readonly #amounts = new Map<string, number>();
+  #total = 0;
+
+  add(identity: string, amount: number): void {
+    const sum = (this.#amounts.get(identity) ?? 0) + amount;
+    this.#total += amount;
+    if (sum === 0) {
+      this.#amounts.delete(identity);
+    } else {
+      this.#amounts.set(identity, sum);
+    }
+  }
+
+  get identities(): Iterable<string> {
+    return this.#amounts.keys();
+  }
+
+  amountOf(identity: string): number {
+    return this.#amounts.get(identity) ?? 0;
+  }
+
+  usageOf(identity: string, limit: number): Usage {
+    const used = this.amountOf(identity);
+    return { identity, used, limit: Math.max(0, Math.ceil(limit - (this.#total - used) / 2)) };
+  }
+
+  isFull(identity: string, limit: number): boolean {
+    const used = this.#amounts.get(identity) ?? 0;
+    return used >= limit - (this.#total - used) / 2;
+  }
+
+  /** Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep. */
+  isCrowded(limit: number): boolean {
+    return this.#total > 1.5 * limit;
+  }
+
+  /** The identity that holds most is the first to reach its limit. */
+  usage(limit: number): Usage {
+    let [identity, used] = ['', 0];
+    for (const [holder, amount] of this.#amounts) {
+      if (amount > used) {
+        identity = holder;
+        used = amount;
+      }
+    }
+    return this.usageOf(identity, limit);
+  }
+}
+
+/**
+ * The usage of one thing that other callers fill, within the share of its owner. It gets half of the room that the
+ * owner's other things leave, so that those callers can't stop the owner elsewhere.
+ */
+export function partOfShare(owner: Usage, used: number, facts: string): Usage {
+  return {
+    identity: owner.identity,
+    used,
+    limit: Math.max(0, Math.ceil((owner.limit - owner.used + used) / 2)),
+    facts,
+  };
+}
+
+export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
+  return others.reduce(
+    (fullest, each) => (each.used * fullest.limit > fullest.used * each.limit ? each : fullest),
+    first,
+  );
+}
+
+/** The facts and the advice that the warning about a pool and its refusal have in common. */
+export function usageText(pool: Pool, { identity, used, limit, facts }: Usage): string {
+  const where = `${identity === undefined ? '' : ` caller=${identity}`}${facts === undefined ? '' : ` ${facts}`}`;
+  return `name=${pool} used=${used} limit=${limit}${where}. At the limit, ${POOLS[pool].atLimit}`;
+}
+
+/** @throws Rejection LIMIT_REACHED. */
+export function requireRoom(pool: Pool, usage: Usage): void {
+  if (usage.used >= usage.limit) {
+    reject('LIMIT_REACHED', `a limit of the service is reached: ${usageText(pool, usage)}`);
+  }
+}
+
+/**
+ * Chooses among more items than can be served. The owners take turns, so one with many items delays only its own.
+ *
+ * @param items the most urgent first.
+ */
+export function inTurns<Item extends { readonly owner: string }>(items: readonly Item[], maxCount: number): Item[] {
+  const counts = new Map<string, number>();
+  const turns = items.map((item) => {
+    const turn = counts.get(item.owner) ?? 0;
+    counts.set(item.owner, turn + 1);
+    return { item, turn };
+  });
+  return turns
+    .sort((a, b) => a.turn - b.turn)
+    .slice(0, maxCount)
+    .map(({ item }) => item);
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Runs the built-in commands by their rows. Everything that `applyBuiltIn` does is the same on all members. */
+
+import {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  type BuiltInName,
+  type CallResult,
+  type Command,
+  type Outcome,
+  resultCodecOf,
+} from '@aeron/services/internal';
+import { type Execution, reject } from '../../machine/budgets.ts';
+import { requireRoom } from '../../machine/shares.ts';
+import type { ClientSession } from '../../service/client-session.ts';
+import { ADMIN_COMMANDS } from './admin-commands.ts';
+import type { CommandHandlers } from './command-handler.ts';
+import { CONSUMER_COMMANDS } from './consumer-commands.ts';
+import { Guard } from './guard.ts';
+import { TOPIC_COMMANDS } from './topic-commands.ts';
+import type { TopicDependencies } from './topic-host.ts';
+
+const HANDLERS: CommandHandlers<BuiltInCommand> = { ...TOPIC_COMMANDS, ...CONSUMER_COMMANDS, ...ADMIN_COMMANDS };
+const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
+
+export function applyBuiltIn(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInCommand,
+  command: Command,
+): Execution {
+  let hasRun = false;
+  const execution = dependencies.executor.runBuiltIn(true, () => {
+    const change = prepare(dependencies, session, name, command, true);
+    hasRun = true;
+    return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
+  });
+  return { ...execution, hasRun };
+}
+
+/** Runs only the checks of a command, on the leader alone. */
+export function checkBuiltIn(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInCommand,
+  command: Command,
+): Outcome {
+  return dependencies.executor.runBuiltIn(false, () => {
+    prepare(dependencies, session, name, command, false);
+    return PASSED;
+  }).outcome;
+}
+
+/** Checks the right for a request of the envelope, such as `setLimit`. */
+export function checkRequest(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: BuiltInName,
+  isInLog: boolean,
+): Execution {
+  return dependencies.executor.runBuiltIn(isInLog, () => {
+    new Guard(dependencies, session, isInLog).requireRight(name);
+    return PASSED;
+  });
+}
+
+function prepare<Name extends BuiltInCommand>(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  name: Name,
+  { input, idempotencyKey }: Command,
+  isInLog: boolean,
+): () => CallResult<Name> {
+  const { executor, state } = dependencies;
+  const { rules, moment } = executor;
+  if (idempotencyKey !== null) {
+    reject('INVALID_INPUT', `a built-in command takes no idempotency key: name=${name}`);
+  }
+  const guard = new Guard(dependencies, session, isInLog);
+  const valid = guard.admit(name, input);
+  state.work.total += BUILT_IN_CALLS[name].work;
+  return HANDLERS[name](
+    { guard, sessionId: session.id, state, topics: state.topics, rules, moment, requireRoom },
+    valid,
+  );
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What a member shows of its topics: how full their pools are, and which topics and consumers get metrics. */
+import { EVENTS_TOPIC, POOLS, type Pool, type RulesInForce } from '@aeron/services/internal';
+import { fullestOf, inTurns, type Usage } from '../../machine/shares.ts';
+import { type Consumer, deadLetterCountOf, lagOf, type Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import type { TopicState } from './topic-host.ts';
+
+/** Each sample takes a counter of the media driver. */
+const SHOWN_COUNT = POOLS.consumerMetrics.limit;
+/** A consumer with a smaller lag is keeping up, so nobody misses its metrics. */
+const NOTABLE_LAG_COUNT = 1000;
+
+/** For each pool, the usage of the owner or the topic that has least room. */
+export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
+  const { holdings, grants } = topics;
+  const { limits, anonymousDiskLength } = rules;
+  const all = [...topics.all.values()];
+  const shared = all.flatMap((topic) => (topic.kind === 'messages' && topic.hasOtherPublishers ? topic : []));
+  const named = holdings.topicBytes.usage(limits.topicDiskLength);
+  const anonymous =
+    anonymousDiskLength < Number.MAX_SAFE_INTEGER ? [holdings.anonymousBytes.usage(anonymousDiskLength)] : [];
+  const crowded = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
+  const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
+  return {
+    keyMemoryLength: fullestOf(
+      keys.shares.usage(limits.keyMemoryLength),
+      shared.map((topic) => topics.idUsageOf(topic, rules, true)),
+    ),
+    eventDiskLength: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskLength),
+    topicDiskLength: fullestOf(named, [
+      ...anonymous,
+      ...shared.map((topic) => holdings.diskUsageOf(topic, rules, true)),
+    ]),
+    deadLetterDiskLength: holdings.deadLetterBytes.usage(limits.deadLetterDiskLength),
+    heldMemoryLength: holdings.heldMemory.usage(POOLS.heldMemoryLength.limit),
+    topicNames: holdings.topicNames.usage(POOLS.topicNames.limit),
+    consumerNames: holdings.consumerNames.usage(POOLS.consumerNames.limit),
+    topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), facts: `topic=${crowded.name}` },
+    grants: { identity: undefined, used: grants.count, limit: POOLS.grants.limit },
+    // The owner that has most of them gets the last turn.
+    consumerMetrics: {
+      identity: inTurns(notable, notable.length).at(-1)?.owner,
+      used: notable.length,
+      limit: SHOWN_COUNT,
+    },
+  } satisfies Partial<Record<Pool, Usage>>;
+}
+
+/** The largest topics of each owner. */
+export function shownTopics({ all }: Topics): Topic[] {
+  const used = [...all.values()].filter(({ log, consumers }) => log.nextOffset > 0 || consumers.size > 0);
+  return inTurns(
+    used.sort((a, b) => b.log.length - a.log.length),
+    SHOWN_COUNT,
+  );
+}
+
+/** The consumers of each owner that have dead letters, and then those that are furthest behind. */
+export function shownConsumers(topics: Topics): { readonly topic: Topic; readonly consumer: Consumer }[] {
+  return inTurns(
+    rankedConsumers(topics).sort((a, b) => b.rank - a.rank),
+    SHOWN_COUNT,
+  );
+}
+
+function rankedConsumers({ all }: Topics) {
+  return [...all.values()].flatMap((topic) =>
+    Array.from(topic.consumers.values(), (consumer) => {
+      const rank = deadLetterCountOf(topic, consumer.name) > 0 ? Number.MAX_SAFE_INTEGER : lagOf(topic, consumer);
+      return { topic, consumer, owner: consumer.owner, rank };
+    }),
+  );
+}
+
+/** How much of the events the slowest consumer lacks, if all of them have the same length. */
+function eventUsage({ log, consumers }: Topic, limit: number): Usage {
+  const [slowest] = [...consumers.values()].sort((a, b) => a.offset - b.offset);
+  if (slowest === undefined || log.isEmpty) {
+    return { identity: undefined, used: 0, limit };
+  }
+  const share = Math.min(1, (log.nextOffset - slowest.offset) / (log.nextOffset - log.firstOffset));
+  return { identity: slowest.owner, used: Math.round(share * log.length), limit, facts: `consumer=${slowest.name}` };
+}

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The queries that wait on the leader: reads at the end of a topic, and instances that wait for a name or for work.
+ * None of this is replicated. After a failover, the clients send their queries to the next leader.
+ */
+import {
+  type CallInput,
+  type Outcome,
+  type Place,
+  POOLS,
+  READ_RESULT,
+  type TopicSettings,
+} from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import { identityOf } from '../../machine/identity.ts';
+import { requireRoom, Shares } from '../../machine/shares.ts';
+import type { ClientSession } from '../../service/client-session.ts';
+import { activeConsumerOf, type Consumer, consumerOf, rootOf, type Topic } from '../store/topic.ts';
+import type { Topics } from '../store/topics.ts';
+import { Guard } from './guard.ts';
+import { nothingAt, readFrom } from './read-messages.ts';
+import { hasWork } from './shared-work.ts';
+import type { TopicDependencies } from './topic-host.ts';
+
+const MAX_REQUESTS_PER_READER = 8;
+/** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
+const SERVED_LENGTH = 4 * 1024 ** 2;
+const SERVED_READ_LENGTH = 16 * 1024;
+const DONE: Outcome = { code: null, result: undefined };
+
+interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 'consumer' | 'epoch'> {
+  readonly call: 'aeron.read';
+  /** Where the last answer has ended. */
+  from: Place;
+}
+
+interface ConsumerWait {
+  readonly call: 'aeron.await';
+  readonly consumer: string;
+}
+
+/** The query of a session that begins or continues a wait. */
+export interface WaitRequest {
+  readonly session: ClientSession;
+  readonly requestId: number;
+  readonly readerId: number;
+  readonly topic: Topic;
+}
+
+/** One loop of a client. */
+interface Reader {
+  readonly id: number;
+  readonly session: ClientSession;
+  readonly topic: Topic;
+  readonly wait: ReadWait | ConsumerWait;
+  /** The ids of the requests that wait, oldest first. */
+  readonly requestIds: number[];
+  /** About the bytes that its answers have cost. */
+  servedLength: number;
+  isWoken: boolean;
+}
+
+/** The readers of a topic that wait for the same thing, the longest waiting first. */
+interface Group extends Pick<Reader['wait'], 'call' | 'consumer'> {
+  /** What was true when the group was last looked at. */
+  seen: WaitFacts;
+  readonly readers: Set<Reader>;
+}
+
+/** All that can end the wait of a read. */
+interface WaitFacts {
+  readonly nextOffset: number;
+  readonly settings: TopicSettings;
+  readonly rightsChangeCount: number;
+  /** That of the instance that has the name of the consumer. */
+  readonly epoch: number | undefined;
+}
+
+/** Runs a query with the rights of its session. @returns undefined if `run` does, because the query waits. */
+export function attemptQuery(
+  dependencies: TopicDependencies,
+  session: ClientSession,
+  run: (guard: Guard) => Outcome | undefined,
+): Outcome | undefined {
+  let isAnswered = true;
+  const execution = dependencies.executor.runBuiltIn(false, () => {
+    const outcome = run(new Guard(dependencies, session, false));
+    isAnswered = outcome !== undefined;
+    return { outcome: outcome ?? DONE, length: 0 };
+  });
+  return isAnswered ? dependencies.replies.track(execution, 'of a permission').outcome : undefined;
+}
+
+export class WaitingReaders {
+  readonly shares = new Shares();
+  readonly #dependencies: TopicDependencies;
+  readonly #bySession = new Map<number, Map<number, Reader>>();
+  readonly #waiting = new Map<Topic, Map<string, Group>>();
+
+  constructor(dependencies: TopicDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /**
+   * Answers the request now or later.
+   *
+   * @param begin is called for the first request of a reader. Later ones continue that wait.
+   * @throws Rejection LIMIT_REACHED.
+   */
+  add({ session, requestId, readerId: id, topic }: WaitRequest, begin: () => Reader['wait']): void {
+    const readers = this.#bySession.get(session.id) ?? new Map<number, Reader>();
+    let reader = readers.get(id);
+    if (reader === undefined) {
+      requireRoom('readers', this.shares.usageOf(identityOf(session), POOLS.readers.limit));
+      reader = { id, session, topic, wait: begin(), requestIds: [], servedLength: 0, isWoken: false };
+      this.#bySession.set(session.id, readers.set(id, reader));
+      this.shares.add(identityOf(session), 1);
+    }
+    if (!reader.requestIds.includes(requestId)) {
+      if (reader.requestIds.length === MAX_REQUESTS_PER_READER) {
+        reject('LIMIT_REACHED', `too many reads of one loop wait: limit=${MAX_REQUESTS_PER_READER}`);
+      }
+      reader.requestIds.push(requestId);
+    }
+    const { call, consumer } = reader.wait;
+    const groups = this.#waiting.get(reader.topic) ?? new Map<string, Group>();
+    const group = groups.get(groupKeyOf(reader)) ?? {
+      call,
+      consumer,
+      seen: waitFactsOf(this.#dependencies.state.topics, reader.topic, consumer),
+      readers: new Set(),
+    };
+    group.readers.add(reader);
+    this.#waiting.set(reader.topic, groups.set(groupKeyOf(reader), group));
+    this.#serve(reader);
+  }
+
+  stop(session: ClientSession, readerId: number): void {
+    this.#end(this.#bySession.get(session.id)?.get(readerId), undefined);
+  }
+
+  /** Call it at the end of each entry. */
+  serveWaiting(): void {
+    const { cluster, replies, state } = this.#dependencies;
+    const { changed } = state.topics;
+    if (changed.size > 0 && this.#waiting.size > 0) {
+      cluster.asQuery(() => {
+        const sent = new Shares();
+        for (const topic of changed) {
+          this.#serveTopic(topic, sent);
+        }
+        replies.flush();
+      });
+    }
+    changed.clear();
+  }
+
+  onSessionClose(sessionId: number): void {
+    for (const reader of this.#bySession.get(sessionId)?.values() ?? []) {
+      this.#end(reader, undefined);
+    }
+    // The session may have been woken for work that it never took.
+    for (const topic of this.#waiting.keys()) {
+      this.#dependencies.state.topics.changed.add(topic);
+    }
+  }
+
+  /** The clients send their requests again to each new leader. */
+  onNewLeader(): void {
+    for (const readers of this.#bySession.values()) {
+      for (const reader of readers.values()) {
+        this.#end(reader, undefined);
+      }
+    }
+  }
+
+  /** Each group is looked at once, so that many waits cost nothing while there is no news for them. */
+  #serveTopic(topic: Topic, sent: Shares): void {
+    const { topics } = this.#dependencies.state;
+    const isDeleted = topics.all.get(topic.name) !== topic;
+    for (const group of this.#waiting.get(topic)?.values() ?? []) {
+      const consumer = group.consumer === null ? undefined : topic.consumers.get(group.consumer);
+      const { seen } = group;
+      const facts = waitFactsOf(topics, topic, group.consumer);
+      const hasNews =
+        group.call === 'aeron.read'
+          ? facts.nextOffset !== seen.nextOffset || facts.epoch !== seen.epoch
+          : consumer === undefined || isAvailable(topics, consumer);
+      const hasOtherRights = facts.settings !== seen.settings || facts.rightsChangeCount !== seen.rightsChangeCount;
+      group.seen = facts;
+      if (isDeleted || hasNews || hasOtherRights) {
+        this.#serveGroup(group, consumer?.kind === 'shared', sent);
+      }
+    }
+  }
+
+  /** @param wakesOne what a worker does next is another change, which wakes the next one. */
+  #serveGroup({ readers }: Group, wakesOne: boolean, sent: Shares): void {
+    for (const reader of readers) {
+      const { session, wait, servedLength } = reader;
+      const identity = identityOf(session);
+      if (sent.isFull(identity, SERVED_LENGTH)) {
+        // A woken instance asks for its name or its work, and so learns what has changed.
+        reader.isWoken = wait.call === 'aeron.await';
+        this.#end(reader, wait.call === 'aeron.read' ? nothingAt(wait.from) : DONE);
+      } else {
+        this.#serve(reader);
+        sent.add(identity, Math.max(SERVED_READ_LENGTH, reader.servedLength - servedLength));
+      }
+      if (wakesOne && reader.isWoken) {
+        return;
+      }
+    }
+  }
+
+  /** Answers as many requests of the reader as it has news for. */
+  #serve(reader: Reader): void {
+    const { session, requestIds } = reader;
+    for (let requestId = requestIds.at(0); requestId !== undefined; requestId = requestIds.at(0)) {
+      const outcome = attemptQuery(this.#dependencies, session, (guard) => this.#newsFor(guard, reader));
+      if (outcome === undefined) {
+        return;
+      }
+      if (outcome.code !== null || reader.isWoken) {
+        this.#end(reader, outcome);
+        return;
+      }
+      requestIds.shift();
+      this.#dependencies.replies.answer(session, requestId, outcome);
+    }
+    this.#stopWaiting(reader);
+  }
+
+  /** @returns undefined if there is nothing to tell. */
+  #newsFor(guard: Guard, reader: Reader): Outcome | undefined {
+    const { topics } = this.#dependencies.state;
+    const { topic, wait } = reader;
+    if (topics.all.get(topic.name) !== topic) {
+      reject('UNKNOWN_TOPIC', `the topic was deleted: topic=${topic.name}`);
+    }
+    guard.requireRight(wait.call, { topic: topic.name, consumer: wait.consumer });
+    if (wait.call === 'aeron.await') {
+      reader.isWoken = isAvailable(topics, consumerOf(topic, wait.consumer));
+      return reader.isWoken ? DONE : undefined;
+    }
+    if (wait.consumer !== null) {
+      activeConsumerOf(topic, wait.consumer, wait.epoch);
+    }
+    if (wait.from.offset === topic.log.nextOffset) {
+      return undefined;
+    }
+    const result = readFrom(topic, wait, reader.session, guard.filterOf(topic, wait.only, wait.consumer));
+    wait.from = result.next;
+    reader.servedLength += Math.max(
+      SERVED_READ_LENGTH,
+      result.runs.reduce((sum, { records }) => sum + records.length, 0),
+    );
+    return { code: null, result: READ_RESULT.pack(result) };
+  }
+
+  #end(reader: Reader | undefined, outcome: Outcome | undefined): void {
+    if (reader === undefined) {
+      return;
+    }
+    const { session } = reader;
+    const readers = this.#bySession.get(session.id);
+    for (const id of reader.requestIds.splice(0)) {
+      this.#dependencies.replies.answer(session, id, outcome);
+    }
+    this.#stopWaiting(reader);
+    this.shares.add(identityOf(session), -1);
+    if (readers?.delete(reader.id) && readers.size === 0) {
+      this.#bySession.delete(session.id);
+    }
+  }
+
+  #stopWaiting(reader: Reader): void {
+    const groups = this.#waiting.get(reader.topic);
+    const { readers } = groups?.get(groupKeyOf(reader)) ?? {};
+    if (readers?.delete(reader) && readers.size === 0 && groups?.delete(groupKeyOf(reader)) && groups.size === 0) {
+      this.#waiting.delete(reader.topic);
+    }
+  }
+}
+
+function groupKeyOf({ wait: { call, consumer } }: Reader): string {
+  return `${call} ${consumer ?? ''}`;
+}
+
+function waitFactsOf({ rightsChangeCount }: Topics, topic: Topic, name: string | null): WaitFacts {
+  const consumer = name === null ? undefined : topic.consumers.get(name);
+  const epoch = consumer?.kind === 'single' && !consumer.isReset ? consumer.epoch : undefined;
+  return { nextOffset: topic.log.nextOffset, settings: rootOf(topic).settings, rightsChangeCount, epoch };
+}
+
+/** Whether the name of a single consumer is free, or a shared one has work. */
+function isAvailable(topics: Topics, consumer: Consumer): boolean {
+  return consumer.kind === 'single' ? consumer.sessionId === null : hasWork(topics, consumer);
+}

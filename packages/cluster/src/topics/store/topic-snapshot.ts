@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The sections that topics have in a snapshot. Each field is named here, so that a rename elsewhere changes no file. */
+
+import { AeronError } from '@aeron/core/internal';
+import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
+import type { RowLoader, Section } from '../../machine/sections.ts';
+import { Shares } from '../../machine/shares.ts';
+import { Deliveries } from './deliveries.ts';
+import type { DeletedLetters } from './holdings.ts';
+import { type Consumer, deadLettersOf, rootOf, type Topic } from './topic.ts';
+import type { Topics } from './topics.ts';
+
+type TopicRow = ReturnType<typeof topicRowOf>;
+type ConsumerRow = ReturnType<typeof consumerRowOf>;
+
+/** A topic comes before its dead letters, because it is older. */
+export function topicSections({ all, grants, holdings }: Topics): Section[] {
+  const topics = [...all.values()];
+  const consumersOf = ({ name, consumers }: Topic) =>
+    Array.from(consumers.values(), (each) => [name, consumerRowOf(each)] as const);
+  return [
+    [['topics'], topics.map((topic) => [topic.name, topicRowOf(topic)])],
+    [['consumers'], topics.flatMap(consumersOf)],
+    [['grants'], grants.all().map(({ caller, topics, rights }) => [caller, { topics, rights }])],
+    [
+      ['deletedLetters'],
+      Array.from(holdings.deletedLetters.values(), ({ owner, length, untilMs }) => [owner, { length, untilMs }]),
+    ],
+  ];
+}
+
+/** @returns undefined if the section is not about topics. */
+export function topicLoaderOf(topics: Topics, section: string): RowLoader<string, never> | undefined {
+  switch (section) {
+    case 'topics':
+      return (name, row: TopicRow) => loadTopic(topics, name, row);
+    case 'consumers':
+      return (name, row: ConsumerRow) => loadConsumer(topics, loaded(topics, name), row);
+    case 'grants':
+      return (caller, row: Omit<Grant, 'caller'>) => topics.grants.set({ caller, ...row });
+    case 'deletedLetters':
+      return (owner, row: Omit<DeletedLetters, 'owner'>) => topics.holdings.addDeleted({ owner, ...row });
+    default:
+      return undefined;
+  }
+}
+
+function topicRowOf(topic: Topic) {
+  const { owner, dueMs, isHeldBack, log } = topic;
+  const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access } = topic.settings;
+  const { topicId, firstOffset, firstFingerprint, firstTimeMs, deletedTimeMs, nextOffset, nextFingerprint, index } =
+    log.scalars;
+  const common = {
+    owner,
+    settings: { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access },
+    dueMs,
+    isHeldBack,
+    log: { topicId, firstOffset, firstFingerprint, firstTimeMs, deletedTimeMs, nextOffset, nextFingerprint, index },
+    segments: log.segmentRows(),
+  };
+  if (topic.kind === 'deadLetters') {
+    const { kind, root, consumerName, sentBackOffset, doneOffset } = topic;
+    return { kind, ...common, root: root.name, consumerName, sentBackOffset, doneOffset };
+  }
+  const { kind, isOwnerMember, hasOtherPublishers } = topic;
+  return { kind, ...common, isOwnerMember, hasOtherPublishers };
+}
+
+function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
+  // The copy detaches the index from the piece of the snapshot.
+  const log = topics.openLog({ ...row.log, index: Uint8Array.from(row.log.index) }, segments);
+  const common = { name, log, consumers: new Map(), consumerShares: new Shares() };
+  topics.add(
+    row.kind === 'deadLetters'
+      ? { ...row, ...common, root: rootOf(loaded(topics, row.root)) }
+      : { ...row, ...common, deadLetters: new Map() },
+  );
+}
+
+function consumerRowOf(consumer: Consumer) {
+  const { name, owner, offset, isReset } = consumer;
+  if (consumer.kind === 'single') {
+    const { kind, initialOffset, epoch, instance, sessionId } = consumer;
+    return { kind, name, owner, offset, isReset, initialOffset, epoch, instance, sessionId };
+  }
+  const { kind, dueMs, deadOffset, deliveries } = consumer;
+  const { maxDeliveries, backoffMs, maxBackoffMs } = consumer.policy;
+  const policy = { maxDeliveries, backoffMs, maxBackoffMs };
+  return { kind, name, owner, offset, isReset, policy, dueMs, deadOffset, deliveries: deliveries.rows() };
+}
+
+function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
+  if (row.kind === 'single') {
+    topics.addConsumer(topic, row);
+  } else {
+    const dead = deadLettersOf(topic, row.name) ?? lacks(deadLetterTopicOf(topic.name, row.name));
+    topics.addConsumer(topic, { ...row, dead, deliveries: new Deliveries(row.deliveries) });
+  }
+}
+
+function loaded(topics: Topics, name: string): Topic {
+  return topics.all.get(name) ?? lacks(name);
+}
+
+function lacks(name: string): never {
+  throw new AeronError('SNAPSHOT_UNUSABLE', `the snapshot refers to a topic that it lacks: topic=${name}`);
+}

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
+import type { ConsumerInfo, RetryPolicy, Start, TopicInfo, TopicSettings } from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import type { KeyScope } from '../../machine/idempotency-keys.ts';
+import type { Shares } from '../../machine/shares.ts';
+import type { Deliveries } from './deliveries.ts';
+import type { TopicLog } from './topic-log.ts';
+
+export const DEFAULT_SETTINGS: TopicSettings = {
+  maxAgeMs: null,
+  maxBytes: null,
+  keepUnread: false,
+  duplicateWindowMs: 120_000,
+  access: {},
+};
+
+interface ConsumerBase {
+  readonly name: string;
+  /** The dead letters of a consumer always have the same owner. */
+  owner: string;
+  /** The next message that nobody has got. */
+  offset: number;
+}
+
+/** One instance is active. */
+export interface SingleConsumer extends ConsumerBase {
+  readonly kind: 'single';
+  /** Where it began, or was last reset to. */
+  initialOffset: number;
+  /** It grows whenever another instance gets the name. Only the instance with this epoch can move the offset. */
+  epoch: number;
+  instance: number;
+  /** That of the active instance; null while the name is free. */
+  sessionId: number | null;
+  /** The active instance is fenced, but has the name until it has stopped. */
+  isReset: boolean;
+}
+
+/** The instances share the messages. */
+export interface SharedConsumer extends ConsumerBase {
+  readonly kind: 'shared';
+  readonly dead: DeadLetters;
+  policy: RetryPolicy;
+  deliveries: Deliveries;
+  /** No deadline or wait ends earlier. */
+  dueMs: number | null;
+  /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
+  deadOffset: number;
+  /** After a reset, it hands out nothing until the workers have ended what they hold. */
+  isReset: boolean;
+}
+
+export type Consumer = SingleConsumer | SharedConsumer;
+
+interface TopicBase {
+  readonly name: string;
+  owner: string;
+  settings: TopicSettings;
+  /** When retention by age looks at the topic next. */
+  dueMs: number | null;
+  /** Whether `keepUnread` keeps a message that is too old. Then only the progress of a consumer can free it. */
+  isHeldBack: boolean;
+  readonly log: TopicLog;
+  readonly consumers: Map<string, Consumer>;
+  /** How many of its consumers each caller owns. */
+  readonly consumerShares: Shares;
+}
+
+/** A topic to which clients publish, or the events of the service. */
+export interface RootTopic extends TopicBase {
+  readonly kind: 'messages' | 'events';
+  isOwnerMember: boolean;
+  /** Whether a caller other than its owner has ever published to it. */
+  hasOtherPublishers: boolean;
+  /** By the name of their consumer, which they can outlive. */
+  readonly deadLetters: Map<string, DeadLetters>;
+}
+
+/** The messages on which one shared consumer has given up. */
+export interface DeadLetters extends TopicBase {
+  readonly kind: 'deadLetters';
+  readonly root: RootTopic;
+  readonly consumerName: string;
+  /** The end of the messages that were sent back. */
+  sentBackOffset: number;
+  /** The messages before it were sent back, and are done. */
+  doneOffset: number;
+}
+
+export type Topic = RootTopic | DeadLetters;
+
+export function rootOf(topic: Topic): RootTopic {
+  return topic.kind === 'deadLetters' ? topic.root : topic;
+}
+
+export function deadLettersOf(topic: Topic, consumer: string): DeadLetters | undefined {
+  return topic.kind === 'deadLetters' ? undefined : topic.deadLetters.get(consumer);
+}
+
+/** The name of a dropped consumer keeps its owner while it has dead letters. @returns undefined for a free name. */
+export function consumerOwnerOf(topic: Topic, consumer: string): string | undefined {
+  return (topic.consumers.get(consumer) ?? deadLettersOf(topic, consumer))?.owner;
+}
+
+/** Where the ids of the topic's messages are kept. */
+export function idScopeOf({ log, owner }: Topic): KeyScope {
+  return { owner, topicId: log.scalars.topicId };
+}
+
+/** @throws Rejection UNKNOWN_CONSUMER. */
+export function consumerOf(topic: Topic, name: string): Consumer {
+  return (
+    topic.consumers.get(name) ??
+    reject('UNKNOWN_CONSUMER', `there is no such consumer, or it was dropped: topic=${topic.name} consumer=${name}`)
+  );
+}
+
+/** @throws Rejection FENCED or UNKNOWN_CONSUMER. */
+export function activeConsumerOf(topic: Topic, name: string, epoch: number): SingleConsumer {
+  const consumer = consumerOf(topic, name);
+  if (consumer.kind !== 'single' || consumer.epoch !== epoch || consumer.isReset) {
+    const facts = `topic=${topic.name} consumer=${name}`;
+    reject('FENCED', `another instance has taken over, or the consumer was reset: ${facts}`);
+  }
+  return consumer;
+}
+
+/** The oldest message that the consumer may still need. */
+export function neededOffsetOf(consumer: Consumer): number {
+  return consumer.kind === 'single' || consumer.isReset
+    ? consumer.offset
+    : Math.min(consumer.offset, consumer.deliveries.lowestOffset);
+}
+
+/** Dead letters are copies of messages, so they get no older than their topic allows, unless that has `keepUnread`. */
+export function inheritedAgeOf(topic: Topic): number | null {
+  return topic.kind === 'deadLetters' && !topic.root.settings.keepUnread ? topic.root.settings.maxAgeMs : null;
+}
+
+/** The settings of the topic, with the age that dead letters inherit. */
+export function settingsInForce(topic: Topic): TopicSettings {
+  const { settings } = topic;
+  const ageMs = inheritedAgeOf(topic);
+  return ageMs === null ? settings : { ...settings, maxAgeMs: Math.min(ageMs, settings.maxAgeMs ?? ageMs) };
+}
+
+/** The dead letters of a consumer that have not been sent back. */
+export function deadLetterCountOf(topic: Topic, consumer: string): number {
+  const dead = deadLettersOf(topic, consumer);
+  return dead === undefined ? 0 : dead.log.nextOffset - Math.max(dead.log.firstOffset, dead.sentBackOffset);
+}
+
+/** The messages that a consumer has not done. */
+export function lagOf({ log }: Topic, consumer: Consumer): number {
+  const unseenCount = log.nextOffset - consumer.offset;
+  return consumer.kind === 'single'
+    ? unseenCount
+    : unseenCount + consumer.dead.sentBackOffset - consumer.deadOffset + consumer.deliveries.count;
+}
+
+export function topicInfo(topic: Topic): TopicInfo {
+  const { firstOffset, nextOffset, length: bytes } = topic.log;
+  const info = { name: topic.name, owner: topic.owner, ...settingsInForce(topic), firstOffset, nextOffset, bytes };
+  return topic.kind === 'deadLetters' ? { ...info, sentBackOffset: topic.sentBackOffset } : info;
+}
+
+/** @param nowMs for the lag. Only one member may use its own clock for it. */
+export function consumerInfo(topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
+  const { log } = topic;
+  const { name, owner, kind } = consumer;
+  const offset = neededOffsetOf(consumer);
+  const oldestOffset = Math.max(offset, log.firstOffset);
+  return {
+    topic: topic.name,
+    name,
+    owner,
+    kind,
+    offset,
+    lagMessages: lagOf(topic, consumer),
+    lagMs: oldestOffset < log.nextOffset ? Math.max(0, nowMs - log.batchAt(oldestOffset).timeMs) : 0,
+    isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.isHeld,
+    hasLostMessages: offset < log.firstOffset,
+    deadLetterCount: deadLetterCountOf(topic, name),
+  };
+}
+
+/**
+ * The offset at which a loop or a new consumer begins. It never passes over a message without an error.
+ *
+ * @throws Rejection MESSAGES_GONE, HISTORY_CHANGED or INVALID_INPUT.
+ */
+export function locate(topic: Topic, from: Start, consumer: string | null = null): number {
+  const { log, name } = topic;
+  if (typeof from === 'string') {
+    return from === 'start' ? log.firstOffset : log.nextOffset;
+  }
+  if ('timeMs' in from) {
+    return from.timeMs > log.scalars.deletedTimeMs
+      ? log.offsetAt(from.timeMs)
+      : rejectGone(topic, `timeMs=${from.timeMs}`, consumer);
+  }
+  const { offset, fingerprint } = from;
+  const facts = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
+  if (offset < log.firstOffset) {
+    rejectGone(topic, `offset=${offset}`, consumer);
+  }
+  if (fingerprint !== undefined && (offset > log.nextOffset || fingerprint !== log.placeAt(offset).fingerprint)) {
+    const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
+    const advice =
+      consumer === null
+        ? 'To go on, read from "start", "now" or a time'
+        : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
+    reject('HISTORY_CHANGED', `the topic has other messages before this place: ${facts}. ${cause}. ${advice}`);
+  }
+  return offset <= log.nextOffset ? offset : reject('INVALID_INPUT', `the offset is beyond the end: ${facts}`);
+}
+
+export function rejectGone({ name, log }: Topic, wanted: string, consumer: string | null): never {
+  const facts = `topic=${name}${consumer === null ? '' : ` consumer=${consumer}`} ${wanted} firstOffset=${log.firstOffset}`;
+  const advice =
+    consumer === null
+      ? 'read from "start"'
+      : 'delete your checkpoint if you store one, and reset the consumer to "start" with resetConsumer or aeron-topics reset';
+  return reject('MESSAGES_GONE', `retention has deleted unread messages: ${facts}. To go on with a gap, ${advice}`);
+}

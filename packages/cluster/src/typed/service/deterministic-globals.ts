@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * While a handler runs for an entry of the log, the usual globals for time and randomness give the cluster's values, or
+ * throw. Handlers are synchronous, so no other code of the process sees that.
+ */
+import { AeronError } from '@aeron/core/internal';
+import { currentTracer } from '@aeron/services/internal';
+
+export interface ClusterValues {
+  nowMs(): number;
+  random(): number;
+}
+
+const refuse = (name: string, advice: string) => (): never => {
+  throw new AeronError(
+    'CLUSTER_CALL_NOT_ALLOWED',
+    `${name} is not possible in a handler, because members would differ: ${advice}`,
+  );
+};
+
+const OWN_VALUES: ClusterValues = { nowMs: Date.now, random: Math.random };
+let values = OWN_VALUES;
+
+const clusterNow = (): number => values.nowMs();
+const clusterRandom = (): number => values.random();
+const ClusterDate = new Proxy(Date, {
+  construct: (target, args, newTarget) => Reflect.construct(target, args.length > 0 ? args : [clusterNow()], newTarget),
+  apply: (target) => new target(clusterNow()).toString(),
+  get: (target, key) => (key === 'now' ? clusterNow : Reflect.get(target, key)),
+});
+const noRandomUuid = refuse('crypto.randomUUID()', 'pass the id as input');
+const noRandomValues = refuse('crypto.getRandomValues()', 'pass the bytes as input');
+const webCrypto = globalThis.crypto;
+const exempted = new WeakSet<object>();
+
+/** Each global has its own line, because a loop over a table of them costs several times as much. */
+export function runDeterministically<Result>(current: ClusterValues, run: () => Result): Result {
+  const RealDate = Date;
+  const { now } = RealDate;
+  const { random } = Math;
+  const { randomUUID, getRandomValues } = webCrypto;
+  exemptTracer();
+  values = current;
+  RealDate.now = clusterNow;
+  globalThis.Date = ClusterDate;
+  Math.random = clusterRandom;
+  webCrypto.randomUUID = noRandomUuid;
+  webCrypto.getRandomValues = noRandomValues;
+  try {
+    return run();
+  } finally {
+    values = OWN_VALUES;
+    RealDate.now = now;
+    globalThis.Date = RealDate;
+    Math.random = random;
+    webCrypto.randomUUID = randomUUID;
+    webCrypto.getRandomValues = getRandomValues;
+  }
+}
+
+/**
+ * Lets a tracer see this member's own time and random numbers. It draws the ids of spans from `Math.random`, and
+ * must not change what the handler draws next: other members may trace differently, or not at all.
+ */
+function exemptTracer(): void {
+  const tracer = currentTracer();
+  const owner: Record<string, (...args: unknown[]) => unknown> | undefined = tracer && Object.getPrototypeOf(tracer);
+  const method = owner?.['startSpan'];
+  if (owner !== undefined && method !== undefined && !exempted.has(owner)) {
+    exempted.add(owner);
+    owner['startSpan'] = function (...args) {
+      const outer = values;
+      values = OWN_VALUES;
+      try {
+        return method.apply(this, args);
+      } finally {
+        values = outer;
+      }
+    };
+  }
+}

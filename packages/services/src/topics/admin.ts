@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The calls by which an operator decides who may use which topics. See ADR 254. */
+import { type CallOptions, invalid } from '../session/calls.ts';
+import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
+import { refuseUnknown, type TopicLink } from './topic-link.ts';
+
+/** The options of `removeCaller`. */
+export interface RemoveOptions extends CallOptions {
+  /** This caller becomes the owner of the topics, the consumers and the dead letters, so that none is deleted. */
+  readonly heir?: string | undefined;
+  /** Without an heir, deletes also the topics to which other callers have published, or on which they have consumers. */
+  readonly force?: boolean | undefined;
+}
+
+/**
+ * The calls of an operator. They need the key of a member, or the permission `admin` of the service. A change holds on
+ * all members at once, also for loops that run. Each call rejects with a `CallError`.
+ */
+export interface AdminCalls {
+  /**
+   * Gives rights in addition to those that the caller has: `grant('mailer', ['read', 'consume'], 'trips')`.
+   *
+   * @param caller the name of a key or a principal, or `*` for all of them.
+   * @param topics a name, the start of names followed by `*`, or `*` alone. The topics need not exist.
+   */
+  grant(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
+  /**
+   * Takes rights out of the grant with this caller and this pattern. Other grants, access lists and ownership stay.
+   *
+   * @throws CallError INVALID_INPUT if that grant has none of the rights.
+   */
+  revoke(caller: string, rights: readonly TopicRight[], topics: string, options?: CallOptions): Promise<void>;
+  /** All grants, in the order of their callers. */
+  grants(options?: CallOptions): Promise<Grant[]>;
+  /** What each named caller holds, in the order of the names. */
+  callers(options?: CallOptions): Promise<CallerInfo[]>;
+  /**
+   * Deletes all that a caller holds: its topics with their messages, its consumers and dead letters, its grants, its
+   * entries in access lists, its idempotency keys and its stored answers. Revoke its key first. It can be repeated.
+   *
+   * @throws CallError INVALID_INPUT if others use one of its topics, unless `heir` or `force` is given.
+   */
+  removeCaller(caller: string, options?: RemoveOptions): Promise<Removed>;
+}
+
+export function adminCalls(link: TopicLink): AdminCalls {
+  return {
+    grant: (caller, rights, topics, options) => link.command('aeron.grant', { caller, topics, rights }, options),
+    revoke: (caller, rights, topics, options) => link.command('aeron.revoke', { caller, topics, rights }, options),
+    grants: (options) => link.pages((place) => link.query('aeron.grants', place, options), grantKeyOf),
+    callers: (options) =>
+      link.pages(
+        (place) => link.query('aeron.callers', place, options),
+        ({ name }) => name,
+      ),
+    async removeCaller(caller, options = {}) {
+      refuseUnknown('removeCaller', options, ['heir', 'force', 'signal', 'timeoutMs']);
+      const { heir = null, force: isForced = false, ...wait } = options;
+      if (heir !== null && isForced) {
+        throw invalid(`force deletes topics, and an heir keeps them. Give only one of the two: heir=${heir}`);
+      }
+      const removed = { topicCount: 0, consumerCount: 0, grantCount: 0 };
+      for (;;) {
+        const step = await link.command('aeron.removeCaller', { caller, heir, isForced }, wait);
+        removed.topicCount += step.topicCount;
+        removed.consumerCount += step.consumerCount;
+        removed.grantCount += step.grantCount;
+        if (!step.hasMore) {
+          return removed;
+        }
+      }
+    },
+  };
+}

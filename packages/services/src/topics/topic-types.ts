@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The types by which an application uses topics. */
+import type { Duration, Size } from '@aeron/core/portable';
+import type { InputOf, OutputOf, Schema } from '../definition/shape.ts';
+import type { CallOptions } from '../session/calls.ts';
+import type { ConsumerInfo, TopicAccess, TopicInfo } from '../wire/topic-values.ts';
+import type { Contents, MessageFacts, MessageOptions, Stored } from './messages.ts';
+import type { Published } from './producer.ts';
+import type { Position } from './topic-link.ts';
+import type { Delivered, FailedDelivery } from './worker.ts';
+
+/** The settings of a topic. Null removes a limit. */
+export interface TopicSettingsOptions {
+  /** Messages are deleted at this age, or up to a sixteenth later. At least 1 s. Default: never. */
+  readonly maxAge?: Duration | null | undefined;
+  /** Beyond this size, the oldest eighth of the topic is deleted. At least 1 MiB. Default: no limit. */
+  readonly maxBytes?: Size | null | undefined;
+  /** Keeps the messages that a named consumer lacks, whatever their age. At `maxBytes`, publishing then fails. */
+  readonly keepUnread?: boolean | undefined;
+  /** How long an id is sure to remove duplicates; default 2 minutes. */
+  readonly duplicateWindow?: Duration | undefined;
+  /** Who may do what. A list that is left out stays as it is, and null removes one. */
+  readonly access?: TopicAccess | undefined;
+}
+
+/** The options of `client.topic`. */
+export interface TopicOptions<S extends Schema | undefined = undefined> extends TopicSettingsOptions, CallOptions {
+  /** Checks the values that this client publishes and reads, and gives them their type. Without it, values are bytes. */
+  readonly schema?: S;
+  /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
+  readonly create?: boolean | undefined;
+  /**
+   * The caller that must own the topic. An owner can read all messages and change the access lists. So without this
+   * option, the topic of another client is refused if you pass `access`, or if that client has only taken a name that
+   * you would have created.
+   */
+  readonly owner?: string | undefined;
+}
+
+/** The options of `publish`. */
+export interface PublishOptions extends MessageOptions, CallOptions {}
+
+/** The options that all loops have. */
+export interface LoopOptions<Name = never> {
+  /** For the events of a service: only those with these names, at most 64. The others are not sent. */
+  readonly only?: readonly Name[] | undefined;
+  /** The loop rejects with its reason when it fires. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `read`. */
+export interface ReadOptions<Name = never> extends LoopOptions<Name> {
+  /** Default: `start`. */
+  readonly from?: Position | undefined;
+  /** The loop ends before this place. Default: it goes on with new messages. */
+  readonly end?: Position | undefined;
+}
+
+/** The options of `consume`. */
+export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
+  /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
+  readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
+  /**
+   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. It is
+   * called each time that this instance gets the name, and takes the place of the cluster's position.
+   * A later instance has a higher `epoch`. Store it here, and check it in each transaction, to shut out the one before.
+   */
+  readonly checkpoint?:
+    | ((acquired: { readonly epoch: number }) => Promise<string | null | undefined> | string | null | undefined)
+    | undefined;
+}
+
+/** The options of `work`. */
+export interface WorkOptions {
+  /** Where a new consumer begins; default `start`. */
+  readonly from?: ConsumeOptions['from'];
+  /** The handlers that this instance runs at the same time; default 10. */
+  readonly concurrency?: number | undefined;
+  /** A message that is not done after this time counts as failed; default 30 s. */
+  readonly deadline?: Duration | undefined;
+  /** A message that has failed this often becomes a dead letter; default 5. The instance that has started last decides. */
+  readonly maxDeliveries?: number | undefined;
+  /** The wait after the first failure; default 1 s. It doubles with each further one. */
+  readonly backoff?: Duration | undefined;
+  /** The longest wait; default 5 minutes. */
+  readonly maxBackoff?: Duration | undefined;
+  /** Called for each failure. By default, the client's `errorHandler` gets it. */
+  readonly onError?: ((error: unknown, delivery: FailedDelivery) => void) | undefined;
+  /** Stops the worker. It takes no more messages, and resolves when its handlers have ended. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The names of the events among these contents. */
+export type NameOf<Body> = Body extends { readonly name: infer Name } ? Name : never;
+
+/** The contents with one of these names. Those of a topic have none. */
+export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract<Body, { readonly name: Name }> : Body;
+
+/** Handles a message of a shared consumer. The message is done when it returns, and has failed when it throws. */
+export type WorkHandler<Body> = (message: MessageFacts & Body & Delivered) => unknown;
+
+/**
+ * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client is
+ * closed. They throw MESSAGES_GONE if retention has deleted their next message, and HISTORY_CHANGED after a restore.
+ */
+export interface ReadableTopic<Body> {
+  readonly name: string;
+  /** The messages in their order, without a gap. The cluster stores nothing about this loop. */
+  read<Name extends NameOf<Body> = NameOf<Body>>(
+    options?: ReadOptions<Name>,
+  ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
+  /** Like `read`, but each step has all messages that have arrived together, and at least one. */
+  readBatches<Name extends NameOf<Body> = NameOf<Body>>(
+    options?: ReadOptions<Name>,
+  ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
+  /** The newest message; undefined if there is none. */
+  last(options?: CallOptions): Promise<Stored<Body> | undefined>;
+  /** Its settings, its offsets and its size. */
+  info(options?: CallOptions): Promise<TopicInfo>;
+  /** Its named consumers, with their lag. */
+  consumers(options?: CallOptions): Promise<ConsumerInfo[]>;
+}
+
+/** The calls for named consumers. */
+export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
+  /**
+   * The messages in their order, for the one instance that has the name. Other instances wait, and one of them takes over
+   * when it ends. A message is done when the loop asks for the next one. After a crash, the last ones can come again.
+   */
+  consume<Name extends NameOf<Body> = NameOf<Body>>(
+    consumer: string,
+    options?: ConsumeOptions<Name>,
+  ): AsyncGenerator<Stored<Only<Body, Name>>, void>;
+  /** Like `consume`, but each step has all messages that have arrived together, and at least one. */
+  consumeBatches<Name extends NameOf<Body> = NameOf<Body>>(
+    consumer: string,
+    options?: ConsumeOptions<Name>,
+  ): AsyncGenerator<Stored<Only<Body, Name>>[], void>;
+  /**
+   * Shares the messages among all instances with this name. Those with one key are handled in their order, and one at a
+   * time. It resolves when the signal has fired or the client is closed.
+   */
+  work(consumer: string, handle: WorkHandler<Body>): Promise<void>;
+  /** As without options. */
+  work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
+  /** Moves a consumer. Its instances go on there. */
+  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerInfo>;
+  /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
+  dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
+  /**
+   * The topic with the dead letters of a shared consumer. Each has the headers `aeron-offset`, `aeron-time-ms`,
+   * `aeron-deliveries` and `aeron-error`.
+   */
+  deadLetters(consumer: string): DeadLetterTopic<Body>;
+  /** Gives a shared consumer its dead letters again. No other consumer gets them. @returns their number. */
+  redeliver(consumer: string, options?: CallOptions): Promise<number>;
+}
+
+/** The calls that need the right to manage a topic. */
+export interface ManagedTopic {
+  /** Changes the settings that are given. A lower limit deletes messages at once. */
+  configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo>;
+  /** Deletes the topic with its messages, its consumers and its dead letters. */
+  delete(options?: CallOptions): Promise<void>;
+}
+
+/** The dead letters of one consumer. */
+export type DeadLetterTopic<Body> = Omit<ConsumableTopic<Body>, 'work' | 'deadLetters' | 'redeliver'> & ManagedTopic;
+
+/** A named log of messages, which many programs write and many read. */
+export interface Topic<Output = Buffer, Input = Uint8Array | string>
+  extends ConsumableTopic<Contents<Output>>,
+    ManagedTopic {
+  /**
+   * Appends a message. When the call resolves, the message is on the disks of a majority, once, and behind the earlier
+   * ones of this client. Calls that are made together share a batch.
+   *
+   * @throws CallError. If its `outcome` is `unknown`, publish the message again with the same `id`.
+   */
+  publish(value: Input, options?: PublishOptions): Promise<Published>;
+}
+
+/** A message of a topic, as a loop gets it. */
+export type Message<Value = Buffer> = Stored<Contents<Value>>;
+
+/** The calls of a client for the topics of a service that has them. */
+export interface TopicCalls {
+  /**
+   * Opens a topic, and creates it if it does not exist.
+   *
+   * @throws CallError INVALID_INPUT if it exists with other settings than those that are given; UNKNOWN_TOPIC; FORBIDDEN.
+   */
+  topic<S extends Schema | undefined = undefined>(
+    name: string,
+    options?: TopicOptions<S>,
+  ): Promise<S extends Schema ? Topic<OutputOf<S>, InputOf<S>> : Topic>;
+  /** The topics that this client may use, in the order of their names. */
+  topics(options?: CallOptions): Promise<TopicInfo[]>;
+}
+
+/** The calls of a client at a standby for the topics of a service that has them. */
+export interface StandbyTopicCalls extends Pick<TopicCalls, 'topics'> {
+  /** Opens a topic for reading. @throws CallError UNKNOWN_TOPIC; FORBIDDEN. */
+  topic<S extends Schema | undefined = undefined>(
+    name: string,
+    options?: Pick<TopicOptions<S>, 'schema' | 'owner' | keyof CallOptions>,
+  ): Promise<ReadableTopic<Contents<S extends Schema ? OutputOf<S> : Buffer>>>;
+}

@@ -1,0 +1,430 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * One row for each call that every typed service has. The checks of fields and rights, screening, the full disk, the
+ * types of the client and `docs/reference/CALLS.md` all read these rows. See ADR 253.
+ */
+import {
+  BYTES,
+  between,
+  COUNT,
+  either,
+  type Field,
+  type Fields,
+  FLAG,
+  listOf,
+  mapOf,
+  NAME,
+  oneOf,
+  orNull,
+  someOf,
+  textUpTo,
+  type ValuesOf,
+} from './fields.ts';
+import { POOLS, type Pool } from './pools.ts';
+import { NOTHING, PUBLISH_RESULT, plain, READ_RESULT, type ResultCodec, TAKE_RESULT } from './results.ts';
+import {
+  type Acquired,
+  type CallerInfo,
+  type ConsumerInfo,
+  type Grant,
+  MAX_ACCESS_COUNT,
+  MAX_DURATION_MS,
+  MAX_ERROR_LENGTH,
+  MAX_FAILED_COUNT,
+  MAX_FILTER_COUNT,
+  MAX_TAKE_COUNT,
+  MIN_AGE_MS,
+  MIN_TOPIC_LENGTH,
+  type OpenedTopic,
+  PLAIN_NAME,
+  type Place,
+  type Removed,
+  type Start,
+  TOPIC_ACTIONS,
+  TOPIC_NAME,
+  TOPIC_PATTERN,
+  TOPIC_RIGHTS,
+  type TopicInfo,
+  type TopicSettings,
+} from './topic-values.ts';
+
+/** What a row can demand of its caller, and who fulfils that. The `Guard` of the cluster has a rule for each. */
+export const NEEDED_RIGHTS = {
+  none: 'Every caller that can connect.',
+  member: 'A member.',
+  admin: "A member, or else whom the service's permission `'admin'` allows.",
+  create: 'A caller that has the right `create` for the name.',
+  see: 'A caller that has any right on the topic, other than `create`.',
+  publish: 'A caller that has the right `publish`. Nobody may publish events or dead letters.',
+  read: 'A caller that has the right `read`. A call that names a consumer needs as much as for `consume`.',
+  consume:
+    'A caller that has the rights `read` and `consume`. For the consumer or the dead letters of another caller, it also needs `share`.',
+  manage: 'A caller that has the right `manage`.',
+  delete: 'A caller that has the right `manage`. For dead letters, also a caller that may use their consumer.',
+} as const;
+
+export type NeededRight = keyof typeof NEEDED_RIGHTS;
+
+/** The fields that a right is about. A row that lacks them does not compile. */
+type Subject =
+  | { readonly right: 'none' | 'member' | 'admin' }
+  | { readonly right: 'consume'; readonly fields: typeof OF_CONSUMER }
+  | { readonly right: Exclude<NeededRight, 'consume'>; readonly fields: typeof OF_TOPIC };
+
+export type CallRow = Subject & {
+  /**
+   * Commands and queries have reserved names, and a map of the fields as their input. So they run once, take turns and
+   * are traced as those of a service are. A request is a message of the envelope with the fields in their order.
+   */
+  readonly kind: 'command' | 'query' | 'request';
+  readonly doc: string;
+  /** A call must have all of these, and no other. */
+  readonly fields: Fields;
+  readonly result: ResultCodec<unknown>;
+  /** What the call can make grow, at once or by a later timer. Each command also stores its answer. */
+  readonly grows: readonly Pool[];
+  /**
+   * The price of the call in the units of `maxWork`, besides that of the bytes that it handles. It limits how many
+   * commands one entry of the log runs. Admission also charges each call the time that it has taken.
+   */
+  readonly work: number;
+};
+
+/** The price of a command that may look at all topics, or at all messages that a consumer holds. */
+const RARE_WORK = 200_000;
+const MAX_VOTER_COUNT = 64;
+const MAX_PAGE_KEY_LENGTH = 512;
+
+const DURATION = between(1, MAX_DURATION_MS);
+const WAIT = between(0, MAX_DURATION_MS);
+const START: Field<Start> = either(
+  oneOf('start', 'now'),
+  mapOf({ offset: COUNT, fingerprint: COUNT }),
+  mapOf({ offset: COUNT }),
+  mapOf({ timeMs: COUNT }),
+);
+const CALLERS = orNull(listOf(MAX_ACCESS_COUNT, NAME));
+const SETTINGS: Field<Partial<TopicSettings>> = someOf({
+  maxAgeMs: orNull(between(MIN_AGE_MS, MAX_DURATION_MS)),
+  maxBytes: orNull(between(MIN_TOPIC_LENGTH)),
+  keepUnread: FLAG,
+  duplicateWindowMs: DURATION,
+  access: someOf(Object.fromEntries(TOPIC_ACTIONS.map((action) => [action, CALLERS]))),
+});
+
+const OF_TOPIC = { topic: TOPIC_NAME };
+const OF_CONSUMER = { topic: TOPIC_NAME, consumer: PLAIN_NAME };
+/** A list may be too long for one answer. It goes on behind the name in `after`, and ends with an empty answer. */
+const PAGED = { after: textUpTo(MAX_PAGE_KEY_LENGTH), maxLength: COUNT };
+const GRANT = { caller: NAME, topics: TOPIC_PATTERN, rights: listOf(TOPIC_RIGHTS.length, oneOf(...TOPIC_RIGHTS)) };
+
+const OPENED = plain<OpenedTopic>('`{ info, ownership }`, where `info` is a `TopicInfo`');
+const SERVICE_STATUS = plain<unknown>('a `ServiceStatus`');
+
+export const BUILT_IN_CALLS = {
+  hello: {
+    kind: 'request',
+    doc: 'Registers a caller, whose answers the service then stores.',
+    fields: { id: COUNT, protocolVersion: COUNT, secret: COUNT },
+    result: plain<number>('the id of the caller'),
+    right: 'none',
+    grows: ['answerMemoryLength'],
+    work: 0,
+  },
+  status: {
+    kind: 'request',
+    doc: 'Tells the version and the limits of the service.',
+    fields: { id: COUNT },
+    result: SERVICE_STATUS,
+    right: 'none',
+    grows: [],
+    work: 0,
+  },
+  announce: {
+    kind: 'request',
+    doc: 'Says that a member has the code of the next version.',
+    fields: {
+      memberId: COUNT,
+      voterIds: listOf(MAX_VOTER_COUNT, COUNT),
+      fromVersion: COUNT,
+      version: COUNT,
+      outline: NAME,
+      needsActivation: FLAG,
+      secret: NAME,
+    },
+    result: NOTHING,
+    right: 'member',
+    grows: [],
+    work: 0,
+  },
+  activate: {
+    kind: 'request',
+    doc: 'Begins a version that waits for an operator.',
+    fields: { id: COUNT, version: COUNT },
+    result: NOTHING,
+    right: 'admin',
+    grows: ['tableMemoryLength', 'eventDiskLength'],
+    work: 0,
+  },
+  setLimit: {
+    kind: 'request',
+    doc: 'Changes a limit on all members.',
+    fields: { id: COUNT, name: NAME, length: orNull(COUNT) },
+    result: SERVICE_STATUS,
+    right: 'admin',
+    grows: [],
+    work: 0,
+  },
+  'aeron.create': {
+    kind: 'command',
+    doc: 'Creates a topic that the caller owns. If the topic exists, it answers as `aeron.topic` does.',
+    fields: { topic: PLAIN_NAME, settings: SETTINGS },
+    result: OPENED,
+    right: 'create',
+    grows: ['topicNames'],
+    work: RARE_WORK,
+  },
+  'aeron.configure': {
+    kind: 'command',
+    doc: 'Changes the settings that are given.',
+    fields: { ...OF_TOPIC, settings: SETTINGS },
+    result: plain<TopicInfo>('a `TopicInfo`'),
+    right: 'manage',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.delete': {
+    kind: 'command',
+    doc: 'Deletes a topic with its consumers and dead letters, or only the dead letters of one consumer.',
+    fields: OF_TOPIC,
+    result: NOTHING,
+    right: 'delete',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.publish': {
+    kind: 'command',
+    doc: 'Appends a batch of records.',
+    fields: { ...OF_TOPIC, records: BYTES },
+    result: PUBLISH_RESULT,
+    right: 'publish',
+    grows: ['topicDiskLength', 'keyMemoryLength'],
+    work: 0,
+  },
+  'aeron.acquire': {
+    kind: 'command',
+    doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new.',
+    fields: { ...OF_CONSUMER, from: START, instance: COUNT },
+    result: plain<Acquired | null>('`{ epoch, offset, initialOffset, isNew }`, or nil while another has the name'),
+    right: 'consume',
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
+    work: RARE_WORK,
+  },
+  'aeron.commit': {
+    kind: 'command',
+    doc: 'Stores the position of a single consumer. With `isLast`, it also frees the name.',
+    fields: { ...OF_CONSUMER, epoch: COUNT, offset: COUNT, isLast: FLAG },
+    result: NOTHING,
+    right: 'consume',
+    grows: [],
+    work: 2000,
+  },
+  'aeron.join': {
+    kind: 'command',
+    doc: 'Creates a shared consumer, or changes how one retries.',
+    fields: { ...OF_CONSUMER, from: START, maxDeliveries: between(1), backoffMs: WAIT, maxBackoffMs: WAIT },
+    result: NOTHING,
+    right: 'consume',
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames'],
+    work: RARE_WORK,
+  },
+  'aeron.take': {
+    kind: 'command',
+    doc: 'Reports what has become of the messages of a worker, and takes further ones.',
+    fields: {
+      ...OF_CONSUMER,
+      count: between(0, MAX_TAKE_COUNT),
+      maxLength: COUNT,
+      deadlineMs: DURATION,
+      done: listOf(MAX_TAKE_COUNT, COUNT),
+      failed: listOf(MAX_FAILED_COUNT, mapOf({ lease: COUNT, error: textUpTo(MAX_ERROR_LENGTH) })),
+      returned: listOf(MAX_TAKE_COUNT, COUNT),
+      extended: listOf(MAX_TAKE_COUNT, mapOf({ lease: COUNT, durationMs: DURATION })),
+    },
+    result: TAKE_RESULT,
+    right: 'consume',
+    grows: ['heldMemoryLength', 'deadLetterDiskLength'],
+    work: 30_000,
+  },
+  'aeron.reset': {
+    kind: 'command',
+    doc: 'Moves a consumer.',
+    fields: { ...OF_CONSUMER, from: START },
+    result: plain<ConsumerInfo>('a `ConsumerInfo`'),
+    right: 'consume',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.dropConsumer': {
+    kind: 'command',
+    doc: 'Forgets a consumer, but keeps its dead letters.',
+    fields: OF_CONSUMER,
+    result: plain<boolean>('whether there was one'),
+    right: 'consume',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.redeliver': {
+    kind: 'command',
+    doc: 'Sends the dead letters of a shared consumer back to it.',
+    fields: OF_CONSUMER,
+    result: plain<number>('their number'),
+    right: 'consume',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.grant': {
+    kind: 'command',
+    doc: 'Gives a caller rights on the topics that match a pattern.',
+    fields: GRANT,
+    result: NOTHING,
+    right: 'admin',
+    grows: ['grants'],
+    work: RARE_WORK,
+  },
+  'aeron.revoke': {
+    kind: 'command',
+    doc: 'Takes rights out of the grant that has this caller and this pattern.',
+    fields: GRANT,
+    result: NOTHING,
+    right: 'admin',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.removeCaller': {
+    kind: 'command',
+    doc: 'Deletes what a caller holds, or passes it on to an heir. Send it again while `hasMore` is true.',
+    fields: { caller: NAME, heir: orNull(NAME), isForced: FLAG },
+    result: plain<Removed & { readonly hasMore: boolean }>('`{ topicCount, consumerCount, grantCount, hasMore }`'),
+    right: 'admin',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.topics': {
+    kind: 'query',
+    doc: 'Lists the topics that the caller may see.',
+    fields: PAGED,
+    result: plain<readonly TopicInfo[]>('a list of `TopicInfo`'),
+    right: 'none',
+    grows: [],
+    work: 0,
+  },
+  'aeron.topic': {
+    kind: 'query',
+    doc: 'Describes a topic.',
+    fields: OF_TOPIC,
+    result: OPENED,
+    right: 'see',
+    grows: [],
+    work: 0,
+  },
+  'aeron.consumers': {
+    kind: 'query',
+    doc: 'Lists the consumers of a topic. Of the events, it lists only those that the caller may use.',
+    fields: { ...OF_TOPIC, ...PAGED },
+    result: plain<readonly ConsumerInfo[]>('a list of `ConsumerInfo`'),
+    right: 'read',
+    grows: [],
+    work: 0,
+  },
+  'aeron.locate': {
+    kind: 'query',
+    doc: 'Finds a place in a topic.',
+    fields: { ...OF_TOPIC, from: START },
+    result: plain<Place>('`{ offset, fingerprint }`'),
+    right: 'read',
+    grows: [],
+    work: 0,
+  },
+  'aeron.read': {
+    kind: 'query',
+    doc: 'Reads messages. With `reader`, it waits for them, and goes on where the last answer to that reader has ended. With `consumer`, it fails when `epoch` is over.',
+    fields: {
+      ...OF_TOPIC,
+      from: either(oneOf('last'), START),
+      maxLength: COUNT,
+      only: orNull(listOf(MAX_FILTER_COUNT, NAME)),
+      reader: orNull(COUNT),
+      consumer: orNull(PLAIN_NAME),
+      epoch: COUNT,
+    },
+    result: READ_RESULT,
+    right: 'read',
+    grows: ['readers'],
+    work: 0,
+  },
+  'aeron.await': {
+    kind: 'query',
+    doc: 'Waits until the name of a single consumer is free, or a shared consumer has work.',
+    fields: { ...OF_CONSUMER, reader: COUNT },
+    result: NOTHING,
+    right: 'consume',
+    grows: ['readers'],
+    work: 0,
+  },
+  'aeron.stop': {
+    kind: 'query',
+    doc: 'Ends the waits of a reader of this session.',
+    fields: { reader: COUNT },
+    result: NOTHING,
+    right: 'none',
+    grows: [],
+    work: 0,
+  },
+  'aeron.grants': {
+    kind: 'query',
+    doc: 'Lists the grants. `after` is the caller and the pattern of the last one, with a space between them.',
+    fields: PAGED,
+    result: plain<readonly Grant[]>('a list of `Grant`'),
+    right: 'admin',
+    grows: [],
+    work: 0,
+  },
+  'aeron.callers': {
+    kind: 'query',
+    doc: 'Lists what each caller holds.',
+    fields: PAGED,
+    result: plain<readonly CallerInfo[]>('a list of `CallerInfo`'),
+    right: 'admin',
+    grows: [],
+    work: 0,
+  },
+} as const satisfies Record<string, CallRow>;
+
+type Rows = typeof BUILT_IN_CALLS;
+type NamesOf<Kind> = { [Name in BuiltInName]: Rows[Name]['kind'] extends Kind ? Name : never }[BuiltInName];
+
+export type BuiltInName = keyof Rows;
+export type BuiltInCommand = NamesOf<'command'>;
+export type BuiltInQuery = NamesOf<'query'>;
+export type CallInput<Name extends BuiltInName> = ValuesOf<Rows[Name]['fields']>;
+export type CallResult<Name extends BuiltInName> = ReturnType<Rows[Name]['result']['unpack']>;
+
+const ROWS: ReadonlyMap<string, CallRow> = new Map(Object.entries(BUILT_IN_CALLS));
+
+export function isBuiltInCommand(name: string): name is BuiltInCommand {
+  return ROWS.get(name)?.kind === 'command';
+}
+
+export function isBuiltInQuery(name: string): name is BuiltInQuery {
+  return ROWS.get(name)?.kind === 'query';
+}
+
+export function resultCodecOf<Name extends BuiltInName>(name: Name): ResultCodec<CallResult<Name>> {
+  return BUILT_IN_CALLS[name].result as ResultCodec<CallResult<Name>>;
+}
+
+/** Whether a full disk refuses the call. */
+export function needsFreeDisk({ grows }: CallRow): boolean {
+  return grows.some((pool) => POOLS[pool].needsFreeDisk);
+}

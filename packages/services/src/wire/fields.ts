@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The kinds of value that the fields of built-in calls have. Each checks what a client has sent, and describes itself. */
+
+const MAX_NAME_LENGTH = 255;
+const SHOWN_LENGTH = 60;
+
+export const NAME_RULE = `1 to ${MAX_NAME_LENGTH} characters`;
+
+export interface Field<Value = unknown> {
+  /** Says what is expected, for errors and for the reference page. */
+  readonly doc: string;
+  readonly accepts: (value: unknown) => value is Value;
+}
+
+export type Fields = Readonly<Record<string, Field>>;
+export type ValueOf<Kind> = Kind extends Field<infer Value> ? Value : never;
+export type ValuesOf<Named extends Fields> = { readonly [Name in keyof Named]: ValueOf<Named[Name]> };
+
+export function isCount(value: unknown): boolean {
+  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
+}
+
+/** Names are stored, so they must come back unchanged from a snapshot. */
+export function isName(value: unknown): boolean {
+  return typeof value === 'string' && value !== '' && value.length <= MAX_NAME_LENGTH && !/[\p{Cs}\ufeff]/u.test(value);
+}
+
+function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+/** @param accepts must return true only for values of the type `Value`. */
+export function field<Value>(doc: string, accepts: (value: unknown) => boolean): Field<Value> {
+  return { doc, accepts: accepts as Field<Value>['accepts'] };
+}
+
+export const COUNT = field<number>('a whole number', isCount);
+export const NAME = field<string>(`a name of ${NAME_RULE}`, isName);
+export const FLAG = field<boolean>('true or false', (value) => typeof value === 'boolean');
+export const BYTES = field<Uint8Array>('bytes', (value) => value instanceof Uint8Array);
+
+export function between(min: number, max = Number.POSITIVE_INFINITY): Field<number> {
+  const doc = `a whole number from ${min}${Number.isFinite(max) ? ` to ${max}` : ''}`;
+  return field(doc, (value) => COUNT.accepts(value) && value >= min && value <= max);
+}
+
+export function textUpTo(maxLength: number): Field<string> {
+  return field(
+    `a text of up to ${maxLength} characters`,
+    (value) => typeof value === 'string' && value.length <= maxLength,
+  );
+}
+
+export function matching(doc: string, pattern: RegExp): Field<string> {
+  return field(doc, (value) => typeof value === 'string' && pattern.test(value));
+}
+
+export function oneOf<const Word extends string>(...words: readonly Word[]): Field<Word> {
+  return field(words.map((word) => `"${word}"`).join(' or '), (value) => words.some((word) => word === value));
+}
+
+export function either<Kinds extends readonly Field[]>(...kinds: Kinds): Field<ValueOf<Kinds[number]>> {
+  return field(kinds.map(({ doc }) => doc).join(' or '), (value) => kinds.some((kind) => kind.accepts(value)));
+}
+
+export function orNull<Value>(kind: Field<Value>): Field<Value | null> {
+  return field(`nil or ${kind.doc}`, (value) => value === null || kind.accepts(value));
+}
+
+export function listOf<Value>(maxCount: number, item: Field<Value>): Field<readonly Value[]> {
+  const doc = `a list of up to ${maxCount} items, each ${item.doc}`;
+  return field(doc, (value) => Array.isArray(value) && value.length <= maxCount && value.every(item.accepts));
+}
+
+/** A map that has all of these fields, and no other. */
+export function mapOf<Named extends Fields>(fields: Named): Field<ValuesOf<Named>> {
+  return field(`{ ${Object.keys(fields).join(', ')} }`, (value) => fieldProblemOf(fields, value) === undefined);
+}
+
+/** A map that has any of these fields, and no other. */
+export function someOf<Named extends Fields>(fields: Named): Field<Partial<ValuesOf<Named>>> {
+  const known = new Map(Object.entries(fields));
+  return field(
+    `a map with any of ${Object.keys(fields).join(', ')}`,
+    (value) => isMap(value) && Object.entries(value).every(([name, item]) => known.get(name)?.accepts(item)),
+  );
+}
+
+/** @returns a sentence about the first field that is unknown, missing or invalid; undefined if the input is valid. */
+export function fieldProblemOf(fields: Fields, input: unknown): string | undefined {
+  if (!isMap(input)) {
+    return `the input must be a map: input=${shown(input)}`;
+  }
+  for (const name in input) {
+    if (!Object.hasOwn(fields, name)) {
+      return `the input has an unknown field: field=${shown(name)}`;
+    }
+  }
+  for (const name in fields) {
+    const kind = fields[name];
+    if (!kind?.accepts(input[name])) {
+      return `a field of the input is missing or invalid: field=${name} value=${shown(input[name])}. Send ${kind?.doc}`;
+    }
+  }
+  return undefined;
+}
+
+/** A client chooses the value, so it can be long or deeply nested. */
+function shown(value: unknown): string {
+  return typeof value === 'object' && value !== null
+    ? Object.prototype.toString.call(value)
+    : String(value).slice(0, SHOWN_LENGTH);
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * All that callers can make grow in a typed service. Each pool has the gauges `aeron_service_used` and
+ * `aeron_service_limit`, a warning, and a row in `docs/reference/LIMITS.md`. All of them come from this table.
+ */
+
+export interface PoolRow {
+  readonly what: string;
+  /** For whose share it counts. */
+  readonly owner: string;
+  /** A fixed limit, or a description of the default of one that can be set. */
+  readonly limit: number | string;
+  /** The end of a sentence that begins with "At the limit,". */
+  readonly atLimit: string;
+  /** Whether a full disk refuses the calls that can make it grow. The others are in memory, or fit the reserve. */
+  readonly needsFreeDisk: boolean;
+}
+
+export const POOLS = {
+  tableMemoryLength: {
+    what: 'bytes of rows and timers',
+    owner: 'the service',
+    limit: 'a quarter of the heap',
+    atLimit: 'commands that add rows or timers are refused. Delete rows, or raise it with cluster-tool set-limit',
+    needsFreeDisk: false,
+  },
+  keyMemoryLength: {
+    what: 'bytes of idempotency keys, and of the ids of messages',
+    owner: 'the caller; for ids, the owner of the topic',
+    limit: '256 MiB, and at most an eighth of the heap',
+    atLimit:
+      'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with cluster-tool set-limit',
+    needsFreeDisk: false,
+  },
+  answerMemoryLength: {
+    what: 'bytes of stored answers',
+    owner: 'the caller',
+    limit: '64 MiB, and at most 1/32 of the heap',
+    atLimit: 'the longest silent clients are forgotten',
+    needsFreeDisk: false,
+  },
+  eventDiskLength: {
+    what: 'bytes of events that a consumer lacks',
+    owner: 'the service',
+    limit: '1 GiB',
+    atLimit: 'whenEventsFull applies. Start the consumer that is behind, or remove it with dropConsumer',
+    needsFreeDisk: true,
+  },
+  topicDiskLength: {
+    what: 'bytes of the files of topics',
+    owner: 'the owner of the topic',
+    limit: 'a third of the disk without its reserve; none for callers without keys or names',
+    atLimit:
+      'publishing is refused. Give the topics a lower maxBytes or maxAge, delete some, or raise it with cluster-tool set-limit',
+    needsFreeDisk: true,
+  },
+  deadLetterDiskLength: {
+    what: 'bytes of dead letters, including those that were deleted in the last 10 minutes',
+    owner: 'the owner of the consumer',
+    limit: 'a quarter of the storage reserve',
+    atLimit:
+      'a failed message stays with its consumer, and comes again. Send dead letters back or delete them, which frees their room after 10 minutes, or raise it with cluster-tool set-limit',
+    needsFreeDisk: false,
+  },
+  heldMemoryLength: {
+    what: 'bytes of memory for messages that are with a worker, or wait for a retry or for their key',
+    owner: 'the owner of the consumer',
+    limit: 64 * 1024 ** 2,
+    atLimit: 'each shared consumer of this caller gets new messages only while fewer than 22 of its own are not done',
+    needsFreeDisk: false,
+  },
+  topicNames: {
+    what: 'topics, including one for the dead letters of each shared consumer',
+    owner: 'the owner of the topic or consumer',
+    limit: 10_000,
+    atLimit: 'new topics and new shared consumers are refused. Delete those that are no longer used',
+    needsFreeDisk: false,
+  },
+  consumerNames: {
+    what: 'consumers of all topics',
+    owner: 'the owner of the consumer',
+    limit: 10_000,
+    atLimit: 'new consumers are refused. Remove those that are no longer used with dropConsumer',
+    needsFreeDisk: false,
+  },
+  topicConsumers: {
+    what: 'consumers of one topic',
+    owner: 'the owner of the consumer',
+    limit: 1000,
+    atLimit: 'new consumers of the topic are refused. Remove those that are no longer used with dropConsumer',
+    needsFreeDisk: false,
+  },
+  readers: {
+    what: 'loops and workers that the leader serves',
+    owner: 'the caller',
+    limit: 50_000,
+    atLimit: 'a further loop fails. End the loops that are no longer used',
+    needsFreeDisk: false,
+  },
+  grants: {
+    what: 'grants',
+    owner: 'the service',
+    limit: 10_000,
+    atLimit: 'new grants are refused. Revoke some, or replace several by one with a pattern',
+    needsFreeDisk: false,
+  },
+  consumerMetrics: {
+    what: 'consumers that need a place in the metrics, because they have dead letters or are 1,000 messages behind',
+    owner: 'the owner of the consumer',
+    limit: 100,
+    atLimit: 'the metrics leave out some consumers of the callers that have most. aeron-topics lag shows them all',
+    needsFreeDisk: false,
+  },
+  reserveLogLength: {
+    what: 'bytes that calls have added to the log at a full disk, since the last snapshot',
+    owner: 'the caller',
+    limit: '1/32 of the storage reserve for its consumers, and as much for its other calls',
+    atLimit: 'these calls of the caller fail with DISK_FULL. Free some disk space, or add some',
+    needsFreeDisk: false,
+  },
+} as const satisfies Record<string, PoolRow>;
+
+export type Pool = keyof typeof POOLS;
+
+export const POOL_NAMES = Object.keys(POOLS) as readonly Pool[];
