@@ -72,21 +72,12 @@ export class Ledger {
 
   /** For a row with a period: takes one, which is released when the period ends. @returns whether the limit allows it. */
   spend(identity: string, nowMs: number): boolean {
-    const isAllowed = this.periodRefusal(identity, nowMs) === undefined;
-    if (isAllowed && !isTrusted(identity)) {
-      this.take(identity);
-    }
-    return isAllowed;
-  }
-
-  /** As `spend`, but takes nothing. @returns undefined if the limit allows one more. */
-  periodRefusal(identity: string, nowMs: number): string | undefined {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
       this.#held.clear();
       this.#total = 0;
     }
-    return this.refusal(identity, this.heldBy(identity) + 1, this.#total + 1);
+    return isTrusted(identity) || this.tryTake(identity) === undefined;
   }
 
   /**

@@ -82,13 +82,12 @@ export const LIMITS = {
     periodMs: 10_000,
     doc: 'For each publication that a peer has asked for, the pause between SETUP frames doubles up to 1.6 s. With keys, only the key of that peer is tried, four times in 10 s.',
   },
-  SLOW_LOOKUPS: {
+  PENDING_LOOKUPS: {
     owner: 'driver',
-    what: 'slow lookups of names',
-    each: 1,
-    all: 4,
-    periodMs: 30_000,
-    doc: 'Counts lookups of 500 ms or more, because other commands wait for them. Then replies to that peer need an IP address.',
+    what: 'publications that wait for a name',
+    each: 512,
+    all: 1024,
+    doc: 'Further replies and replays to a host name are put off until a lookup ends. The limit for one peer does not apply to 127.0.0.1 and ::1.',
   },
   DRIVER_WARNINGS: {
     owner: 'driver',

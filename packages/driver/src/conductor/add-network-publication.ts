@@ -108,7 +108,7 @@ export function* addNetworkPublication(request: AddPublicationRequest, dependenc
   }
 }
 
-/** @throws AeronError LIMIT_REACHED if the peer that has named the hosts has occupied the name resolver too often. */
+/** @throws ControlProtocolError while too many publications of the peer that has named the hosts wait for names. */
 function* resolveChannel(channel: string, { natives, budgets }: ConductorDependencies): Steps<UdpChannel> {
   const owner = OWNER.exec(channel)?.[1];
   const onEnd = owner !== undefined && hasHostName(channel) ? budgets.beginLookup(owner) : undefined;

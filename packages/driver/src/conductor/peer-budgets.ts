@@ -9,6 +9,7 @@
  */
 import {
   computeLogLength,
+  ErrorCode,
   isTrusted,
   Ledger,
   type LedgerBounds,
@@ -16,6 +17,7 @@ import {
   streamWeight,
 } from '@aeron/codecs/internal';
 import { AeronError, type CachedClock, NS_PER_MS } from '@aeron/core/internal';
+import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { SubscriptionParams } from '../rules/subscription-params.ts';
 import type { DriverResources } from '../shared/driver-resources.ts';
 
@@ -34,7 +36,6 @@ const FREE_SPACE_LIFETIME_NS = 100 * NS_PER_MS;
 const MAX_EXTRA_LENGTH = 1024 * 1024;
 /** A stream keeps a window of this length whatever others take, so it never stops. The longest frame fits twice. */
 export const MIN_WINDOW_LENGTH = 128 * 1024;
-const SLOW_LOOKUP_MS = 500;
 
 export interface LogWish {
   readonly termLength: number;
@@ -75,7 +76,7 @@ export class PeerBudgets {
     this.memory = ledger('MEMORY', { each: config.peerMaxMemory ?? Math.min(DEFAULT_MAX_MEMORY, share) });
     this.#terms = ledger('TERM_LENGTH', { each: config.peerMaxTermLength });
     this.#warnings = ledger('DRIVER_WARNINGS');
-    this.#lookups = ledger('SLOW_LOOKUPS');
+    this.#lookups = ledger('PENDING_LOOKUPS', { exemptsLoopback: true });
     this.#resources = resources;
     this.#clock = clock;
     this.#promisedLength = promisedLength;
@@ -141,19 +142,17 @@ export class PeerBudgets {
   }
 
   /**
-   * Node looks up only a few names at a time, so a peer's slow ones delay those of others.
+   * Takes a place among the commands that wait for a name. How long the name server takes is not held against a peer.
    *
    * @returns a function to call when the lookup has ended.
-   * @throws AeronError LIMIT_REACHED.
+   * @throws ControlProtocolError RESOURCE_TEMPORARILY_UNAVAILABLE, after which clients ask again.
    */
   beginLookup(identity: string): () => void {
-    const startMs = this.#nowMs;
-    this.#refuseIf(this.#lookups.periodRefusal(identity, startMs));
-    return () => {
-      if (this.#nowMs - startMs >= SLOW_LOOKUP_MS) {
-        this.#lookups.spend(identity, this.#nowMs);
-      }
-    };
+    const refusal = this.#lookups.tryTake(identity);
+    if (refusal !== undefined) {
+      throw new ControlProtocolError(ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE, refusal);
+    }
+    return () => this.#lookups.release(identity);
   }
 
   get #nowMs(): number {
