@@ -10,23 +10,23 @@ import type { Publication } from './publication.ts';
 /** @source aeron-driver/PublicationLink */
 export class PublicationLink implements ManagedResource {
   readonly registrationId: number;
-  readonly #client: AeronClient;
+  readonly client: AeronClient;
   readonly publication: Publication;
 
   constructor(registrationId: number, client: AeronClient, publication: Publication) {
     this.registrationId = registrationId;
-    this.#client = client;
+    this.client = client;
     this.publication = publication;
     publication.incRef(client.isSignalling);
   }
 
   /** Its client is checked before it in the same tick. */
   get hasReachedEndOfLife(): boolean {
-    return this.#client.hasTimedOut;
+    return this.client.hasTimedOut;
   }
 
   close(): void {
-    this.publication.decRef(this.#client.isSignalling);
+    this.publication.decRef(this.client.isSignalling);
   }
 }
 

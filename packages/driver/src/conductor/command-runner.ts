@@ -3,15 +3,24 @@
  * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. All errors of commands are
  * answered here. Conductor only.
  *
- * A command that waits long for a name server is deferred, and later commands pass it. Only those that refer to what it
- * creates, such as its own removal, wait behind it. See ADR 251.
+ * A command that waits long for a name server is deferred, and later commands pass it. Only those that touch the same
+ * things wait behind it. See ADR 251 and ADR 255.
  */
 
 import { commandById, ErrorCode } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type MessageHandler, NS_PER_MS, toError } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, assert, type MessageHandler, NS_PER_MS, toError } from '@aeron/core/internal';
 import { ControlProtocolError, clientErrorText, errorAnswer } from '../channels/control-protocol-error.ts';
 import { COMMAND_DRAIN_LIMIT } from '../shared/agent-commands.ts';
 import { logClientMessage } from '../status/driver-events.ts';
+import {
+  beginsWithLookup,
+  type Footprint,
+  footprintOf,
+  mustKeepOrder,
+  outlivesClient,
+  type Subject,
+  subjectOf,
+} from './command-order.ts';
 import { type CommandHandler, commandHandlers } from './command-table.ts';
 import type { ConductorDependencies } from './conductor-dependencies.ts';
 import { AWAITS_NAME, type Steps } from './steps.ts';
@@ -25,17 +34,20 @@ const UNKNOWN_CORRELATION_ID = 0;
 const NAME_PATIENCE_NS = 100 * NS_PER_MS;
 /** After this time, the error log says what a command is waiting for. */
 const SLOW_NAME_NS = 2000 * NS_PER_MS;
-/** With so many deferred commands, further ones stay in the ring. */
-const MAX_DEFERRED_COUNT = 1024;
+/** With so many deferred commands, further ones stay in the ring. Peers can cause half: see `PENDING_LOOKUPS`. */
+const MAX_DEFERRED_COUNT = 4096;
 
-interface Command extends CommandSubjects {
-  readonly correlationId: number;
+interface Command extends Subject {
   readonly startNs: number;
   /** The rest of its work. */
   readonly steps: Steps;
-  /** False while it waits behind another command. */
-  hasBegun: boolean;
   isReported: boolean;
+}
+
+interface DeferredCommand extends Command {
+  readonly footprint: Footprint;
+  /** The earlier commands that it must follow. It is empty once the command may go on. */
+  predecessors: readonly DeferredCommand[];
 }
 
 export class CommandRunner {
@@ -44,7 +56,7 @@ export class CommandRunner {
   /** The command in progress. No other one changes anything meanwhile. */
   #current: Command | undefined;
   /** The commands that wait for a name, or behind one that does. Oldest first. */
-  #deferred: Command[] = [];
+  readonly #deferred = new Set<DeferredCommand>();
 
   constructor(dependencies: ConductorDependencies, handlers = commandHandlers()) {
     this.#dependencies = dependencies;
@@ -58,7 +70,7 @@ export class CommandRunner {
 
   /** Whether commands wait for a name server. */
   get hasDeferred(): boolean {
-    return this.#deferred.length > 0;
+    return this.#deferred.size > 0;
   }
 
   /** @returns the number of commands that have begun or ended. One that waits is no work. */
@@ -66,7 +78,7 @@ export class CommandRunner {
     let workCount = 0;
     if (this.#current === undefined && !this.#dependencies.isApplyingBackPressure) {
       workCount = this.hasDeferred ? this.#resumeDeferred() : 0;
-      if (this.#current === undefined && this.#deferred.length < MAX_DEFERRED_COUNT) {
+      if (this.#current === undefined && this.#deferred.size < MAX_DEFERRED_COUNT) {
         workCount += this.#dependencies.resources.toDriver.read(this.#onMessage, COMMAND_DRAIN_LIMIT);
       }
     }
@@ -75,7 +87,8 @@ export class CommandRunner {
 
   /** Abandons all commands. */
   close(): void {
-    this.#abandon([...(this.#current === undefined ? [] : [this.#current]), ...this.#deferred.splice(0)]);
+    this.#abandon([...(this.#current === undefined ? [] : [this.#current]), ...this.#deferred]);
+    this.#deferred.clear();
     this.#current = undefined;
   }
 
@@ -99,23 +112,38 @@ export class CommandRunner {
     if (problem !== undefined) {
       throw new ControlProtocolError(ErrorCode.MALFORMED_COMMAND, `command=${typeId} ${problem}`);
     }
-    const subjects = subjectsOf(handler.flyweight);
+    const subject = subjectOf(row.name, correlationId, handler.flyweight);
     if (row.name === 'CLIENT_CLOSE') {
-      // They would otherwise give new resources to a client that has gone.
-      this.#abandon(this.#deferred.filter(({ clientId }) => clientId === subjects.clientId));
-      this.#deferred = this.#deferred.filter(({ clientId }) => clientId !== subjects.clientId);
+      this.#abandonCommandsOf(subject.clientId);
     }
-    const mustWait = this.#deferred.some((earlier) => mustFollow(subjects, earlier));
-    const steps = mustWait
-      ? this.#runLater(handler, copyOf(buffer, offset, length), length)
-      : handler.run(this.#dependencies, length);
-    if (steps !== undefined) {
-      const startNs = this.#dependencies.clock.nanoTime();
-      const command = { ...subjects, correlationId, startNs, steps, hasBegun: !mustWait, isReported: false };
-      if (mustWait) {
-        this.#deferred.push(command);
-      } else {
-        this.#current = command;
+    const begun = { ...subject, startNs: this.#dependencies.clock.nanoTime(), isReported: false };
+    const order = this.hasDeferred ? this.#orderOf(subject) : undefined;
+    if (order === undefined || order.predecessors.length === 0) {
+      const steps = handler.run(this.#dependencies, length);
+      this.#current = steps && { ...begun, steps };
+      return;
+    }
+    const steps = this.#runLater(handler, copyOf(buffer, offset, length), length);
+    // Its own lookup begins now. Otherwise the times of all lookups in a queue would add up.
+    if (beginsWithLookup(subject)) {
+      assert(steps.next().value === AWAITS_NAME, 'a command must look up its names before it changes anything');
+    }
+    this.#deferred.add({ ...begun, ...order, steps });
+  }
+
+  #orderOf(subject: Subject): Pick<DeferredCommand, 'footprint' | 'predecessors'> {
+    const earlier = [...this.#deferred];
+    const footprints = earlier.map((command) => command.footprint);
+    const footprint = footprintOf(subject, footprints, this.#dependencies);
+    return { footprint, predecessors: earlier.filter((command) => mustKeepOrder(footprint, command.footprint)) };
+  }
+
+  /** The close of a client would undo these commands, so it need not wait for their names. */
+  #abandonCommandsOf(clientId: number | undefined): void {
+    for (const command of this.#deferred) {
+      if (command.clientId === clientId && !outlivesClient(command, this.#dependencies)) {
+        this.#deferred.delete(command);
+        this.#abandon([command]);
       }
     }
   }
@@ -133,7 +161,7 @@ export class CommandRunner {
     // Deferred commands show that the name server is slow. Then being patient with each command would add up.
     const isSlow = state === AWAITS_NAME && (this.hasDeferred || this.#ageNs(command) > NAME_PATIENCE_NS);
     if (isSlow) {
-      this.#deferred.push(command);
+      this.#deferred.add({ ...command, ...this.#orderOf(command) });
     }
     if (isSlow || state === 'done') {
       this.#current = undefined;
@@ -143,26 +171,36 @@ export class CommandRunner {
 
   /** Lets the deferred commands go on, until one of them is in progress. @returns how many have ended. */
   #resumeDeferred(): number {
-    const waiting: Command[] = [];
     let endedCount = 0;
     for (const command of this.#deferred) {
-      const isHeld =
-        this.#current !== undefined || (!command.hasBegun && waiting.some((earlier) => mustFollow(command, earlier)));
-      const state = isHeld ? 'held' : this.#step(command);
-      if (state === 'done') {
-        endedCount++;
-      } else if (state === 'running') {
-        this.#current = command;
-      } else {
-        waiting.push(command);
+      if (this.#isHeld(command)) {
+        continue;
       }
+      command.predecessors = [];
+      const state = this.#step(command);
+      if (state === AWAITS_NAME) {
+        continue;
+      }
+      this.#deferred.delete(command);
+      if (state === 'running') {
+        this.#current = command;
+        break;
+      }
+      endedCount++;
     }
-    this.#deferred = waiting;
     return endedCount;
   }
 
+  /** A removal has taken effect only when the receiver has closed the sockets. Until then their channel is refused. */
+  #isHeld({ predecessors }: DeferredCommand): boolean {
+    return (
+      predecessors.length > 0 &&
+      (predecessors.findLast((earlier) => this.#deferred.has(earlier)) !== undefined ||
+        this.#dependencies.receiveEndpoints.isAnyClosing)
+    );
+  }
+
   #step(command: Command): 'done' | 'running' | typeof AWAITS_NAME {
-    command.hasBegun = true;
     try {
       const { done, value } = command.steps.next();
       if (value === AWAITS_NAME) {
@@ -223,50 +261,4 @@ function correlationIdOf(buffer: AtomicBuffer, offset: number, length: number): 
   return length >= CORRELATED_LENGTH
     ? buffer.getInt64Unaligned(offset + CORRELATION_ID_OFFSET)
     : UNKNOWN_CORRELATION_ID;
-}
-
-// Which commands may pass each other. Pure.
-
-/** The fields that tell what a command is about. Each command has only some. */
-interface SubjectFields {
-  readonly clientId: number;
-  readonly correlationId: number;
-  readonly channel: string;
-  readonly registrationId: number;
-  readonly resourceRegistrationId: number;
-  readonly destinationRegistrationId: number;
-}
-
-interface CommandSubjects {
-  readonly clientId: number | undefined;
-  readonly channel: string;
-  /** The names of what it creates or changes: registration ids, tags, and destinations. */
-  readonly changes: readonly string[];
-  /** The names of what it refers to. */
-  readonly needs: readonly string[];
-}
-
-function subjectsOf(message: object): CommandSubjects {
-  const fields: Partial<SubjectFields> = message;
-  const { clientId, correlationId, channel = '', registrationId, resourceRegistrationId: ownerId } = fields;
-  const parameter = (name: string): string | undefined => new RegExp(`[?|]${name}=([^|]*)`).exec(channel)?.[1];
-  const tags = [...(parameter('tags')?.split(',') ?? []), parameter('session-id')?.split('tag:')[1]];
-  // The destinations of one publication or subscription are independent, so one dead name does not hold up the others.
-  const destination = ownerId === undefined ? [] : [`destination ${ownerId} ${parameter('endpoint') ?? channel}`];
-  const shared = [...namesOf('tag', tags), ...destination];
-  const ids = [registrationId, ownerId, fields.destinationRegistrationId, parameter('response-correlation-id')];
-  return {
-    clientId,
-    channel,
-    changes: [...shared, ...namesOf('id', [correlationId])],
-    needs: [...shared, ...namesOf('id', ids)],
-  };
-}
-
-function namesOf(kind: string, values: readonly (string | number | undefined)[]): string[] {
-  return values.flatMap((value) => (value === undefined || value === '' ? [] : [`${kind} ${value}`]));
-}
-
-function mustFollow(later: CommandSubjects, earlier: CommandSubjects): boolean {
-  return later.needs.some((name) => earlier.changes.includes(name));
 }

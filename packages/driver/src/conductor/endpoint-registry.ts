@@ -32,6 +32,11 @@ export abstract class EndpointRegistry<Endpoint extends EndpointRecord> {
   /** Where others can begin to talk to the socket of a channel; undefined if it does not listen. */
   protected abstract listeningAddress(channel: UdpChannel): string | undefined;
 
+  /** Whether the other agent has yet to close the sockets of some endpoint. */
+  get isAnyClosing(): boolean {
+    return [...this.#endpoints.values()].some(({ status }) => status.state === 'CLOSING');
+  }
+
   byId(endpointId: number): Endpoint | undefined {
     return this.#endpoints.get(endpointId);
   }

@@ -31,6 +31,10 @@ export function addressesOf<Result>(channel: string, request: NativeRequest<Resu
 /** Waits for the native-resource agent. @throws ControlProtocolError if the request fails. */
 export function* resultOf<Result>(request: NativeRequest<Result>, wait?: typeof AWAITS_NAME): Steps<Result> {
   try {
+    if (wait !== undefined) {
+      // The runner can hold a command back here, however quickly the answer comes.
+      yield wait;
+    }
     for (;;) {
       const result = request.poll();
       if (result !== undefined) {

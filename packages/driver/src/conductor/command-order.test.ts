@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type CommandName, ErrorCode, LIMITS } from '@aeron/codecs/internal';
+import { NS_PER_MS } from '@aeron/core/internal';
+import { SeededRandom } from '@aeron/core/testing';
+import { ConductorHarness } from '../testing/conductor-harness.ts';
+
+const SLOW_MS = 800;
+const MANUAL = 'aeron:udp?control-mode=manual';
+const HOSTS = { slow: '127.0.0.1', slower: '127.0.0.2', quick: '127.0.0.3' };
+const at = (endpoint: string): string => `aeron:udp?endpoint=${endpoint}`;
+
+/** A conductor whose clients do not wait for answers. */
+class Scene {
+  readonly harness = new ConductorHarness({ options: { publicationTermBufferLength: '64k' } });
+  readonly answers = new Map<number, string>();
+  #nextId = 1_000_000;
+
+  constructor(slowMs = SLOW_MS) {
+    const { names } = this.harness.world;
+    for (const [name, address] of Object.entries(HOSTS)) {
+      names.set(name, [address]);
+    }
+    names.latenciesNs.set('slow', slowMs * NS_PER_MS).set('slower', 2 * slowMs * NS_PER_MS);
+  }
+
+  send(name: CommandName, fields: object): number {
+    const id = this.harness.send(name, { clientId: 1, streamId: 1, correlationId: this.#nextId++, ...fields });
+    this.harness.settle();
+    return id;
+  }
+
+  elapse(durationMs: number): void {
+    this.harness.elapse(durationMs);
+    for (const { name, fields } of this.harness.events()) {
+      if (name === 'ON_ERROR') {
+        this.answers.set(Number(fields['offendingCommandCorrelationId']), `error ${fields['errorCode']}`);
+      } else if (/SUCCESS|TION_READY/.test(name)) {
+        const isShared = name === 'ON_PUBLICATION_READY' && fields['registrationId'] !== fields['correlationId'];
+        this.answers.set(Number(fields['correlationId']), isShared ? `shares ${fields['registrationId']}` : 'done');
+      }
+    }
+  }
+
+  /** Replays what the receiver was told. @returns the bound addresses, and those that were bound twice at a time. */
+  sockets(): { bound: string[]; clashes: string[] } {
+    let open: { ids: number[]; address: string }[] = [];
+    const clashes: string[] = [];
+    for (const command of this.harness.agents.commands) {
+      if (command.kind === 'open-receive-endpoint' || command.kind === 'add-receive-destination') {
+        const { remoteData, hasExplicitEndpoint } = command.channel;
+        const address = `${remoteData.address}:${remoteData.port}`;
+        const ids = [command.endpointId, 'destinationId' in command ? command.destinationId : command.endpointId];
+        clashes.push(...open.filter((socket) => socket.address === address).map(() => address));
+        open.push(...(hasExplicitEndpoint ? [{ ids, address }] : []));
+      } else if (command.kind === 'close-receive-endpoint' || command.kind === 'remove-receive-destination') {
+        const id = 'destinationId' in command ? command.destinationId : command.endpointId;
+        open = open.filter(({ ids }) => !ids.includes(id));
+      }
+    }
+    return { bound: open.map(({ address }) => address).sort(), clashes: clashes.sort() };
+  }
+
+  /** Replays what the sender was told. @returns the ids of the destinations that remain. */
+  sendDestinations(): number[] {
+    let left: { id: number; place: string }[] = [];
+    for (const command of this.harness.agents.commands) {
+      const place = 'address' in command ? JSON.stringify([command.endpointId, command.address]) : '';
+      if (command.kind === 'add-send-destination') {
+        left.push({ id: command.destinationId, place });
+      } else if (command.kind === 'remove-send-destination') {
+        left = left.filter((destination) => destination.place !== place);
+      } else if (command.kind === 'remove-send-destination-by-id') {
+        left = left.filter(({ id }) => id !== command.destinationId);
+      }
+    }
+    return left.map(({ id }) => id).sort();
+  }
+}
+
+function randomRun(seed: number, slowMs: number) {
+  const random = new SeededRandom(seed);
+  const scene = new Scene(slowMs);
+  const manual = [`${MANUAL}|tags=1`, 'aeron:udp?tags=1', `${MANUAL}|tags=2`];
+  const receivers = manual.map((channel) => scene.send('ADD_SUBSCRIPTION', { channel }));
+  const senders = [1, 2].map((streamId) => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3`, streamId }));
+  const subscriptions = [...receivers];
+  const publications = [...senders, scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=3` })];
+  const destinations = [0];
+  const named = () => at(`${random.pick(['slow', 'slower'])}:${random.pick([4001, 4002])}`);
+  const channel = () => (random.chance(0.6) ? named() : at(`${HOSTS.slow}:${random.pick([4001, 4002])}`));
+  const source = () => (random.chance(0.8) ? channel() : random.pick(['aeron:ipc', `aeron-spy:${named()}`]));
+  const change = (name: CommandName, owners: number[], fields: object) =>
+    scene.send(name, { resourceRegistrationId: random.pick(owners), ...fields });
+  const receiving = [
+    () => subscriptions.push(scene.send('ADD_SUBSCRIPTION', { channel: source() })),
+    () => subscriptions.push(scene.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=${random.pick([1, 2])}` })),
+    () => scene.send('REMOVE_SUBSCRIPTION', { registrationId: random.pick(subscriptions) }),
+    () => change('ADD_RCV_DESTINATION', receivers, { channel: source() }),
+    () => change('REMOVE_RCV_DESTINATION', receivers, { channel: source() }),
+  ];
+  const sending = [
+    () => publications.push(scene.send('ADD_PUBLICATION', { channel: named() })),
+    () => scene.send('REMOVE_PUBLICATION', { registrationId: random.pick(publications.slice(1)) }),
+    () => destinations.push(change('ADD_DESTINATION', senders.slice(0, 1), { channel: channel() })),
+    () => change('REMOVE_DESTINATION', senders.slice(0, 1), { channel: channel() }),
+    () =>
+      change('REMOVE_DESTINATION_BY_ID', senders.slice(0, 1), { destinationRegistrationId: random.pick(destinations) }),
+  ];
+  const actions = random.pick([receiving, receiving, sending, [...receiving, ...sending]]);
+  for (let i = 0; i < 20; i++) {
+    random.pick(actions)();
+    scene.elapse(random.chance(0.15) ? 400 : 0);
+  }
+  scene.elapse(4 * SLOW_MS);
+  return { seed, answers: scene.answers, ...scene.sockets(), destinations: scene.sendDestinations() };
+}
+
+describe('the order of commands with a slow name server', () => {
+  it('gives random commands the answers and effects that they have with a quick one', () => {
+    for (let seed = 1; seed <= 80; seed++) {
+      expect(randomRun(seed, SLOW_MS)).toEqual(randomRun(seed, 0));
+    }
+  });
+
+  it.each(['REMOVE_SUBSCRIPTION', 'CLIENT_CLOSE'] as const)('removes a shared destination before %s', (close) => {
+    const scene = new Scene();
+    const registrationId = scene.send('ADD_SUBSCRIPTION', { channel: `${MANUAL}|tags=1` });
+    scene.send('ADD_SUBSCRIPTION', { clientId: 2, channel: 'aeron:udp?tags=1' });
+    const destination = { resourceRegistrationId: registrationId, channel: at('slower:4001') };
+    scene.send('ADD_RCV_DESTINATION', destination);
+    scene.elapse(3 * SLOW_MS);
+    expect(scene.sockets().bound).toHaveLength(1);
+    scene.send('REMOVE_RCV_DESTINATION', destination);
+    scene.send(close, { registrationId });
+    scene.elapse(3 * SLOW_MS);
+    expect([scene.sockets().bound, scene.harness.errors]).toEqual([[], []]);
+  });
+
+  it('closes a shared publication after the change of its destinations', () => {
+    const scene = new Scene();
+    const [first, second] = [1, 2].map(() => scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` }));
+    scene.send('REMOVE_PUBLICATION', { registrationId: first });
+    const change = scene.send('ADD_DESTINATION', { resourceRegistrationId: first, channel: at('slow:4001') });
+    const close = scene.send('REMOVE_PUBLICATION', { registrationId: second });
+    scene.elapse(2 * SLOW_MS);
+    expect([...scene.answers.keys()].slice(-2)).toEqual([change, close]);
+  });
+
+  it('frees the ports of a closed client without waiting for names that only it needed', () => {
+    const scene = new Scene(20_000);
+    const resourceRegistrationId = scene.send('ADD_SUBSCRIPTION', { channel: MANUAL });
+    scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('quick:4001') });
+    scene.send('ADD_RCV_DESTINATION', { resourceRegistrationId, channel: at('slow:4002') });
+    scene.send('REMOVE_PUBLICATION', { registrationId: scene.send('ADD_PUBLICATION', { channel: at('slow:4003') }) });
+    scene.send('CLIENT_CLOSE', {});
+    scene.elapse(1500);
+    expect([scene.sockets().bound, scene.harness.errors]).toEqual([[], []]);
+  });
+
+  it('lets commands for other hosts with the same port pass, as the members of a cluster need', () => {
+    const scene = new Scene();
+    const resourceRegistrationId = scene.send('ADD_PUBLICATION', { channel: `${MANUAL}|tags=1` });
+    const commandsFor = (host: string) =>
+      (['REMOVE_DESTINATION', 'ADD_DESTINATION', 'ADD_PUBLICATION'] as const).map((name) =>
+        scene.send(name, { resourceRegistrationId, channel: at(`${host}:4001`) }),
+      );
+    commandsFor('slower');
+    const others = [
+      ...commandsFor('quick'),
+      scene.send('ADD_SUBSCRIPTION', { channel: at('quick:4001') }),
+      scene.send('ADD_SUBSCRIPTION', { channel: 'aeron-spy:aeron:udp?tags=1' }),
+    ];
+    scene.elapse(SLOW_MS);
+    expect([...scene.answers.keys()].sort()).toEqual([resourceRegistrationId, ...others]);
+  });
+
+  it('does not add up the lookups of commands that follow one another', () => {
+    const scene = new Scene();
+    for (let streamId = 1; streamId <= 10; streamId++) {
+      scene.send('ADD_SUBSCRIPTION', { channel: `${at('slow:4001')}|tags=1`, streamId });
+    }
+    scene.elapse(2 * SLOW_MS);
+    expect([...scene.answers.values()]).toEqual(Array(10).fill('done'));
+  });
+});
+
+describe('the replies to a peer with a slow name', () => {
+  const reply = (scene: Scene, peer: number) =>
+    scene.send('ADD_PUBLICATION', { channel: `${at(`slow:${4000 + peer}`)}|owner=address:10.0.0.${peer}` });
+
+  it('are added however many slow lookups there have been', () => {
+    const scene = new Scene();
+    for (const peer of [1, 1, 2, 3, 4, 5, 6]) {
+      const id = reply(scene, peer);
+      scene.elapse(1000);
+      expect(scene.answers.get(id)).toMatch(/done|shares/);
+    }
+  });
+
+  it('are put off only while too many of that peer wait', () => {
+    const scene = new Scene();
+    for (let i = 0; i < LIMITS.PENDING_LOOKUPS.each; i++) {
+      reply(scene, 1);
+    }
+    const [excess, other] = [reply(scene, 1), reply(scene, 2)];
+    scene.elapse(3 * SLOW_MS);
+    const later = reply(scene, 1);
+    scene.elapse(2 * SLOW_MS);
+    expect([excess, other, later].map((id) => scene.answers.get(id))).toEqual([
+      `error ${ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE}`,
+      'done',
+      expect.stringMatching('shares'),
+    ]);
+  });
+});

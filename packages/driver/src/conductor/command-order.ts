@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides which commands may pass one that waits for a name server. Two commands keep their order if one changes
+ * something that the other changes or uses. See ADR 255. Conductor only.
+ */
+import type { CommandName } from '@aeron/codecs/internal';
+import type { ConductorDependencies } from './conductor-dependencies.ts';
+import type { EndpointRecord } from './endpoint-record.ts';
+import { NetworkPublication } from './network-publication.ts';
+import { hasHostName } from './steps.ts';
+
+type Registries = Pick<ConductorDependencies, 'networkPublications' | 'publicationLinks' | 'subscriptionLinks'>;
+type Side = 'send' | 'receive';
+
+/** The fields that tell what a command is about, copied out of the ring buffer. */
+export interface Subject {
+  readonly name: CommandName;
+  readonly clientId: number | undefined;
+  readonly correlationId: number;
+  /** Empty if the command has none. */
+  readonly channel: string;
+  /** The publication or subscription that the command closes, or whose destinations it changes. */
+  readonly resourceId: number | undefined;
+  readonly destinationId: number | undefined;
+}
+
+/** The names of the things that a command touches. */
+export interface Footprint {
+  /** The client, registrations and endpoints that it adds or closes. */
+  readonly changes: readonly string[];
+  /** Those that must exist while it runs. */
+  readonly uses: readonly string[];
+  /** The tags, ports and addresses that it takes or gives up. */
+  readonly places: ReadonlySet<string>;
+  readonly destination?: Destination;
+}
+
+interface Destination {
+  readonly endpointId: number | undefined;
+  readonly address: string;
+  readonly isNamed: boolean;
+  readonly isRemoval: boolean;
+}
+
+interface MessageFields {
+  readonly clientId?: number;
+  readonly channel?: string;
+  readonly registrationId?: number;
+  readonly resourceRegistrationId?: number;
+  readonly destinationRegistrationId?: number;
+}
+
+export function subjectOf(name: CommandName, correlationId: number, message: object): Subject {
+  const fields: MessageFields = message;
+  const { clientId, channel = '', destinationRegistrationId: destinationId } = fields;
+  const resourceId = fields.resourceRegistrationId ?? fields.registrationId;
+  return { name, clientId, correlationId, channel, resourceId, destinationId };
+}
+
+/** Whether the first step of a command only asks for names. A spy is removed by the text of its channel. */
+export function beginsWithLookup({ name, channel }: Subject): boolean {
+  const isLocal =
+    channel.startsWith('aeron:ipc') || (name === 'REMOVE_RCV_DESTINATION' && channel.startsWith('aeron-spy:'));
+  return !isLocal && hasHostName(channel);
+}
+
+export function mustKeepOrder(a: Footprint, b: Footprint): boolean {
+  return (
+    a.changes.some((name) => b.changes.includes(name) || b.uses.includes(name)) ||
+    a.uses.some((name) => b.changes.includes(name)) ||
+    [...a.places].some((place) => b.places.has(place)) ||
+    (a.destination !== undefined && b.destination !== undefined && mayBeSame(a.destination, b.destination))
+  );
+}
+
+/**
+ * A destination can be added by its name and removed by its IP address, or the reverse. Two names count as two hosts,
+ * because the members of a cluster often have the same port, and the name of a dead one must not hold up the others.
+ */
+function mayBeSame(a: Destination, b: Destination): boolean {
+  const mayBeAlias = a.isNamed !== b.isNamed && a.isRemoval !== b.isRemoval && portOf(a.address) === portOf(b.address);
+  return a.endpointId === b.endpointId && (a.address === b.address || mayBeAlias);
+}
+
+/** @param earlier the footprints of the commands that still wait, oldest first. */
+export function footprintOf(subject: Subject, earlier: readonly Footprint[], registries: Registries): Footprint {
+  switch (subject.name) {
+    case 'ADD_PUBLICATION':
+    case 'ADD_EXCLUSIVE_PUBLICATION':
+      return ofAddition(subject, 'send');
+    case 'ADD_SUBSCRIPTION':
+      return ofAddition(subject, 'receive');
+    case 'REMOVE_PUBLICATION':
+    case 'REMOVE_SUBSCRIPTION':
+      return ofRemoval(subject, earlier, registries);
+    case 'ADD_DESTINATION':
+    case 'REMOVE_DESTINATION':
+    case 'REMOVE_DESTINATION_BY_ID':
+      return ofDestination(subject, 'send', registries);
+    case 'ADD_RCV_DESTINATION':
+    case 'REMOVE_RCV_DESTINATION':
+      return ofDestination(subject, 'receive', registries);
+    case 'CLIENT_CLOSE':
+      return { changes: namesOf('client', subject.clientId), uses: [], places: new Set() };
+    default:
+      return { changes: [], uses: [], places: new Set() };
+  }
+}
+
+/** Whether a waiting command still matters after its client has closed, because others would notice its effect. */
+export function outlivesClient({ name, clientId, resourceId }: Subject, registries: Registries): boolean {
+  const { publicationLinks, subscriptionLinks } = registries;
+  const endpoint = endpointOf(resourceId, registries);
+  // The removal of a publication can revoke it.
+  if (name === 'REMOVE_PUBLICATION' || endpoint === undefined) {
+    return publicationLinks.items.some((link) => link.registrationId === resourceId);
+  }
+  const users = [
+    ...subscriptionLinks.items.filter((link) => link.endpoint === endpoint),
+    ...publicationLinks.items.filter(({ publication }) => sendEndpointOf(publication) === endpoint),
+  ];
+  return users.some(({ client }) => client.clientId !== clientId);
+}
+
+function ofAddition({ clientId, correlationId, channel }: Subject, side: Side): Footprint {
+  return {
+    changes: namesOf('id', correlationId),
+    uses: [...namesOf('client', clientId), ...namesOf('id', parameter(channel, 'response-correlation-id'))],
+    places: new Set(placesOf(channel, side)),
+  };
+}
+
+/** A removal gives up all that the resource holds, and all that the commands before it will add to that. */
+function ofRemoval(
+  { clientId, resourceId }: Subject,
+  earlier: readonly Footprint[],
+  registries: Registries,
+): Footprint {
+  const footprint = {
+    changes: [...namesOf('id', resourceId), ...namesOf('endpoint', endpointOf(resourceId, registries)?.endpointId)],
+    uses: namesOf('client', clientId),
+    places: new Set(heldPlaces(resourceId, registries)),
+  };
+  for (const other of earlier) {
+    for (const place of mustKeepOrder(footprint, other) ? other.places : []) {
+      footprint.places.add(place);
+    }
+  }
+  return footprint;
+}
+
+/** It only uses its publication or subscription, so one dead name does not hold up the other destinations. */
+function ofDestination(subject: Subject, side: Side, registries: Registries): Footprint {
+  const { name, clientId, correlationId, channel, resourceId, destinationId } = subject;
+  const endpointId = endpointOf(resourceId, registries)?.endpointId;
+  const address = parameter(channel, 'endpoint') ?? channel;
+  const isRemoval = name === 'REMOVE_DESTINATION' || name === 'REMOVE_RCV_DESTINATION';
+  return {
+    changes: namesOf('id', destinationId ?? correlationId),
+    uses: [...namesOf('client', clientId), ...namesOf('id', resourceId), ...namesOf('endpoint', endpointId)],
+    places: new Set(side === 'receive' ? placesOf(channel, side) : []),
+    ...(channel === '' ? {} : { destination: { endpointId, address, isNamed: hasHostName(channel), isRemoval } }),
+  };
+}
+
+/** Clients change the destinations of a shared publication by its original id, and remove it by that of their link. */
+function endpointOf(id: number | undefined, registries: Registries): EndpointRecord | undefined {
+  const { networkPublications, publicationLinks, subscriptionLinks } = registries;
+  return (
+    subscriptionLinks.find((link) => link.registrationId === id && link.endpoint !== undefined)?.endpoint ??
+    sendEndpointOf(publicationLinks.find((link) => link.registrationId === id)?.publication) ??
+    networkPublications.find((publication) => publication.registrationId === id)?.endpoint
+  );
+}
+
+function sendEndpointOf(publication: object | undefined): EndpointRecord | undefined {
+  return publication instanceof NetworkPublication ? publication.endpoint : undefined;
+}
+
+function heldPlaces(id: number | undefined, { publicationLinks, subscriptionLinks }: Registries): string[] {
+  const publication = publicationLinks.find((link) => link.registrationId === id)?.publication;
+  if (publication !== undefined) {
+    return [publication.channel, sendEndpointOf(publication)?.channel.uri ?? ''].flatMap((uri) =>
+      placesOf(uri, 'send'),
+    );
+  }
+  return subscriptionLinks.items
+    .filter((link) => link.registrationId === id)
+    .flatMap(({ channel, endpoint }) => {
+      const sockets = endpoint === undefined ? [] : [endpoint, ...endpoint.destinations];
+      return [channel, ...sockets.map((socket) => socket.channel.uri)];
+    })
+    .flatMap((uri) => placesOf(uri, 'receive'));
+}
+
+/** A local socket is known by its port alone, because any name can stand for a local address. */
+function placesOf(channel: string, side: Side): string[] {
+  const tags = [...(parameter(channel, 'tags')?.split(',') ?? []), parameter(channel, 'session-id')?.split('tag:')[1]];
+  const endpoint = parameter(channel, 'endpoint');
+  const isOfPublication = side === 'send' || channel.startsWith('aeron-spy:');
+  const local = isOfPublication ? (parameter(channel, 'control') ?? parameter(channel, 'interface')) : endpoint;
+  return [
+    ...namesOf('tag', ...tags),
+    ...namesOf('port', portOf(local ?? '')),
+    ...namesOf('remote', isOfPublication ? endpoint : undefined),
+  ];
+}
+
+/** @returns undefined if the address has no port, or leaves it to the operating system. */
+function portOf(address: string): string | undefined {
+  return /:0*([1-9]\d*)(\/\d+)?$/.exec(address)?.[1];
+}
+
+/** The channel may be invalid. The command reports that when it runs. */
+function parameter(channel: string, name: string): string | undefined {
+  return new RegExp(`[?|]${name}=([^|]*)`).exec(channel)?.[1];
+}
+
+function namesOf(kind: string, ...values: readonly (string | number | undefined)[]): string[] {
+  return values.flatMap((value) => (value === undefined || value === '' ? [] : [`${kind} ${value}`]));
+}
