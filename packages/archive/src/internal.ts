@@ -3,6 +3,7 @@
 export { createChecksum } from './checksum/checksum.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
 export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/recording/integrity.ts';
+export { findActiveRecording } from './client/recording/recording-pos.ts';
 export { openReplay, type ReplayTarget, settled } from './client/replay/open-replay.ts';
 export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';

@@ -39,6 +39,7 @@ export * from './config/settings-text.ts';
 export * from './counters/atomic-counter.ts';
 export * from './counters/counters-manager.ts';
 export * from './counters/distinct-error-log.ts';
+export * from './counters/guarded-counter.ts';
 export * from './index.ts';
 export * from './mark-file/claim-mark-file.ts';
 export { lockUnusedMarkFile } from './mark-file/claim-mark-file.ts';

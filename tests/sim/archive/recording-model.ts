@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What a simulation knows of one recording: what was sent, and how much of it must survive. */
 
-import type { CounterReference } from '@aeron/archive/recorder/guarded-counter';
 import { FrameCursor } from '@aeron/archive/storage/frame-cursor';
 import type { RecordingDescriptor } from '@aeron/archive/storage/recording-descriptor';
 import { SegmentStore } from '@aeron/archive/storage/segment-store';
 import type { StorageStage } from '@aeron/archive/testing/storage-stage';
 import type { SentFrame, TestStream } from '@aeron/archive/testing/test-stream';
 import { alignFrame } from '@aeron/codecs/internal';
-import type { Files } from '@aeron/core/internal';
+import type { CounterReference, Files } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
 
 const HEADER_LENGTH = 32;

@@ -374,8 +374,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     const isWritten = (): boolean =>
       counterId === NULL_COUNTER_ID ||
       aeron.isClosed ||
-      !RecordingPos.isActive(aeron.countersReader, counterId, recordingId) ||
-      aeron.countersReader.getCounterValue(counterId) >= end;
+      aeron.countersReader.getCounterValue(counterId) >= end ||
+      !RecordingPos.isActive(aeron.countersReader, counterId, recordingId);
     await aeron.deliveries.until(isWritten);
     return isWritten();
   }

@@ -5,10 +5,10 @@
  * until it gets `recordingStopped`.
  */
 
+import type { CounterReference } from '@aeron/core/internal';
 import type { ArchiveErrorCode } from '../common/archive-error.ts';
 import type { Confirmation } from '../storage/commit-file.ts';
 import type { RecordingGeometry } from '../storage/segment-files.ts';
-import type { CounterReference } from './guarded-counter.ts';
 
 /** The conductor's knowledge about the durability of a recording. */
 export interface SyncedRecording extends RecordingGeometry {

@@ -25,6 +25,7 @@ import {
   type CountersReader,
   type FileMapper,
   type Files,
+  GuardedCounter,
   type Job,
   NS_PER_MS,
   type OpenFile,
@@ -39,7 +40,6 @@ import type { FileIoCounters } from '../common/archive-counters.ts';
 import type { ArchiveConfig } from '../config/archive-config.ts';
 import { type RecordingGeometry, segmentBasePosition } from '../storage/segment-files.ts';
 import { clearTail, copyRange, type SegmentStore } from '../storage/segment-store.ts';
-import { GuardedCounter } from './guarded-counter.ts';
 import { NextSegment } from './next-segment.ts';
 import type { ArchiveFailure, StartRecordingCommand } from './recorder-commands.ts';
 import type { RecordingSync } from './recording-sync.ts';

@@ -22,13 +22,13 @@ import {
   type AtomicBuffer,
   counterWaitQueue,
   type Files,
+  GuardedCounter,
   type Job,
   type OpenFile,
 } from '@aeron/core/internal';
 import { NO_EPOCH } from '../checksum/frame-checksums.ts';
 import { FrameVerifier } from '../checksum/frame-verifier.ts';
 import { findCorruptFrame } from '../checksum/payload-checksums.ts';
-import { GuardedCounter } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 import { SegmentReader, SegmentStore } from '../storage/segment-store.ts';
 import { verifyFrames } from '../storage/verify-frames.ts';

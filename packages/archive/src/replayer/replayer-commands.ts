@@ -5,8 +5,8 @@
  * conductor keeps the ExclusivePublication open until it gets `replayEnded`, and never offers to it.
  */
 
+import type { CounterReference } from '@aeron/core/internal';
 import type { EpochSpan } from '../checksum/frame-checksums.ts';
-import type { CounterReference } from '../recorder/guarded-counter.ts';
 import type { ArchiveFailure } from '../recorder/recorder-commands.ts';
 
 /** Replays a part of a recording into a publication whose initial position is `replayPosition`. */

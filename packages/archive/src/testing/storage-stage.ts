@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** For tests: recorder and replayer over one archive directory, in one thread, with their counters and queues. */
-import { AgentOutbox, AtomicBuffer, CountersManager, type Platform, ThreadLocalQueue } from '@aeron/core/internal';
-import type { CounterReference } from '../recorder/guarded-counter.ts';
+import {
+  AgentOutbox,
+  AtomicBuffer,
+  type CounterReference,
+  CountersManager,
+  type Platform,
+  ThreadLocalQueue,
+} from '@aeron/core/internal';
 import { Recorder, type RecorderDependencies } from '../recorder/recorder.ts';
 import type { RecorderCommand, RecorderReply } from '../recorder/recorder-commands.ts';
 import { Replayer, type ReplayerDependencies } from '../replayer/replayer.ts';

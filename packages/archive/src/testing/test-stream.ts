@@ -25,9 +25,8 @@ import {
 } from '@aeron/codecs/internal';
 import { appendMessageExclusive } from '@aeron/codecs/testing/append';
 import { createLog } from '@aeron/codecs/testing/test-log';
-import type { AtomicBuffer, CountersManager, FileMapper } from '@aeron/core/internal';
+import type { AtomicBuffer, CounterReference, CountersManager, FileMapper } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
-import type { CounterReference } from '../recorder/guarded-counter.ts';
 
 export const TEST_TERM_LENGTH = 64 * 1024;
 const PAGE_SIZE = 4096;

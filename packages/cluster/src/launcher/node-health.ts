@@ -3,8 +3,8 @@
 
 import { archiveSettings } from '@aeron/archive/internal';
 import { defaultAeronDirectory } from '@aeron/codecs/internal';
-import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { nodePlatform, resolveSettings, threadModule } from '@aeron/core/internal';
+import type { CountersReader } from '@aeron/core';
+import { nodePlatform, readCounters, resolveSettings, threadModule } from '@aeron/core/internal';
 import {
   answerProbes,
   familyLines,
@@ -72,10 +72,7 @@ export function memberSubject({ clusterId, directories }: MemberFacts): HealthSu
 }
 
 export function healthOf(counters: CountersReader, clusterId: number): NodeHealth {
-  const read = (name: ClusterCounterName): number => {
-    const id = findClusterCounter(counters, name, clusterId);
-    return id === NULL_COUNTER_ID ? -1 : counters.getCounterValue(id);
-  };
+  const read = (name: ClusterCounterName): number => findClusterCounter(counters, name, clusterId)?.get() ?? -1;
   const moduleState = enumNames(MODULE_STATES)(read('CONSENSUS_MODULE_STATE'));
   if (moduleState === undefined || moduleState === 'CLOSED') {
     return unhealthy('the consensus module does not run');
@@ -127,8 +124,8 @@ export const MEMBER_METRICS = [
 
 function counterLines(counters: CountersReader, clusterId: number): string[] {
   return MEMBER_METRICS.flatMap(({ name, counter, type, divisor }) => {
-    const id = findClusterCounter(counters, counter, clusterId);
-    const samples = id === NULL_COUNTER_ID ? [] : [`${MEMBER_PREFIX}${name} ${counters.getCounterValue(id) / divisor}`];
+    const value = findClusterCounter(counters, counter, clusterId)?.get();
+    const samples = value === undefined ? [] : [`${MEMBER_PREFIX}${name} ${value / divisor}`];
     return familyLines(MEMBER_PREFIX + name, type, CLUSTER_COUNTERS[counter].doc.replace(/\. .*/, '.'), samples);
   });
 }
@@ -136,17 +133,15 @@ function counterLines(counters: CountersReader, clusterId: number): string[] {
 function serviceLines(counters: CountersReader): string[] {
   // The counters of a service that was killed stay for some seconds beside those of the next one.
   const samples = new Map<string, { readonly registrationId: number; readonly line: string }>();
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (counters.getCounterTypeId(id) === SERVICE_METRIC_TYPE_ID) {
-      const label = counters.getCounterLabel(id);
-      const divisor = /^\w+_seconds(_sum)?\{/.test(label) ? 1e9 : 1;
-      const registrationId = counters.getCounterRegistrationId(id);
-      if (registrationId >= (samples.get(label)?.registrationId ?? 0)) {
-        samples.set(label, {
-          registrationId,
-          line: `${SERVICE_PREFIX}${label} ${counters.getCounterValue(id) / divisor}`,
-        });
-      }
+  const metrics = readCounters(counters, SERVICE_METRIC_TYPE_ID, (id) => ({
+    label: counters.getCounterLabel(id),
+    registrationId: counters.getCounterRegistrationId(id),
+    value: counters.getCounterValue(id),
+  }));
+  for (const { label, registrationId, value } of metrics) {
+    const divisor = /^\w+_seconds(_sum)?\{/.test(label) ? 1e9 : 1;
+    if (registrationId >= (samples.get(label)?.registrationId ?? 0)) {
+      samples.set(label, { registrationId, line: `${SERVICE_PREFIX}${label} ${value / divisor}` });
     }
   }
   const lines = Array.from(samples.values(), ({ line }) => line);

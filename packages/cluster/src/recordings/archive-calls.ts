@@ -2,10 +2,9 @@
 /** The requests that the cluster makes to an archive, as tasks. The caller polls the session, or uses `withArchive`. */
 
 import type { ArchiveClientConfig, RecordingDescriptor } from '@aeron/archive';
-import { listDamage, protectRecordings, settled } from '@aeron/archive/internal';
-import { type ArchiveSession, AsyncConnect, RecordingPos } from '@aeron/archive/low-level';
+import { findActiveRecording, listDamage, protectRecordings, settled } from '@aeron/archive/internal';
+import { type ArchiveSession, AsyncConnect } from '@aeron/archive/low-level';
 import type { Aeron } from '@aeron/client';
-import { NULL_COUNTER_ID, ReadableCounter } from '@aeron/client/low-level';
 import { polling, type Task, toError, until, watchProgress } from '@aeron/core/internal';
 import { restartRequest } from '../protocol/restart-request.ts';
 
@@ -72,17 +71,12 @@ export function* makeSnapshotDurable(archive: ArchiveSession, recordingId: numbe
 
 /** The recording of a snapshot stops only some time after its last message. */
 export function* snapshotLength(archive: ArchiveSession, recordingId: number): Task<number> {
-  return findRecordingCounter(archive, recordingId)?.get() ?? (yield* stoppedPosition(archive, recordingId));
+  return activePosition(archive, recordingId) ?? (yield* stoppedPosition(archive, recordingId));
 }
 
-/** The counter of an active recording. */
-export function findRecordingCounter(
-  { aeron, archiveId }: ArchiveSession,
-  recordingId: number,
-): ReadableCounter | undefined {
-  const counters = aeron.countersReader;
-  const counterId = RecordingPos.findCounterIdByRecording(counters, recordingId, archiveId);
-  return counterId === NULL_COUNTER_ID ? undefined : new ReadableCounter(counters, counterId);
+/** @returns the position in the counter of a recording; undefined unless the recording is active. */
+export function activePosition({ aeron, archiveId }: ArchiveSession, recordingId: number): number | undefined {
+  return findActiveRecording(aeron.countersReader, (key) => key.recordingId === recordingId, archiveId)?.position;
 }
 
 /** Waits until a recording has stopped. @returns its stop position. */

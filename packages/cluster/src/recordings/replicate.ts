@@ -10,7 +10,7 @@ import { AeronError, ignoring, type Task, watchProgress, within } from '@aeron/c
 import type { ClusterMember } from '../config/cluster-members.ts';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import type { MemberFiles } from '../files/member-files.ts';
-import { findRecordingCounter, makeDurable, purgeRecording, stoppedPosition, stopRecording } from './archive-calls.ts';
+import { activePosition, makeDurable, purgeRecording, stoppedPosition, stopRecording } from './archive-calls.ts';
 
 // Copies a recording from another archive. The caller polls the session of the local archive.
 
@@ -118,7 +118,7 @@ export function* replicate(
   try {
     yield* settled('COPY_RECORDING', request);
     while (!hasEnded && failure === undefined) {
-      copy.position = findRecordingCounter(archive, copy.dstRecordingId)?.get() ?? copy.position;
+      copy.position = activePosition(archive, copy.dstRecordingId) ?? copy.position;
       checkProgress(copy.position);
       onProgress?.(copy.position);
       yield 'COPY_RECORDING';

@@ -8,13 +8,7 @@
 import { resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { Aeron } from '@aeron/client';
 import { MARK_FILE_HEADER_MEMBER_ID_OFFSET } from '@aeron/codecs/cluster';
-import {
-  type Agent,
-  AgentTerminationError,
-  CounterState,
-  type CountersReader,
-  type ReadableCounter,
-} from '@aeron/core';
+import { type Agent, AgentTerminationError } from '@aeron/core';
 import {
   type AtomicBuffer,
   createIdleStrategy,
@@ -423,7 +417,7 @@ class ServiceAgent implements Agent {
       throw new AgentTerminationError(`the service has lost its media driver: ${reason}`, { cause: aeron.closeReason });
     }
     const { commitPosition } = this.#life;
-    if (commitPosition !== undefined && isFreed(aeron.countersReader, commitPosition)) {
+    if (commitPosition?.isOurs === false) {
       throw new AgentTerminationError('the consensus module of this member has ended', { isExpected: true });
     }
     if (nowNs >= this.#lag.checkAtNs) {
@@ -440,11 +434,6 @@ class ServiceAgent implements Agent {
     }
     return workCount;
   }
-}
-
-/** After a long pause of this thread, another counter can have the id. */
-function isFreed(counters: CountersReader, { state, counterId, registrationId }: ReadableCounter): boolean {
-  return state !== CounterState.ALLOCATED || counters.getCounterRegistrationId(counterId) !== registrationId;
 }
 
 function terminationBy(cause: Error): AgentTerminationError {

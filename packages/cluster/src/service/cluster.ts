@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The cluster as a service sees it. */
 import type { Aeron, MessageBytes, MessageParts } from '@aeron/client';
-import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { CancelTimerFlyweight } from '@aeron/codecs/cluster';
-import { AeronError, AtomicCounter, type ErrorHandler } from '@aeron/core/internal';
+import { AeronError, type ErrorHandler } from '@aeron/core/internal';
 import { readCopies } from '../files/member-record.ts';
-import { ControlToggle } from '../module/base/control-toggle.ts';
+import { CLUSTER_TOGGLE } from '../module/base/control-toggle.ts';
 import { viewOf } from '../protocol/copy-of.ts';
 import type { ClusterRole, ClusterTimeUnitName, GreetedMembers, LogState } from '../state/service-log-state.ts';
 import { findClusterCounter } from '../status/cluster-counter-details.ts';
@@ -290,10 +289,8 @@ export class Cluster {
    */
   requestSnapshot(): boolean {
     const counters = this.aeron.countersReader;
-    const id = findClusterCounter(counters, 'CONTROL_TOGGLE', this.context.config.clusterId);
-    return (
-      id !== NULL_COUNTER_ID && new ControlToggle(new AtomicCounter(counters.valuesBuffer, id)).tryRequest('SNAPSHOT')
-    );
+    const toggle = findClusterCounter(counters, 'CONTROL_TOGGLE', this.context.config.clusterId);
+    return toggle?.compareAndSet(CLUSTER_TOGGLE.NEUTRAL, CLUSTER_TOGGLE.SNAPSHOT) === true;
   }
 
   /** A short description for logs. */

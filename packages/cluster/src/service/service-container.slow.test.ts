@@ -376,7 +376,7 @@ describe('a service container', () => {
     expect(reported[0]).toMatchObject({ code: 'CLUSTER_SERVICE' });
     expect(errors).toHaveLength(20);
     const counters = (service.cluster as Cluster).aeron.countersReader;
-    expect(counters.getCounterValue(findClusterCounter(counters, 'CONTAINER_ERRORS', 0))).toBe(30);
+    expect(findClusterCounter(counters, 'CONTAINER_ERRORS', 0)?.get()).toBe(30);
   });
 
   it('tells the consensus module if the service can’t start', async () => {
@@ -440,7 +440,7 @@ describe('a service container', () => {
     await stage.advance(10);
     await old.close();
     const { countersReader } = stage.connect();
-    await stage.until(() => findClusterCounter(countersReader, 'COMMIT_POSITION', 0) < 0);
+    await stage.until(() => findClusterCounter(countersReader, 'COMMIT_POSITION', 0) === undefined);
     await stage.advance(10);
     const module = await ScriptedModule.open(stage);
     await module.awaitAck(0);
@@ -454,7 +454,7 @@ describe('a service container', () => {
     const container = await launch(new ListService());
     await module.awaitAck(0);
     const aeron = stage.connect();
-    const counterId = findClusterCounter(aeron.countersReader, 'COMMIT_POSITION', 0);
+    const counterId = findClusterCounter(aeron.countersReader, 'COMMIT_POSITION', 0)?.counterId ?? -1;
     const invoke = jest.spyOn(container.invoker, 'invoke').mockReturnValue(0); // its thread is blocked
     await module.close();
     await stage.advance(2500, 20);

@@ -13,15 +13,15 @@
  * @source aeron-cluster/ClusteredServiceAgent
  */
 
-import { openReplay } from '@aeron/archive/internal';
-import { type ArchiveSession, RecordingPos } from '@aeron/archive/low-level';
+import { findActiveRecording, openReplay } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import type { Image } from '@aeron/client';
 import { addSubscription, CounterWatch } from '@aeron/client/internal';
-import { ChannelUriStringBuilder, NULL_COUNTER_ID } from '@aeron/client/low-level';
+import { ChannelUriStringBuilder } from '@aeron/client/low-level';
 import { AcceptAdmissionFlyweight, AcceptQueriesFlyweight } from '@aeron/codecs/cluster';
 import { computeMaxMessageLength } from '@aeron/codecs/internal';
-import { AgentTerminationError, ReadableCounter } from '@aeron/core';
-import { AeronError, settledPromise, type Task, toError, until } from '@aeron/core/internal';
+import { AgentTerminationError } from '@aeron/core';
+import { AeronError, type GuardedCounter, settledPromise, type Task, toError, until } from '@aeron/core/internal';
 import { restartOnDamage, withArchive } from '../recordings/archive-calls.ts';
 import { CLUSTER_ROLES, type ClusterRole } from '../state/service-log-state.ts';
 import type { RecoveryFacts } from '../status/cluster-counter-details.ts';
@@ -47,7 +47,7 @@ export class ServiceLife {
   /** The work count since the last reset to 0. */
   workCount = 0;
   /** Undefined until the consensus module of this member runs. */
-  commitPosition: ReadableCounter | undefined;
+  commitPosition: GuardedCounter | undefined;
   /** Whether committed entries were unread after the last poll. The service polls for those. */
   isBehind = false;
   /** Whether `onStart` has succeeded. */
@@ -69,14 +69,13 @@ export class ServiceLife {
   *run(): Task<never> {
     const { aeron, config, requests } = this.#dependencies;
     const { countersReader: counters } = aeron;
-    const find = (name: 'RECOVERY_STATE' | 'COMMIT_POSITION') => () =>
-      allocated(findClusterCounter(counters, name, config.clusterId));
     // Only a module that starts has the first counter. The second one outlives its module until the driver's next tick.
-    const recovery = readRecoveryFacts(counters, yield* until('AWAIT_CONSENSUS_MODULE', find('RECOVERY_STATE')));
-    const counterId = yield* until('AWAIT_CONSENSUS_MODULE', find('COMMIT_POSITION'));
-    this.commitPosition = new ReadableCounter(counters, counterId);
+    const recovery = yield* until('AWAIT_CONSENSUS_MODULE', () => readRecoveryFacts(counters, config.clusterId));
+    this.commitPosition = yield* until('AWAIT_CONSENSUS_MODULE', () =>
+      findClusterCounter(counters, 'COMMIT_POSITION', config.clusterId),
+    );
     this.#commitWatch = new CounterWatch(aeron, aeron.waits.anything.agentJob);
-    this.#commitWatch.follow(counterId);
+    this.#commitWatch.follow(this.commitPosition.counterId);
     requests.attach();
     yield* this.#recover(recovery);
     this.hasStarted = true;
@@ -252,10 +251,8 @@ export class ServiceLife {
     requests.join = undefined;
     link.maxLogMessageLength = computeMaxMessageLength(image.termBufferLength);
     link.acknowledge(request.logPosition, state.time);
-    const counterId = RecordingPos.findCounterIdBySession(counters, request.logSessionId);
-    if (counterId !== NULL_COUNTER_ID) {
-      this.#logRecordingId = RecordingPos.getRecordingId(counters, counterId);
-    }
+    const recording = findActiveRecording(counters, (key) => key.sessionId === request.logSessionId);
+    this.#logRecordingId = recording?.recordingId ?? this.#logRecordingId;
     this.#isStandby = request.isStandby;
     state.memberId = request.memberId;
     onMember(request.memberId);
@@ -379,8 +376,4 @@ export class ServiceLife {
       callbacks.attempt('onRoleChange', () => service.onRoleChange?.(role));
     }
   }
-}
-
-function allocated(counterId: number): number | undefined {
-  return counterId === NULL_COUNTER_ID ? undefined : counterId;
 }

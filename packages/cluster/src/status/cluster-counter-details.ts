@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Label and key of each counter. Tools of both implementations find a counter by them. */
 
-import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { AtomicBuffer, COMMIT, VERSION } from '@aeron/core/internal';
+import type { CountersReader } from '@aeron/core';
+import { AtomicBuffer, COMMIT, counterReference, GuardedCounter, readCounters, VERSION } from '@aeron/core/internal';
 import { CLUSTER_COUNTERS, type ClusterCounterName } from './cluster-counters.ts';
 
 export interface ClusterCounterDetails {
@@ -91,29 +91,45 @@ function versionOf(name: ClusterCounterName): string {
 // Finds the counters of a member among those of its media driver.
 
 /**
- * Finds the newest counter of a kind. Those of a predecessor stay until the media driver has removed its client.
+ * Reads the newest counter of a kind. Those of a predecessor stay until the media driver has removed its client.
  *
- * @returns the id of the counter, or NULL_COUNTER_ID.
+ * @param read copies what is needed, as for `readCounter`.
+ * @returns undefined if there is no such counter.
  * @source aeron-cluster/ClusterCounters, aeron-cluster/RecoveryState
  */
-export function findClusterCounter(counters: CountersReader, name: ClusterCounterName, clusterId: number): number {
+export function readClusterCounter<T>(
+  counters: CountersReader,
+  name: ClusterCounterName,
+  clusterId: number,
+  read: (counterId: number) => T,
+): T | undefined {
   const { typeId } = CLUSTER_COUNTERS[name];
   const offset = name === 'RECOVERY_STATE' ? RECOVERY_KEY.clusterId : CLUSTER_KEY.clusterId;
-  let newestId = NULL_COUNTER_ID;
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (counters.getCounterTypeId(id) === typeId && counters.getCounterKey(id).getInt32(offset) === clusterId) {
-      const isNewer =
-        newestId === NULL_COUNTER_ID ||
-        counters.getCounterRegistrationId(id) > counters.getCounterRegistrationId(newestId);
-      newestId = isNewer ? id : newestId;
-    }
-  }
-  return newestId;
+  const found = readCounters(counters, typeId, (id) =>
+    counters.getCounterKey(id).getInt32(offset) === clusterId
+      ? { registrationId: counters.getCounterRegistrationId(id), result: read(id) }
+      : undefined,
+  );
+  return found.sort((a, b) => b.registrationId - a.registrationId)[0]?.result;
 }
 
-/** Reads the key of a recovery counter. */
-export function readRecoveryFacts(counters: CountersReader, counterId: number): RecoveryFacts {
-  const key = counters.getCounterKey(counterId);
+/** Finds the newest counter of a kind, to read or to set. */
+export function findClusterCounter(
+  counters: CountersReader,
+  name: ClusterCounterName,
+  clusterId: number,
+): GuardedCounter | undefined {
+  const reference = readClusterCounter(counters, name, clusterId, (id) => counterReference(counters, id));
+  return reference && new GuardedCounter(counters, reference);
+}
+
+/** @returns undefined unless a consensus module is starting. */
+export function readRecoveryFacts(counters: CountersReader, clusterId: number): RecoveryFacts | undefined {
+  const copyKey = (id: number): AtomicBuffer => new AtomicBuffer(new Uint8Array(counters.getCounterKey(id).bytes));
+  const key = readClusterCounter(counters, 'RECOVERY_STATE', clusterId, copyKey);
+  if (key === undefined) {
+    return undefined;
+  }
   const leadershipTermId = key.getInt64Unaligned(RECOVERY_KEY.leadershipTermId);
   const serviceCount = key.getInt32(RECOVERY_KEY.serviceCount);
   return {

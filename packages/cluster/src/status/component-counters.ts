@@ -2,7 +2,7 @@
 /** The counters of the consensus module and of a service container. */
 import type { Aeron, Counter } from '@aeron/client';
 import { addLimitCounters, type LimitCounters, pollUntil } from '@aeron/client/internal';
-import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { AeronError } from '@aeron/core';
 import { AtomicCounter, DutyCycleTracker, formatDurationNs } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../config/consensus-module-config.ts';
 import { clusterCounter, findClusterCounter, serviceCounter } from './cluster-counter-details.ts';
@@ -106,8 +106,7 @@ export async function awaitFreeClusterId(
 ): Promise<void> {
   const { countersReader, platform } = aeron;
   const deadlineNs = platform.clock.nanoTime() + STALE_COUNTER_LIMIT_NS;
-  const isFree = (): boolean =>
-    findClusterCounter(countersReader, 'CONSENSUS_MODULE_STATE', clusterId) === NULL_COUNTER_ID;
+  const isFree = (): boolean => findClusterCounter(countersReader, 'CONSENSUS_MODULE_STATE', clusterId) === undefined;
   const isOver = () => isFree() || platform.clock.nanoTime() >= deadlineNs || undefined;
   await pollUntil(aeron, { platform, agentInvoker: undefined }, isOver, signal);
   if (!isFree()) {

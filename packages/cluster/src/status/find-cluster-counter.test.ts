@@ -11,5 +11,5 @@ it('finds the counter of a restarted backup while that of its predecessor still 
   const details = clusterCounter('BACKUP_QUERY_DEADLINE', 0);
   await stage.settle(aeron.addCounter(details.typeId, details));
   const { id } = await stage.settle(aeron.addCounter(details.typeId, details));
-  expect(findClusterCounter(aeron.countersReader, 'BACKUP_QUERY_DEADLINE', 0)).toBe(id);
+  expect(findClusterCounter(aeron.countersReader, 'BACKUP_QUERY_DEADLINE', 0)?.counterId).toBe(id);
 });

@@ -5,7 +5,8 @@
  */
 import type { Counter } from '@aeron/client';
 import { NOT_READY_MARK, problemInLabel } from '@aeron/codecs/internal';
-import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
+import type { CountersReader } from '@aeron/core';
+import { readCounters } from '@aeron/core/internal';
 import { CLUSTER_KEY } from './cluster-counter-details.ts';
 import { CLUSTER_COUNTERS } from './cluster-counters.ts';
 
@@ -55,15 +56,9 @@ export class Readiness {
 
 /** The reasons that the module and the services of a member have reported. */
 export function readProblems(counters: CountersReader, clusterId: number): string[] {
-  const problems: string[] = [];
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (
-      counters.getCounterTypeId(id) === CLUSTER_COUNTERS.PROBLEMS.typeId &&
-      counters.getCounterKey(id).getInt32(CLUSTER_KEY.clusterId) === clusterId &&
-      counters.getCounterValue(id) > 0
-    ) {
-      problems.push(problemInLabel(counters.getCounterLabel(id)));
-    }
-  }
-  return problems;
+  return readCounters(counters, CLUSTER_COUNTERS.PROBLEMS.typeId, (id) =>
+    counters.getCounterKey(id).getInt32(CLUSTER_KEY.clusterId) === clusterId && counters.getCounterValue(id) > 0
+      ? problemInLabel(counters.getCounterLabel(id))
+      : undefined,
+  );
 }

@@ -4,9 +4,9 @@ import { AeronArchive } from '@aeron/archive/low-level';
 import { Aeron, DriverTimeoutError, FragmentAssembler } from '@aeron/client';
 import { CLUSTER_SCHEMA, type MarkFileHeaderFields } from '@aeron/codecs/cluster';
 import { type SbeHandlers, SbeRouter } from '@aeron/codecs/sbe';
-import { AtomicCounter, NULL_COUNTER_ID } from '@aeron/core/internal';
+import type { GuardedCounter } from '@aeron/core/internal';
 import { type ClusterMessageFields, type ClusterMessageName, MessageWriter } from '../protocol/message-writer.ts';
-import { findClusterCounter } from '../status/cluster-counter-details.ts';
+import { findClusterCounter, readClusterCounter } from '../status/cluster-counter-details.ts';
 import type { ClusterCounterName } from '../status/cluster-counters.ts';
 import { isStopped, readMark } from './mark-files.ts';
 import { type ClusterToolCall, limitMs, waitFor } from './tool-call.ts';
@@ -64,10 +64,10 @@ export function withNodeArchive<Result>(
 
 /** The release of the node's consensus module, if the label of its error counter names it. */
 export function nodeVersion({ aeron: { countersReader }, header }: LiveNode): string | undefined {
-  const counterId = findClusterCounter(countersReader, 'CONSENSUS_MODULE_ERRORS', header.clusterId);
-  return counterId === NULL_COUNTER_ID
-    ? undefined
-    : / version=(\S+)/.exec(countersReader.getCounterLabel(counterId))?.[1];
+  const label = readClusterCounter(countersReader, 'CONSENSUS_MODULE_ERRORS', header.clusterId, (id) =>
+    countersReader.getCounterLabel(id),
+  );
+  return / version=(\S+)/.exec(label ?? '')?.[1];
 }
 
 /** Whether the consensus module is that of the reference, which lacks our counters and skips our requests. */
@@ -76,9 +76,8 @@ export function isJavaMember(node: LiveNode): boolean {
 }
 
 /** A counter of the node, to read or to set. */
-export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterName): AtomicCounter | undefined {
-  const counterId = findClusterCounter(aeron.countersReader, name, header.clusterId);
-  return counterId === NULL_COUNTER_ID ? undefined : new AtomicCounter(aeron.countersReader.valuesBuffer, counterId);
+export function nodeCounter({ aeron, header }: LiveNode, name: ClusterCounterName): GuardedCounter | undefined {
+  return findClusterCounter(aeron.countersReader, name, header.clusterId);
 }
 
 const FRAGMENT_LIMIT = 10;

@@ -135,15 +135,17 @@ export async function backupQuery(call: ClusterToolCall, [delay]: readonly strin
   }
   return await withNode(call, (node) => {
     const deadline = nodeCounter(node, 'BACKUP_QUERY_DEADLINE');
-    if (deadline === undefined) {
+    const { clock } = call.platform;
+    const nowMs = clock.epochMs();
+    if (delay !== undefined) {
+      deadline?.set(Math.floor(nowMs + delayNs / NS_PER_MS), clock.nanoTime());
+    }
+    const nextQueryMs = deadline?.get();
+    if (nextQueryMs === undefined || deadline?.isOurs !== true) {
       return fail(call, 'the backup is not running');
     }
-    const nowMs = call.platform.clock.epochMs();
-    if (delay !== undefined) {
-      deadline.set(Math.floor(nowMs + delayNs / NS_PER_MS));
-    }
-    call.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(deadline.get())}`, {
-      nextQueryMs: deadline.get(),
+    call.print(`${localTime(nowMs)} ${delay === undefined ? 'next' : 'setting next'}: ${localTime(nextQueryMs)}`, {
+      nextQueryMs,
     });
     return EXIT_SUCCESS;
   });

@@ -79,7 +79,7 @@ async function toggle(
   // SUSPEND stays in the counter for as long as the cluster is suspended.
   const replaceable = action === 'RESUME' ? [VALUES.NEUTRAL, VALUES.SUSPEND] : [VALUES.NEUTRAL];
   if (!replaceable.some((value) => counter.compareAndSet(value, VALUES[action]))) {
-    return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get())}`;
+    return `Failed to apply ${action}, current toggle value = ${enumNames(isForCluster ? CLUSTER_TOGGLE : NODE_TOGGLE)(counter.get() ?? -1)}`;
   }
   const timeoutMs = limitMs(call, COMPLETION_TIMEOUT_MS);
   const hasEnded = (): boolean => !isAwaited || counter.get() === VALUES.NEUTRAL;

@@ -4,7 +4,8 @@
  * key is invalid, but never causes an error.
  */
 
-import { CounterState, type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
+import { readCounter } from '@aeron/core/internal';
 import { DRIVER_TIMEOUT_MS } from '../cnc/driver-activity.ts';
 import { readArchiveId, readRecordingCounterKey } from '../status/archive-counters.ts';
 import {
@@ -92,21 +93,25 @@ function statusSample(family: CounterFamily, value: number): CounterSample {
 function samplesOf(counters: CountersReader, own: OwnFamilies): CounterSample[] {
   const samples: CounterSample[] = [];
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const label = counters.getCounterLabel(id);
-    const typeId = counters.getCounterTypeId(id);
-    const { family, row } = findFamily(typeId, id, label, own);
-    const value = counters.getCounterValue(id) * family.factor;
-    const labels = own.has(typeId)
-      ? { counter_id: String(id), label }
-      : isSystemFamily(family)
-        ? {}
-        : labelsOf(counters, id, { typeId, label, row });
-    // If the counter was freed during the read, its key is cleared and the labels are wrong.
-    if (counters.getCounterState(id) === CounterState.ALLOCATED) {
-      samples.push({ family, value, counterId: id, typeId, label, labels });
+    const sample = readCounter(counters, id, () => sampleOf(counters, id, own));
+    if (sample !== undefined) {
+      samples.push(sample);
     }
   }
   return samples;
+}
+
+function sampleOf(counters: CountersReader, id: number, own: OwnFamilies): CounterSample {
+  const label = counters.getCounterLabel(id);
+  const typeId = counters.getCounterTypeId(id);
+  const { family, row } = findFamily(typeId, id, label, own);
+  const value = counters.getCounterValue(id) * family.factor;
+  const labels = own.has(typeId)
+    ? { counter_id: String(id), label }
+    : isSystemFamily(family)
+      ? {}
+      : labelsOf(counters, id, { typeId, label, row });
+  return { family, value, counterId: id, typeId, label, labels };
 }
 
 interface CounterFacts {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the heartbeat counter of a client. */
-import { CounterState, type CountersReader, NULL_COUNTER_ID } from '@aeron/core/internal';
+import { CounterState, type CountersReader, NULL_COUNTER_ID, readCounters } from '@aeron/core/internal';
 import { readHeartbeatKey } from './counter-keys.ts';
 import { DRIVER_COUNTERS } from './driver-counters.ts';
 
@@ -12,12 +12,10 @@ const TYPE_ID = DRIVER_COUNTERS.CLIENT_HEARTBEAT.typeId;
  * @source aeron-client/HeartbeatTimestamp
  */
 export function findHeartbeatCounterId(counters: CountersReader, clientId: number): number {
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (counters.getCounterTypeId(id) === TYPE_ID && readHeartbeatKey(counters.getCounterKey(id)) === clientId) {
-      return id;
-    }
-  }
-  return NULL_COUNTER_ID;
+  const ids = readCounters(counters, TYPE_ID, (id) =>
+    readHeartbeatKey(counters.getCounterKey(id)) === clientId ? id : undefined,
+  );
+  return ids[0] ?? NULL_COUNTER_ID;
 }
 
 /** Whether a counter is still the heartbeat counter of the client. The driver frees it when it removes the client. */

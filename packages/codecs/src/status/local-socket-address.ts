@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds the local addresses of a channel in the driver's counters. */
-import { CounterState, type CountersReader, NULL_COUNTER_ID } from '@aeron/core/internal';
+import { type CountersReader, readCounters } from '@aeron/core/internal';
 import { readLocalSocketAddressKey } from './counter-keys.ts';
 import { ChannelEndpointStatus, DRIVER_COUNTERS } from './driver-counters.ts';
 
@@ -47,16 +47,9 @@ function boundAddresses(counters: CountersReader, channelStatus: number, channel
   if (channelStatus !== ChannelEndpointStatus.ACTIVE) {
     return [];
   }
-  const addresses: string[] = [];
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (
-      counters.getCounterTypeId(id) === TYPE_ID &&
-      counters.getCounterValue(id) === ChannelEndpointStatus.ACTIVE &&
-      readLocalSocketAddressKey(counters.getCounterKey(id))?.channelStatusId === channelStatusId &&
-      counters.getCounterState(id) === CounterState.ALLOCATED
-    ) {
-      addresses.push(readLocalSocketAddressKey(counters.getCounterKey(id))?.localSocketAddress ?? '');
-    }
-  }
-  return addresses;
+  return readCounters(counters, TYPE_ID, (id) => {
+    const isBound = counters.getCounterValue(id) === ChannelEndpointStatus.ACTIVE;
+    const key = isBound ? readLocalSocketAddressKey(counters.getCounterKey(id)) : undefined;
+    return key?.channelStatusId === channelStatusId ? key.localSocketAddress : undefined;
+  });
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The health of `aeronmd`, and of `aeron-archive`, whose counters lie in the same file. */
 import { ARCHIVE_COUNTERS, readArchiveId } from '@aeron/codecs/internal';
-import { type CountersReader, NULL_COUNTER_ID } from '@aeron/core';
-import { threadModule } from '@aeron/core/internal';
+import type { CountersReader } from '@aeron/core';
+import { readCounters, threadModule } from '@aeron/core/internal';
 import { answerProbes, type HealthEndpoint } from './health-endpoint.ts';
 import { gaugeLines, type HealthSubject, unhealthy } from './health-reader.ts';
 
@@ -44,11 +44,6 @@ export function driverSubject(archive: ArchiveFacts | undefined): HealthSubject 
 
 /** The driver frees the counters of an archive that has ended, or whose conductor has been stuck for the timeout of clients. */
 function hasArchive(counters: CountersReader, archiveId: bigint): boolean {
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const isOfArchive = counters.getCounterTypeId(id) === ARCHIVE_COUNTERS.CONTROL_SESSIONS.typeId;
-    if (isOfArchive && readArchiveId(counters.getCounterKey(id)) === archiveId) {
-      return true;
-    }
-  }
-  return false;
+  const { typeId } = ARCHIVE_COUNTERS.CONTROL_SESSIONS;
+  return readCounters(counters, typeId, (id) => readArchiveId(counters.getCounterKey(id))).includes(archiveId);
 }

@@ -17,7 +17,7 @@ import {
   putEndOfStreamPosition,
   Receipts,
 } from '@aeron/codecs/internal';
-import { AeronError, CountersReader, NS_PER_MS, NULL_COUNTER_ID, type Platform, WakeFile } from '@aeron/core/internal';
+import { AeronError, CountersReader, NS_PER_MS, type Platform, readCounters, WakeFile } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 
 const POLL_INTERVAL_MS = 2;
@@ -103,14 +103,12 @@ function positionOf({ metadata, termLength }: LogBuffers): number {
 /** @returns the streams that are not delivered yet, each with the reason. */
 function lateStreams(streams: readonly Stream[], counters: CountersReader): Map<Stream, string> {
   const slowest = new Map<number, number>();
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    if (counters.getCounterTypeId(id) === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId) {
-      const registrationId = counters.getCounterReferenceId(id);
-      slowest.set(
-        registrationId,
-        Math.min(counters.getCounterValue(id), slowest.get(registrationId) ?? Number.POSITIVE_INFINITY),
-      );
-    }
+  const subscribers = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => ({
+    registrationId: counters.getCounterReferenceId(id),
+    position: counters.getCounterValue(id),
+  }));
+  for (const { registrationId, position } of subscribers) {
+    slowest.set(registrationId, Math.min(position, slowest.get(registrationId) ?? position));
   }
   const late = new Map<Stream, string>();
   for (const stream of streams) {

@@ -9,6 +9,7 @@ import {
   CountersReader,
   counterMetadataOffset,
   NULL_COUNTER_ID,
+  readCounter,
 } from '@aeron/core/internal';
 
 export interface CounterType {
@@ -87,15 +88,24 @@ export class CounterTable {
     for (let id = mapped.nextAllocated(0); id !== NULL_COUNTER_ID; id = mapped.nextAllocated(id + 1)) {
       count = id + 1;
     }
-    const metadata = copyStart(mapped.metadataBuffer, count * COUNTER_METADATA_LENGTH);
-    const values = copyStart(mapped.valuesBuffer, count * COUNTER_LENGTH);
-    for (let id = 0; id < count; id++) {
-      // A counter that was freed during the copy has lost its key, so it would show a stream that never existed.
-      if (mapped.getCounterState(id) !== CounterState.ALLOCATED) {
-        metadata.putInt32(counterMetadataOffset(id), CounterState.RECLAIMED);
-      }
+    const metadata = new AtomicBuffer(new Uint8Array(count * COUNTER_METADATA_LENGTH));
+    const values = new AtomicBuffer(new Uint8Array(count * COUNTER_LENGTH));
+    const copy = (id: number): boolean => {
+      metadata.putBytes(
+        counterMetadataOffset(id),
+        mapped.metadataBuffer,
+        counterMetadataOffset(id),
+        COUNTER_METADATA_LENGTH,
+      );
+      values.putBytes(id * COUNTER_LENGTH, mapped.valuesBuffer, id * COUNTER_LENGTH, COUNTER_LENGTH);
       // A copy of bytes may see half of a change.
       values.putBigInt64(id * COUNTER_LENGTH, mapped.getCounterValueBigInt(id));
+      return true;
+    };
+    for (let id = 0; id < count; id++) {
+      if (readCounter(mapped, id, copy) === undefined) {
+        metadata.putInt32(counterMetadataOffset(id), CounterState.RECLAIMED);
+      }
     }
     return new CounterTable(new CountersReader(metadata, values));
   }
@@ -103,10 +113,6 @@ export class CounterTable {
   of({ typeId }: CounterType): readonly CopiedCounter[] {
     return this.#byType.get(typeId) ?? [];
   }
-}
-
-function copyStart({ bytes }: AtomicBuffer, length: number): AtomicBuffer {
-  return new AtomicBuffer(new Uint8Array(bytes.subarray(0, length)));
 }
 
 export function addTo<K, V>(groups: Map<K, V[]>, key: K, value: V): void {

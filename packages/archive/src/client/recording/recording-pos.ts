@@ -7,6 +7,7 @@
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
 import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
+import { readCounter, readCounters } from '@aeron/core/internal';
 
 /** Pass it as the archive id to find a recording of any archive. */
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
@@ -19,12 +20,14 @@ const ANY_ARCHIVE = BigInt(NULL_VALUE);
 export const RecordingPos = Object.freeze({
   /** @returns the id of the counter, or NULL_COUNTER_ID if the recording is not active. */
   findCounterIdByRecording(counters: CountersReader, recordingId: number, archiveId: bigint = ANY_ARCHIVE): number {
-    return findCounterId(counters, archiveId, (key) => key.recordingId === recordingId);
+    return (
+      findActiveRecording(counters, (key) => key.recordingId === recordingId, archiveId)?.counterId ?? NULL_COUNTER_ID
+    );
   },
 
   /** Finds the recording of a publication by its session id. @returns as `findCounterIdByRecording`. */
   findCounterIdBySession(counters: CountersReader, sessionId: number, archiveId: bigint = ANY_ARCHIVE): number {
-    return findCounterId(counters, archiveId, (key) => key.sessionId === sessionId);
+    return findActiveRecording(counters, (key) => key.sessionId === sessionId, archiveId)?.counterId ?? NULL_COUNTER_ID;
   },
 
   /** @returns the id of the recording, or -1 if the counter is not that of a recording. */
@@ -40,31 +43,34 @@ export const RecordingPos = Object.freeze({
   /** Whether the counter still shows this recording. */
   isActive(counters: CountersReader, counterId: number, recordingId: number): boolean {
     // Called in duty cycles, so it reads only the id, with which the key begins.
+    // The key of a freed counter reads as recording 0, so the state is checked again afterwards.
+    const offset = counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET;
     return (
       isRecordingCounter(counters, counterId) &&
-      counters.metadataBuffer.getInt64(counterMetadataOffset(counterId) + COUNTER_KEY_OFFSET) === recordingId
+      counters.metadataBuffer.getInt64(offset) === recordingId &&
+      isRecordingCounter(counters, counterId)
     );
   },
 });
 
-function findCounterId(
+/** Finds the counter of a recording and reads it in one step, because the recording may stop at any time. */
+export function findActiveRecording(
   counters: CountersReader,
-  archiveId: bigint,
   matches: (key: RecordingCounterKey) => boolean,
-): number {
-  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
-    const key = readKey(counters, id);
-    if (key !== undefined && matches(key) && (archiveId === ANY_ARCHIVE || key.archiveId === archiveId)) {
-      return id;
-    }
-  }
-  return NULL_COUNTER_ID;
+  archiveId: bigint = ANY_ARCHIVE,
+): { readonly counterId: number; readonly recordingId: number; readonly position: number } | undefined {
+  return readCounters(counters, ARCHIVE_COUNTERS.RECORDING_POSITION.typeId, (counterId) => {
+    const key = readRecordingCounterKey(counters.getCounterKey(counterId));
+    return key !== undefined && matches(key) && (archiveId === ANY_ARCHIVE || key.archiveId === archiveId)
+      ? { counterId, recordingId: key.recordingId, position: counters.getCounterValue(counterId) }
+      : undefined;
+  })[0];
 }
 
 function readKey(counters: CountersReader, counterId: number): RecordingCounterKey | undefined {
-  return isRecordingCounter(counters, counterId)
-    ? readRecordingCounterKey(counters.getCounterKey(counterId))
-    : undefined;
+  return readCounter(counters, counterId, (id) =>
+    isRecordingCounter(counters, id) ? readRecordingCounterKey(counters.getCounterKey(id)) : undefined,
+  );
 }
 
 function isRecordingCounter(counters: CountersReader, counterId: number): boolean {

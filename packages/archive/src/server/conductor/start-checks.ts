@@ -4,7 +4,7 @@
 import type { Subscription } from '@aeron/client';
 import { addSubscription, type PendingResource } from '@aeron/client/internal';
 import { ARCHIVE_COUNTERS, ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, toError } from '@aeron/core/internal';
+import { AeronError, readCounters, toError } from '@aeron/core/internal';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
 import type { Session } from '../base/sessions.ts';
 
@@ -43,11 +43,11 @@ export class ArchiveIdCheck implements Session {
 
   #isIdShared(): boolean {
     const { aeron, archiveId } = this.#dependencies;
-    let count = 0;
-    aeron.countersReader.forEachMetadata((_id, typeId, key) => {
-      count += typeId === ARCHIVE_COUNTERS.MAX_WRITE_TIME.typeId && key.getBigInt64(0) === archiveId ? 1 : 0;
-    });
-    return count > 1;
+    const counters = aeron.countersReader;
+    const ids = readCounters(counters, ARCHIVE_COUNTERS.MAX_WRITE_TIME.typeId, (id) =>
+      counters.getCounterKey(id).getBigInt64(0),
+    );
+    return ids.filter((id) => id === archiveId).length > 1;
   }
 }
 

@@ -7,10 +7,9 @@
  */
 import type { Counter, Image } from '@aeron/client';
 import { addCounter, type PendingResource } from '@aeron/client/internal';
-import { StateMachine, type Transitions } from '@aeron/core/internal';
+import { counterReference, StateMachine, type Transitions } from '@aeron/core/internal';
 import { recordingCounter } from '../../common/archive-counters.ts';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { counterReference } from '../../recorder/guarded-counter.ts';
 import type { RecordingStoppedReply, SyncPolicy } from '../../recorder/recorder-commands.ts';
 import { beginEpoch } from '../../storage/commit-record-changes.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';

@@ -8,8 +8,7 @@
 import type { ExclusivePublication } from '@aeron/client';
 import { addPublication, type PendingResource } from '@aeron/client/internal';
 import { DRIVER_COUNTERS, producerPosition } from '@aeron/codecs/internal';
-import { NULL_COUNTER_ID } from '@aeron/core';
-import { StateMachine, type Transitions } from '@aeron/core/internal';
+import { counterValueOf, StateMachine, type Transitions } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
 import type { ReplayEndedReply, ReplayerReply, StartReplayCommand } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
@@ -170,11 +169,11 @@ export class ActiveReplay implements Session {
   /** Whether the publication has data that flow control does not let the sender send. */
   #hasBacklog(): boolean {
     const counters = this.#dependencies.aeron.countersReader;
-    const limitId =
+    const limit =
       this.#publication?.isClosed === false
-        ? counters.findByTypeIdAndRegistrationId(DRIVER_COUNTERS.SENDER_LIMIT.typeId, this.#publication.registrationId)
-        : NULL_COUNTER_ID;
-    return limitId !== NULL_COUNTER_ID && this.position > counters.getCounterValue(limitId);
+        ? counterValueOf(counters, DRIVER_COUNTERS.SENDER_LIMIT.typeId, this.#publication.registrationId)
+        : undefined;
+    return limit !== undefined && this.position > limit;
   }
 
   #start(publication: ExclusivePublication): void {

@@ -11,10 +11,8 @@ import {
   shareOf,
   uriParameter,
 } from '@aeron/codecs/internal';
-import { CounterState } from '@aeron/core';
-import { toError } from '@aeron/core/internal';
+import { type CounterReference, counterReference, readCounter, toError } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
-import { type CounterReference, counterReference } from '../../recorder/guarded-counter.ts';
 import type { ReplayerReply } from '../../replayer/replayer-commands.ts';
 import type { RecordingDescriptor } from '../../storage/recording-descriptor.ts';
 import type { ConductorDependencies } from '../base/conductor-dependencies.ts';
@@ -91,7 +89,8 @@ export class Replays {
     const bound = requested.limitCounterId === undefined ? undefined : this.#boundOf(requested.limitCounterId);
     this.#checkLimit(request.identity);
     const recording = knownRecording(this.#dependencies.catalog, requested.recordingId);
-    const range = replayRange(recording, requested, this.#limitPosition(recording.recordingId, bound));
+    const limitPosition = (bound ?? this.#recordings.find(recording.recordingId))?.position;
+    const range = replayRange(recording, requested, limitPosition);
     const session = new ActiveReplay(this.#dependencies, request, {
       replayId: this.#nextReplayId++,
       recording,
@@ -103,7 +102,7 @@ export class Replays {
         const active = this.#recordings.find(recording.recordingId);
         return active !== undefined && active.positionCounter === undefined;
       },
-      readLimit: () => bound ?? this.#readLimit(recording.recordingId),
+      readLimit: () => bound?.counter ?? this.#readLimit(recording.recordingId),
       onClosed: (closed) => void this.#sessions.delete(closed),
     });
     this.#sessions.add(session);
@@ -169,26 +168,18 @@ export class Replays {
     return [...this.#sessions].find((session) => session.replaySessionId === replaySessionId);
   }
 
-  #boundOf(counterId: number): CounterReference {
-    const { aeron } = this.#dependencies;
-    if (
-      counterId < 0 ||
-      counterId > aeron.countersReader.maxCounterId ||
-      aeron.countersReader.getCounterState(counterId) !== CounterState.ALLOCATED
-    ) {
+  #boundOf(counterId: number): { readonly counter: CounterReference; readonly position: number } {
+    const counters = this.#dependencies.aeron.countersReader;
+    const read = (id: number) => ({ counter: counterReference(counters, id), position: counters.getCounterValue(id) });
+    const bound =
+      counterId < 0 || counterId > counters.maxCounterId ? undefined : readCounter(counters, counterId, read);
+    if (bound === undefined) {
       throw new ArchiveError(
         'GENERIC',
         `unable to create replay limit counter id= ${counterId} because of: there is no such counter`,
       );
     }
-    return counterReference(aeron.countersReader, counterId);
-  }
-
-  /** The current limit for reading the recording; undefined if it has stopped. */
-  #limitPosition(recordingId: number, bound: CounterReference | undefined): number | undefined {
-    return bound === undefined
-      ? this.#recordings.find(recordingId)?.position
-      : this.#dependencies.aeron.countersReader.getCounterValue(bound.counterId);
+    return bound;
   }
 
   #readLimit(recordingId: number): number | CounterReference {

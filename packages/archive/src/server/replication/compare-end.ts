@@ -3,9 +3,9 @@
  * A source that was restored or truncated has other data at the positions of its copy. So the end of a copy is compared
  * with the source before it is continued.
  */
-import { CounterState, NULL_COUNTER_ID } from '@aeron/client/low-level';
+import { NULL_COUNTER_ID } from '@aeron/client/low-level';
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH, FRAME_ALIGNMENT, isPaddingFrame } from '@aeron/codecs/internal';
-import { AeronError, AtomicBuffer, type Task } from '@aeron/core/internal';
+import { AeronError, AtomicBuffer, counterReference, GuardedCounter, type Task } from '@aeron/core/internal';
 import type { ArchiveSession } from '../../client/control/archive-session.ts';
 import type { RecordingDescriptor as SourceDescriptor } from '../../client/control/recording-descriptor.ts';
 import {
@@ -72,6 +72,8 @@ function* isInSource(
   try {
     const replay = yield* openReplay(source, target);
     const statusId = isMultiDestination ? replay.subscription.channelStatusId : NULL_COUNTER_ID;
+    const counters = source.aeron.countersReader;
+    const status = statusId < 0 ? undefined : new GuardedCounter(counters, counterReference(counters, statusId));
     let isSame: boolean | undefined;
     try {
       isSame = yield* compareSpans(replay.image, [span], 'fragment');
@@ -79,7 +81,7 @@ function* isInSource(
       replay.close();
     }
     // A destination can't share the socket of a subscription, so the replication must wait until that is closed.
-    while (statusId >= 0 && source.aeron.countersReader.getCounterState(statusId) === CounterState.ALLOCATED) {
+    while (status?.isOurs === true) {
       yield 'CLOSE_SOCKET';
     }
     return isSame;

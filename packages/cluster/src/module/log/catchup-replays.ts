@@ -4,7 +4,7 @@
 import { stopReplay } from '@aeron/archive/internal';
 import type { ArchiveRequest, ArchiveSession } from '@aeron/archive/low-level';
 import { DRIVER_COUNTERS, NULL_VALUE, readStreamCounterKey } from '@aeron/codecs/internal';
-import { toError } from '@aeron/core/internal';
+import { readCounters, toError } from '@aeron/core/internal';
 import type { StartCatchupReplay } from '../../consensus/effects.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 import { catchupReplayChannel } from './log-channels.ts';
@@ -80,15 +80,11 @@ export class CatchupReplays {
   /** All replays of a term have the log's session id. The driver refuses a second one to the same endpoint. */
   #isDraining(endpoint: string, sessionId: number): boolean {
     const counters = this.#dependencies.aeron.countersReader;
-    for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
-      if (
-        counters.getCounterTypeId(id) === DRIVER_COUNTERS.SENDER_POSITION.typeId &&
-        readStreamCounterKey(counters.getCounterKey(id))?.sessionId === sessionId &&
-        counters.getCounterLabel(id).split(/[?|]/).includes(`endpoint=${endpoint}`)
-      ) {
-        return true;
-      }
-    }
-    return false;
+    const labels = readCounters(counters, DRIVER_COUNTERS.SENDER_POSITION.typeId, (id) =>
+      readStreamCounterKey(counters.getCounterKey(id))?.sessionId === sessionId
+        ? counters.getCounterLabel(id)
+        : undefined,
+    );
+    return labels.some((label) => label.split(/[?|]/).includes(`endpoint=${endpoint}`));
   }
 }

@@ -4,7 +4,7 @@
 import type { Image } from '@aeron/client';
 import { CounterWatch } from '@aeron/client/internal';
 import { DRIVER_COUNTERS } from '@aeron/codecs/internal';
-import { type Job, NS_PER_MS, NULL_COUNTER_ID, type WaitQueue } from '@aeron/core/internal';
+import { counterValueOf, type Job, NS_PER_MS, type WaitQueue } from '@aeron/core/internal';
 import type { ConsensusView } from '../../consensus/consensus-rules.ts';
 import type { LocalStatus, LogAppended, LogFailed, LogProgress } from '../../consensus/inputs.ts';
 import type { LogDependencies } from './log-dependencies.ts';
@@ -129,9 +129,9 @@ export class LogWatch {
       return false;
     }
     const { aeron, config } = this.#dependencies;
-    const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM]
-      .map(({ typeId }) => aeron.countersReader.findByTypeIdAndRegistrationId(typeId, correlationId))
-      .map((id) => (id === NULL_COUNTER_ID ? undefined : aeron.countersReader.getCounterValue(id)));
+    const [position = 0, highestPosition = 0] = [DRIVER_COUNTERS.RECEIVER_POSITION, DRIVER_COUNTERS.RECEIVER_HWM].map(
+      ({ typeId }) => counterValueOf(aeron.countersReader, typeId, correlationId),
+    );
     const isLasting = position < highestPosition && position === this.#gapPosition;
     this.#gapPosition = position < highestPosition && !isLasting ? position : undefined;
     this.#gapCheckAtNs = nowNs + Math.max(config.leaderHeartbeatTimeoutNs, MIN_GAP_CHECK_INTERVAL_NS);

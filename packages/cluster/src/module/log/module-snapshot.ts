@@ -10,7 +10,7 @@ import type { ArchiveSession } from '@aeron/archive/low-level';
 import { CLUSTER_SCHEMA, CloseReason } from '@aeron/codecs/cluster';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import type { Task } from '@aeron/core/internal';
+import { readCounters, type Task } from '@aeron/core/internal';
 import type { ConsensusModuleConfig } from '../../config/consensus-module-config.ts';
 import { SESSION_HEADER_LENGTH } from '../../protocol/session-header.ts';
 import { type ReplayPlace, readReplay } from '../../recordings/read-recording.ts';
@@ -147,14 +147,13 @@ export class SnapshotProgress {
     const counters = aeron.countersReader;
     const streamIds = [...snapshotStreamIds(config), config.replayStreamId];
     const before = this.#positions;
-    this.#positions = new Map();
-    for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
-      const isPosition = counters.getCounterTypeId(id) === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId;
-      const stream = isPosition ? readStreamCounterKey(counters.getCounterKey(id)) : undefined;
-      if (stream !== undefined && streamIds.includes(stream.streamId)) {
-        this.#positions.set(id, counters.getCounterValue(id));
-      }
-    }
+    this.#positions = new Map(
+      readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
+        const stream = readStreamCounterKey(counters.getCounterKey(id));
+        const isWatched = stream !== undefined && streamIds.includes(stream.streamId);
+        return isWatched ? ([id, counters.getCounterValue(id)] as const) : undefined;
+      }),
+    );
     return [...this.#positions].some(([id, position]) => position !== before.get(id));
   }
 }

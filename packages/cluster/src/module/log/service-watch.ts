@@ -4,7 +4,7 @@
 import { findHeartbeatCounterId, isHeartbeatActive } from '@aeron/client/low-level';
 import { DRIVER_COUNTERS, readStreamCounterKey } from '@aeron/codecs/internal';
 import { AeronError, AgentTerminationError, type CountersReader, type ErrorHandler } from '@aeron/core';
-import { NS_PER_MS } from '@aeron/core/internal';
+import { NS_PER_MS, readCounters } from '@aeron/core/internal';
 import { CLUSTER_COUNTERS } from '../../status/cluster-counters.ts';
 import type { Readiness } from '../../status/readiness.ts';
 
@@ -53,16 +53,12 @@ export class ServiceWatch {
 
 /** What the counters of a service say. One of the reference has none of them. */
 function readEntry(counters: CountersReader, clientId: number): { position: number; stepCount: number } {
-  const entry = { position: 0, stepCount: 0 };
-  for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
-    const typeId = counters.getCounterOwnerId(id) === clientId ? counters.getCounterTypeId(id) : undefined;
-    if (typeId === CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId) {
-      entry.position = counters.getCounterValue(id);
-    } else if (typeId === CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId) {
-      entry.stepCount = counters.getCounterValue(id);
-    }
-  }
-  return entry;
+  const readOwn = (id: number) =>
+    counters.getCounterOwnerId(id) === clientId ? counters.getCounterValue(id) : undefined;
+  return {
+    position: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY.typeId, readOwn).at(-1) ?? 0,
+    stepCount: readCounters(counters, CLUSTER_COUNTERS.CONTAINER_ENTRY_STEPS.typeId, readOwn).at(-1) ?? 0,
+  };
 }
 
 interface HangTargets {
@@ -156,17 +152,13 @@ export class ServiceProgress {
 
   #slowest(log: LogStream, commitPosition: number): { readonly serviceId: number; readonly position: number } {
     const counters = this.#counters;
-    let slowest = { serviceId: -1, position: commitPosition };
-    for (let id = counters.nextAllocated(0); id >= 0; id = counters.nextAllocated(id + 1)) {
+    const services = readCounters(counters, DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId, (id) => {
       const serviceId = this.#clientIds.indexOf(counters.getCounterOwnerId(id));
-      if (serviceId >= 0 && counters.getCounterTypeId(id) === DRIVER_COUNTERS.SUBSCRIBER_POSITION.typeId) {
-        const stream = readStreamCounterKey(counters.getCounterKey(id));
-        const position = counters.getCounterValue(id);
-        if (stream?.sessionId === log.sessionId && stream.streamId === log.streamId && position < slowest.position) {
-          slowest = { serviceId, position };
-        }
-      }
-    }
-    return slowest;
+      const stream = serviceId >= 0 ? readStreamCounterKey(counters.getCounterKey(id)) : undefined;
+      const readsLog = stream?.sessionId === log.sessionId && stream.streamId === log.streamId;
+      return readsLog ? { serviceId, position: counters.getCounterValue(id) } : undefined;
+    });
+    const none = { serviceId: -1, position: commitPosition };
+    return services.reduce((slowest, service) => (service.position < slowest.position ? service : slowest), none);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';
-import { NULL_COUNTER_ID, SystemCounterId } from '@aeron/client/low-level';
+import { SystemCounterId } from '@aeron/client/low-level';
 import { type CncFile, cncFilePath, DATA_HEADER_BLOCK_LENGTH, mapCncFile } from '@aeron/codecs/internal';
 import {
   type AgentInvoker,
@@ -98,8 +98,8 @@ export class NodeProcess {
     if (counters === undefined || known?.isCurrent()) {
       return known?.counter;
     }
-    const id = findClusterCounter(counters, name, Number(this.#plan.properties['aeron.cluster.id'] ?? 0));
-    if (id === NULL_COUNTER_ID) {
+    const id = findClusterCounter(counters, name, Number(this.#plan.properties['aeron.cluster.id'] ?? 0))?.counterId;
+    if (id === undefined) {
       return undefined;
     }
     const registrationId = counters.getCounterRegistrationId(id);

@@ -2,17 +2,18 @@
 /**
  * Access to a counter that another agent or process owns and may free at any time. The driver reuses the id of a freed
  * counter, but not within the first second. A check shortly before each write is therefore enough to never overwrite
- * another counter.
+ * another counter. A read is checked afterwards. See ADR 256.
  */
+import { storeInt32Release } from '../buffer/memory-order.ts';
+import { AtomicCounter } from './atomic-counter.ts';
 import {
-  AtomicCounter,
   COUNTER_REGISTRATION_ID_OFFSET,
   CounterState,
-  type CountersReader,
   counterMetadataOffset,
   counterOffset,
-  storeInt32Release,
-} from '@aeron/core/internal';
+  NULL_COUNTER_ID,
+} from './counters-descriptor.ts';
+import type { CountersReader } from './counters-reader.ts';
 
 /**
  * The registration id shares its cache line with the value. Reading it before each store is slow while others poll the
@@ -30,6 +31,71 @@ export function counterReference(counters: CountersReader, counterId: number): C
   return { counterId, registrationId: counters.getCounterRegistrationId(counterId) };
 }
 
+/**
+ * Reads several fields of a counter as one.
+ *
+ * @param read must check that this is the wanted counter, and copy all that is needed of it. It may see a cleared key
+ * or the fields of two counters, and then its result is dropped. So it must not act on what it reads.
+ * @returns undefined unless the id has belonged to one counter for the whole time.
+ */
+export function readCounter<T>(
+  counters: CountersReader,
+  counterId: number,
+  read: (counterId: number) => T,
+): T | undefined {
+  if (counterId === NULL_COUNTER_ID) {
+    return undefined;
+  }
+  const registrationId = counters.getCounterRegistrationId(counterId);
+  if (counters.getCounterState(counterId) !== CounterState.ALLOCATED) {
+    return undefined;
+  }
+  try {
+    const result = read(counterId);
+    return isStill(counters, counterId, registrationId) ? result : undefined;
+  } catch (error) {
+    // A length from the key of another counter can make the read fail.
+    if (isStill(counters, counterId, registrationId)) {
+      throw error;
+    }
+    return undefined;
+  }
+}
+
+/** The state changes before the key is cleared, and the registration id changes before the id is allocated again. */
+function isStill(counters: CountersReader, counterId: number, registrationId: number): boolean {
+  return (
+    counters.getCounterState(counterId) === CounterState.ALLOCATED &&
+    counters.getCounterRegistrationId(counterId) === registrationId
+  );
+}
+
+/** Reads each counter of a type as `readCounter` does. @returns the results that are not undefined. */
+export function readCounters<T>(
+  counters: CountersReader,
+  typeId: number,
+  read: (counterId: number) => T | undefined,
+): T[] {
+  const results: T[] = [];
+  const readIfOfType = (id: number): T | undefined => (counters.getCounterTypeId(id) === typeId ? read(id) : undefined);
+  for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
+    // This first look at the type keeps the search away from the cache lines of other counters' values.
+    const result = counters.getCounterTypeId(id) === typeId ? readCounter(counters, id, readIfOfType) : undefined;
+    if (result !== undefined) {
+      results.push(result);
+    }
+  }
+  return results;
+}
+
+/** @returns undefined if there is no counter with this type and registration id. */
+export function counterValueOf(counters: CountersReader, typeId: number, registrationId: number): number | undefined {
+  return readCounters(counters, typeId, (id) =>
+    counters.getCounterRegistrationId(id) === registrationId ? counters.getCounterValue(id) : undefined,
+  )[0];
+}
+
+/** A counter that is used for longer than one read. */
 export class GuardedCounter {
   readonly #counters: CountersReader;
   readonly #reference: CounterReference;
@@ -49,6 +115,10 @@ export class GuardedCounter {
     this.#lowWordIndex = counterOffset(reference.counterId) / Int32Array.BYTES_PER_ELEMENT;
     this.#stateOffset = counterMetadataOffset(reference.counterId);
     this.#registrationIdOffset = counterOffset(reference.counterId) + COUNTER_REGISTRATION_ID_OFFSET;
+  }
+
+  get counterId(): number {
+    return this.#reference.counterId;
   }
 
   /** Whether the id still belongs to the referenced counter. */
@@ -87,6 +157,11 @@ export class GuardedCounter {
       this.#nextIdCheckNs = isDue ? nowNs + ID_CHECK_INTERVAL_NS : this.#nextIdCheckNs;
     }
     return isOurs;
+  }
+
+  /** @returns false, without storing, if the counter is gone or has another value. */
+  compareAndSet(expected: number, value: number): boolean {
+    return this.isOurs && this.#counter.compareAndSet(expected, value);
   }
 
   /** Usually only the low word changes. `AtomicCounter.set` would wait for the cache line, which readers hold. */
