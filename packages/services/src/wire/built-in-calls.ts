@@ -54,7 +54,7 @@ export const NEEDED_RIGHTS = {
   member: 'A member.',
   admin: "A member, or else whom the service's permission `'admin'` allows.",
   create: 'A caller that has the right `create` for the name.',
-  see: 'A caller that has any right on the topic, other than `create`.',
+  see: 'A caller that has the right `read`, `manage` or `publish`. For dead letters, `publish` is not enough.',
   publish: 'A caller that has the right `publish`. Nobody may publish events or dead letters.',
   read: 'A caller that has the right `read`. A call that names a consumer needs as much as for `consume`.',
   consume:

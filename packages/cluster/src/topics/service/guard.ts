@@ -20,7 +20,6 @@ import {
   type OpenedTopic,
   parseTopicName,
   TOPIC_ACTIONS,
-  TOPIC_RIGHTS,
   type TopicName,
   type TopicRight,
 } from '@aeron/services/internal';
@@ -46,6 +45,7 @@ type RightOnTopic = Exclude<NeededRight, RoleRight>;
 
 /** The rights that a service's own permission `topics` gives by itself, unless the topic has a list for them. */
 const OPENED_RIGHTS: readonly TopicRight[] = ['create', 'publish', 'read', 'consume'];
+const USUAL_RIGHTS = 'For RIGHTS, write publish, read or read,consume, and add create if the caller creates the topic';
 
 /** The rights of one session for one call. Each `require` throws a Rejection FORBIDDEN. */
 export class Guard {
@@ -172,7 +172,7 @@ export class Guard {
       case 'manage':
         return [[right]];
       case 'see':
-        return TOPIC_ACTIONS.map((action) => [action]);
+        return isDeadLetters ? [['read'], ['manage']] : [['read'], ['manage'], ['publish']];
       case 'publish':
         return isDeadLetters ? [] : [['publish']];
       case 'read':
@@ -268,7 +268,7 @@ export class Guard {
     if (way === undefined || (rootName === EVENTS_TOPIC && right === 'publish')) {
       return 'Only the cluster writes events and dead letters';
     }
-    if (this.#isReplica && right !== 'see' && way.some((each) => each !== 'read')) {
+    if (this.#isReplica && way.some((each) => each !== 'read')) {
       return 'The key of a replica changes nothing. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
@@ -287,7 +287,7 @@ export class Guard {
       return 'A caller needs a key or a principal before it can get a grant';
     }
     const command = `aeron-topics grant ${this.caller} ${right === 'see' ? 'RIGHTS' : lacking} ${rootName}`;
-    return `An operator allows it with: ${command}${right === 'see' ? `. The rights are ${TOPIC_RIGHTS}` : ''}`;
+    return `An operator allows it with: ${command}${right === 'see' ? `. ${USUAL_RIGHTS}` : ''}`;
   }
 }
 
