@@ -16,6 +16,8 @@ describe('tidy', () => {
     ['packages/codecs/src/a.ts', "import { x } from '../../../tools/codegen/layout.ts';", ['imports']],
     ['packages/core/src/a.ts', "import type { X } from '../../client/src/aeron.ts';", ['imports']],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver/observe';", []],
+    ['packages/services/src/a.ts', "import { x } from '@aeron/core';", ['imports']],
+    ['packages/services/src/a.ts', "import { x } from '@aeron/core/portable';", []],
     ['packages/view/src/a.ts', "import { x } from '@aeron/driver';", ['imports']],
     ['packages/codecs/src/uri/a.ts', "import fs from 'node:fs';", ['imports']],
     ['packages/core/src/platform/node/files.ts', "import fs from 'node:fs';", []],

@@ -304,6 +304,11 @@ export const CALLS: Readonly<Record<string, Row>> = {
       () =>
         typed.setLimit('tableMemoryLength', null),
   ),
+  'AdminCalls.grant': onTyped(({ admin }) => admin.grant('ann', ['read'], 't')),
+  'AdminCalls.revoke': onTyped(({ admin }) => admin.revoke('ann', ['read'], 't')),
+  'AdminCalls.grants': onTyped(({ admin }) => admin.grants()),
+  'AdminCalls.callers': onTyped(({ admin }) => admin.callers()),
+  'AdminCalls.removeCaller': onTyped(({ admin }) => admin.removeCaller('ann')),
   'TopicCalls.topic': onTyped((typed) => typed.topic('t')),
   'TopicCalls.topics': onTyped((typed) => typed.topics()),
   'StandbyTopicCalls.topic': none('it is TopicCalls.topic'),

@@ -74,6 +74,9 @@ function problemWith(file: SourceFile, owner: string, specifier: string): string
     if (sister[1] === 'driver' && !OBSERVING_ENTRY_POINTS.has(sister[2] ?? '') && !LAUNCHER.test(file.path)) {
       return `only launchers import the driver: ${specifier}`;
     }
+    if (owner === 'services' && specifier !== '@aeron/core/portable') {
+      return `services loads no server and no native code, so it imports only @aeron/core/portable: ${specifier}`;
+    }
     const allowed = ALLOWED.get(owner) ?? [];
     return allowed.includes(sister[1] ?? '')
       ? undefined

@@ -3,16 +3,24 @@
 
 import { outlineOf } from '@aeron/services/definition/rules';
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { BUILT_IN_CALLS, type BuiltInCommand, isBuiltInCommand } from '@aeron/services/wire/built-in-calls';
 import { decode, encode } from '@aeron/services/wire/encoding';
+import { SET_LIMIT } from '@aeron/services/wire/envelope';
+import { POOL_NAMES } from '@aeron/services/wire/pools';
 import { encodeRecord } from '@aeron/services/wire/records';
 import { TAKE_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import { Requests } from '../../typed/service/requests.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
-import { consumerInfo } from '../store/topic.ts';
+import { consumerInfo, deadLetterCountOf } from '../store/topic.ts';
+import { TOPICS_TIMER_ID } from './topic-timer.ts';
+import { shownConsumers, shownTopics } from './topic-usage.ts';
 
 const MIB = 1024 ** 2;
+/** These give topics a limit of 8 MiB, and dead letters one of 4 MiB. */
+const DISK_LENGTH = 40 * MIB;
+const RESERVE_LENGTH = 16 * MIB;
 const OF = { topic: 't', consumer: 'c' };
 const TAKE = { count: 1, maxLength: 500_000, deadlineMs: 1e6, done: [], failed: [], returned: [], extended: [] };
 const JOIN = { from: 'start', maxDeliveries: 1, backoffMs: 0, maxBackoffMs: 0 };
@@ -48,7 +56,7 @@ function start({ rules }: Definition = server.allow('topics', () => true)) {
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, 2 ** 36, 2 ** 29]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, DISK_LENGTH, RESERVE_LENGTH]);
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
@@ -61,10 +69,36 @@ function start({ rules }: Definition = server.allow('topics', () => true)) {
     const codeOf = (call: string, input: unknown) => send(name, command(call, input))[1];
     const take = (input: object = {}) =>
       TAKE_RESULT.unpack(send(name, command('aeron.take', { ...OF, ...TAKE, ...input }))[2]);
-    return { command, codeOf, take };
+    /** Takes all that it gets, and keeps it. @returns the number of messages. */
+    const holdAll = (of: object): number => {
+      const { length } = take({ ...of, count: 1000 }).messages;
+      return length === 0 ? 0 : length + holdAll(of);
+    };
+    /** Lets each message that it gets fail. */
+    const failAll = (of: object): void => {
+      for (let { messages } = take(of); messages.length > 0; ) {
+        messages = take({ ...of, failed: messages.map(({ lease }) => ({ lease, error: '' })) }).messages;
+      }
+    };
+    /** @returns how many messages of 100 KB the topic has taken before it refused one; at most 200. */
+    const fill = (topic: string): number =>
+      range(200).filter(() => codeOf('aeron.publish', { topic, records: recordOf(100_000) }) === null).length;
+    return { command, codeOf, take, holdAll, failAll, fill };
   };
   const ask = (name: string, call: string, input: unknown) => requests.onQuery(sessionOf(name), [2, id++, call, input]);
-  return { callerOf, send, ask, sessionOf, requests, state, cluster, files, answers };
+  /** Lets time pass, with the timer of the topics. @returns the number of entries that the timer has added. */
+  const advance = (durationMs: number): number => {
+    const endMs = cluster.time + durationMs;
+    let entryCount = 0;
+    for (let dueMs = state.scalars.topicTimerMs; dueMs !== null && dueMs <= endMs; dueMs = state.scalars.topicTimerMs) {
+      cluster.time = dueMs;
+      requests.onTimer(TOPICS_TIMER_ID);
+      entryCount++;
+    }
+    cluster.time = endMs;
+    return entryCount;
+  };
+  return { advance, callerOf, send, ask, sessionOf, requests, state, cluster, files, answers };
 }
 
 it('ids count for the creator of their topic, end with their window, and go with the topic', () => {
@@ -103,7 +137,8 @@ it('a list begins only a few commands that look at all topics, but every publish
 });
 
 it('dead letters have a limit, at which a message stays with its consumer', () => {
-  const { callerOf, files, state } = start();
+  const { callerOf, files, send, state } = start();
+  send('member', [SET_LIMIT, 1, 'deadLetterDiskLength', 1024 * MIB]);
   const { codeOf, take } = callerOf('eve');
   codeOf('aeron.create', { topic: 't', settings: { maxBytes: MIB } });
   codeOf('aeron.publish', { topic: 't', records: recordOf(400_000) });
@@ -172,4 +207,286 @@ it('a standby refuses a query with a stray field', () => {
   const query = [2, 1, 'aeron.topics', { after: '', maxLength: 100, from: null }];
   requests.onStandbyQuery(sessionOf('eve'), query, { ageMs: 0, mayWait: true } as never);
   expect(answers).toEqual([[1, null, [0, 'INVALID_INPUT', 'the input has an unknown field: field=from']]]);
+});
+
+describe('the bytes of topics', () => {
+  it('have a share for each owner, which a deletion frees, and which an operator can raise', () => {
+    const { callerOf, send, requests } = start();
+    const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+    ['a', 'b'].forEach((topic) => void eve.codeOf('aeron.create', { topic, settings: {} }));
+    ann.codeOf('aeron.create', { topic: 'own', settings: {} });
+    expect([eve.fill('a'), eve.fill('b'), ann.fill('own')]).toEqual([84, 0, 42]);
+    expect(requests.usage().topicDiskLength.identity).toBe('eve');
+    eve.codeOf('aeron.delete', { topic: 'a' });
+    expect(ann.fill('own')).toBe(42);
+    send('member', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    expect(ann.fill('own')).toBe(11);
+  });
+
+  it('that another caller publishes leave the owner half of its share, unless the owner has set their limit', () => {
+    const { callerOf, requests } = start();
+    const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+    ann.codeOf('aeron.create', { topic: 't', settings: {} });
+    expect([eve.fill('t'), requests.usage().topicDiskLength.facts]).toEqual([42, 'topic=t']);
+    ann.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 1024 * MIB } });
+    expect(eve.fill('t')).toBe(0);
+    ann.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 7 * MIB } });
+    expect(eve.fill('t')).toBe(200);
+  });
+
+  it('have no default limit without keys, and take no room from the keys that come later', () => {
+    const { callerOf, send } = start();
+    const [anybody, ann] = [callerOf(''), callerOf('ann')];
+    anybody.codeOf('aeron.create', { topic: 't', settings: { maxBytes: 12 * MIB } });
+    ann.codeOf('aeron.create', { topic: 'own', settings: {} });
+    expect([anybody.fill('t'), ann.fill('own')]).toEqual([200, 84]);
+    send('', [SET_LIMIT, 1, 'topicDiskLength', 9 * MIB]);
+    expect(anybody.fill('t')).toBe(0);
+  });
+});
+
+it('the ids of another publisher leave the owner room for its other topics', () => {
+  const { callerOf, send } = start();
+  send('member', [SET_LIMIT, 1, 'keyMemoryLength', MIB]);
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  ['t', 'own'].forEach((topic) => void ann.codeOf('aeron.create', { topic, settings: {} }));
+  const batchOf = (round: number) =>
+    Buffer.concat(range(100).map((index) => recordOf(0, `${round} ${index}`.padEnd(255))));
+  expect(range(50).map((round) => eve.codeOf('aeron.publish', { topic: 't', records: batchOf(round) }))).toContain(
+    'LIMIT_REACHED',
+  );
+  expect(ann.codeOf('aeron.publish', { topic: 'own', records: batchOf(0) })).toBeNull();
+});
+
+describe('dead letters', () => {
+  function withMessages(settings: object = {}) {
+    const stage = start();
+    const [eve, ann] = [stage.callerOf('eve'), stage.callerOf('ann')];
+    ann.codeOf('aeron.create', { topic: 't', settings });
+    range(10).forEach(() => void ann.codeOf('aeron.publish', { topic: 't', records: recordOf(300_000) }));
+    const letterCountOf = (consumer: string) => deadLetterCountOf(stage.state.topics.get('t'), consumer);
+    const bury = (caller: typeof eve, consumer: string): number => {
+      caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
+      caller.failAll({ consumer });
+      return letterCountOf(consumer);
+    };
+    return { ...stage, eve, ann, bury, letterCountOf };
+  }
+
+  it('of all consumers of one caller have one share, also when deadlines make them', () => {
+    const { eve, ann, bury, advance, letterCountOf } = withMessages();
+    expect([bury(eve, 'a'), bury(eve, 'b'), bury(eve, 'c')]).toEqual([10, 4, 0]);
+    eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'hung' });
+    expect(eve.holdAll({ consumer: 'hung', deadlineMs: 1 })).toBe(10);
+    advance(1000);
+    expect([letterCountOf('hung'), bury(ann, 'own')]).toEqual([0, 7]);
+  });
+
+  it('count until their deleted files have left the disk, also after a restart', async () => {
+    const { eve, bury, advance, state, files, requests } = withMessages();
+    bury(eve, 'a');
+    expect([eve.codeOf('aeron.delete', { topic: 't/a/dead' }), bury(eve, 'b')]).toEqual([null, 4]);
+    const loaded = new ServiceState(memoryFiles(files));
+    await loaded.load(
+      Array.from(state.snapshot(), (data) => ({ data })),
+      () => requests.rules,
+    );
+    expect(loaded.usage(requests.rules)).toEqual(state.usage(requests.rules));
+    advance(660_000);
+    expect(bury(eve, 'c')).toBe(10);
+  });
+
+  it('that were sent back and are done make room for new ones', () => {
+    const { eve, bury, advance } = withMessages();
+    bury(eve, 'c');
+    eve.codeOf('aeron.redeliver', OF);
+    for (let { messages } = eve.take(); messages.length > 0; ) {
+      messages = eve.take({ done: messages.map(({ lease }) => lease) }).messages;
+    }
+    advance(660_000);
+    expect(bury(eve, 'next')).toBe(10);
+  });
+
+  it.each([
+    [{ maxAgeMs: 16_000 }, 0],
+    [{ maxAgeMs: 16_000, keepUnread: true }, 10],
+  ])('of a topic that is later given %j are down to %d after that age', (settings, count) => {
+    const { eve, ann, bury, advance, letterCountOf } = withMessages();
+    bury(eve, 'c');
+    eve.codeOf('aeron.acquire', { topic: 't/c/dead', consumer: 'behind', from: 'start', instance: 1 });
+    ann.codeOf('aeron.configure', { topic: 't', settings });
+    advance(15_000);
+    expect(letterCountOf('c')).toBe(10);
+    advance(2000);
+    expect(letterCountOf('c')).toBe(count);
+  });
+});
+
+it('the messages that the workers of one caller hold leave room for those of another', () => {
+  const { callerOf, requests } = start();
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  eve.codeOf('aeron.create', { topic: 't', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
+  const hold = (caller: typeof eve, consumer: string): number => {
+    caller.codeOf('aeron.join', { ...OF, ...JOIN, consumer });
+    return caller.holdAll({ consumer });
+  };
+  expect([
+    range(19)
+      .map((index) => hold(eve, `w${index}`))
+      .at(-1),
+    hold(ann, 'own'),
+  ]).toEqual([22, 10_000]);
+  expect(requests.usage().heldMemoryLength.identity).toBe('eve');
+});
+
+it('the consumers of one caller push another neither out of a topic nor out of the metrics', () => {
+  const { callerOf, state, requests } = start();
+  const [eve, ann] = [callerOf('eve'), callerOf('ann')];
+  const acquire = (caller: typeof eve, consumer: string, from: string) =>
+    caller.codeOf('aeron.acquire', { ...OF, consumer, from, instance: 1 });
+  for (const topic of [...range(100).map((index) => `e${index}`), 't']) {
+    const owner = topic === 't' ? ann : eve;
+    owner.codeOf('aeron.create', { topic, settings: {} });
+    owner.codeOf('aeron.publish', { topic, records: Buffer.concat(Array(1000).fill(recordOf(0))) });
+  }
+  expect(
+    range(1001)
+      .map((index) => acquire(eve, `c${index}`, 'start'))
+      .indexOf('LIMIT_REACHED'),
+  ).toBe(1000);
+  expect(acquire(ann, 'own', 'now')).toBeNull();
+  const shown = shownConsumers(state.topics).map(({ consumer }) => consumer.name);
+  expect([shown.length, shown.includes('own'), shownTopics(state.topics).includes(state.topics.get('t'))]).toEqual([
+    100,
+    true,
+    true,
+  ]);
+  expect(requests.usage()).toMatchObject({
+    consumerMetrics: { identity: 'eve', used: 1000 },
+    topicConsumers: { identity: 'eve', used: 1000 },
+  });
+});
+
+describe('the timer', () => {
+  function aging(stage: ReturnType<typeof start>, owner: string, names: readonly string[], settings: object) {
+    const caller = stage.callerOf(owner);
+    for (const topic of names) {
+      caller.codeOf('aeron.create', { topic, settings });
+      caller.codeOf('aeron.publish', { topic, records: recordOf(0) });
+      caller.codeOf('aeron.acquire', { ...OF, topic, from: 'start', instance: 1 });
+    }
+    return caller;
+  }
+  const many = range(600).map((index) => `g${index}`);
+
+  it('leaves a topic alone while a consumer holds it back, and goes on when that has moved', () => {
+    const stage = start();
+    const eve = aging(stage, 'eve', many, { maxAgeMs: 1000, keepUnread: true });
+    stage.advance(2000);
+    expect(stage.advance(60_000)).toBe(0);
+    eve.codeOf('aeron.reset', { ...OF, topic: 'g7', from: 'now' });
+    stage.advance(100);
+    expect(many.filter((name) => stage.state.topics.get(name).log.isEmpty)).toEqual(['g7']);
+  });
+
+  it('serves the earliest deadline first, and lets the owners take turns', () => {
+    const stage = start();
+    aging(stage, 'eve', many, { maxAgeMs: 1001 });
+    aging(stage, 'eve', ['earliest'], { maxAgeMs: 1000 });
+    aging(stage, 'ann', ['latest'], { maxAgeMs: 1002 });
+    stage.cluster.time += 2000;
+    stage.requests.onTimer(TOPICS_TIMER_ID);
+    expect(['earliest', 'latest', 'g599'].map((name) => stage.state.topics.get(name).log.isEmpty)).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+});
+
+describe('removing a caller', () => {
+  const REMOVE = { caller: 'eve', heir: null, isForced: false };
+
+  function withHoldings() {
+    const stage = start(server);
+    const [member, eve, ann] = [stage.callerOf('member'), stage.callerOf('eve'), stage.callerOf('ann')];
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 'e*', rights: ['create'] });
+    member.codeOf('aeron.create', { topic: 't', settings: { access: { read: ['eve', 'ann'], consume: ['eve'] } } });
+    member.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(100).fill(recordOf(0))) });
+    for (const topic of range(250).map((index) => `e${index}`)) {
+      eve.codeOf('aeron.create', { topic, settings: { access: { publish: ['ann'] } } });
+      eve.codeOf('aeron.publish', { topic, records: recordOf(10, 'id') });
+    }
+    ['c', 'held'].forEach((consumer) => void eve.codeOf('aeron.join', { ...OF, ...JOIN, consumer }));
+    eve.failAll({});
+    eve.holdAll({ consumer: 'held' });
+    const mentionsEve = () => /\xa3eve/.test(Buffer.concat([...stage.state.snapshot()]).toString('latin1'));
+    return { ...stage, member, ann, mentionsEve };
+  }
+
+  it('leaves nothing of it, in steps, and keeps what others have', () => {
+    const { member, send, state, files, mentionsEve, requests } = withHoldings();
+    const remove = () => send('member', member.command('aeron.removeCaller', REMOVE))[2];
+    expect([remove(), mentionsEve(), remove(), mentionsEve()]).toEqual([
+      { topicCount: 200, consumerCount: 2, grantCount: 1, hasMore: true },
+      true,
+      { topicCount: 50, consumerCount: 0, grantCount: 0, hasMore: false },
+      false,
+    ]);
+    expect(Object.values(requests.usage()).filter(({ identity }) => identity === 'eve')).toEqual([]);
+    expect([files.size, state.topics.get('t').settings.access]).toEqual([1, { read: ['ann'], consume: [] }]);
+  });
+
+  it('deletes the messages of other callers only by force', () => {
+    const { member, ann, state } = withHoldings();
+    ann.codeOf('aeron.publish', { topic: 'e249', records: recordOf(1) });
+    expect([member.codeOf('aeron.removeCaller', REMOVE), state.topics.all.has('e0')]).toEqual(['INVALID_INPUT', true]);
+    expect(member.codeOf('aeron.removeCaller', { ...REMOVE, isForced: true })).toBeNull();
+  });
+
+  it('with an heir deletes nothing, and moves each share', () => {
+    const { member, ann, state, mentionsEve } = withHoldings();
+    const heldBy = (name: string) => ({
+      ...state.topics.holdings.infoOf(name),
+      name: '',
+      ids: state.keys.shares.amountOf(name),
+    });
+    const before = [heldBy('eve'), heldBy('ann')];
+    member.codeOf('aeron.removeCaller', { ...REMOVE, heir: 'ann' });
+    expect([heldBy('ann'), heldBy('eve'), mentionsEve()]).toEqual([...before, false]);
+    expect(ann.codeOf('aeron.delete', { topic: 'e0' })).toBeNull();
+  });
+});
+
+it('a command makes only those pools grow that its row names', () => {
+  const { callerOf, requests } = start();
+  const { codeOf, take } = callerOf('member');
+  const named = { ...OF, consumer: 'single' };
+  const grant = { caller: 'eve', topics: '*', rights: ['read'] };
+  const records = Buffer.concat(range(1000).map((index) => recordOf(0, `${index}`)));
+  const inputs: Record<BuiltInCommand, () => object> = {
+    'aeron.create': () => ({ topic: 't', settings: {} }),
+    'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
+    'aeron.publish': () => ({ topic: 't', records }),
+    'aeron.acquire': () => ({ ...named, from: 'start', instance: 1 }),
+    'aeron.commit': () => ({ ...named, epoch: 1e15, offset: 1, isLast: true }),
+    'aeron.join': () => ({ ...OF, ...JOIN }),
+    'aeron.take': () => ({ ...OF, ...TAKE, count: 100, failed: [{ lease: take().messages[0]?.lease, error: '' }] }),
+    'aeron.redeliver': () => OF,
+    'aeron.reset': () => ({ ...OF, from: 'now' }),
+    'aeron.dropConsumer': () => OF,
+    'aeron.grant': () => grant,
+    'aeron.revoke': () => grant,
+    'aeron.removeCaller': () => ({ caller: 'eve', heir: null, isForced: false }),
+    'aeron.delete': () => ({ topic: 't' }),
+  };
+  for (const name of Object.keys(inputs).filter(isBuiltInCommand)) {
+    const before = requests.usage();
+    const code = codeOf(name, inputs[name]());
+    const grown = POOL_NAMES.filter(
+      (pool) => pool !== 'answerMemoryLength' && requests.usage()[pool].used > before[pool].used,
+    );
+    expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
+  }
 });
