@@ -4,7 +4,7 @@
  * measured, so all members refuse the same calls.
  */
 
-import { mixText } from '@aeron/core/internal';
+import { assert, fail, mixText } from '@aeron/core/internal';
 import {
   CALL_ERRORS,
   type CallErrorCode,
@@ -79,7 +79,9 @@ export function restored(bytes: Uint8Array): PackedOutcome {
 
 /** @param bytes from `storable`. */
 export function unpacked(bytes: Uint8Array): Outcome {
-  return decodeOutcome(decode(bytes) as unknown[]);
+  const fields = decode(bytes);
+  assert(Array.isArray(fields), 'a stored outcome is not an array');
+  return decodeOutcome(fields);
 }
 
 /** Ends a handler with a result. It has no stack, because a refusal is an ordinary result. */
@@ -89,7 +91,7 @@ export class Rejection {
 
   constructor(result: StoredOutcome, dataHash = 0) {
     this.result = result;
-    this.hash = mixText(dataHash, result.outcome.code as string);
+    this.hash = mixText(dataHash, result.outcome.code ?? fail('a rejection has no code'));
   }
 }
 

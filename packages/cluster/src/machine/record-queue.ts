@@ -8,6 +8,7 @@
  * A position before the oldest record ends a chain, so dropping a record changes no chain.
  * The newest records enter the index only when one is looked for. Most answers are dropped before that.
  */
+import { fail } from '@aeron/core/internal';
 
 /** Short, because each caller has a queue, and its first and last page are only partly used. */
 const PAGE_LENGTH = 2048;
@@ -58,7 +59,7 @@ class Pages {
   start = 0;
 
   at(position: number): Buffer {
-    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] as Buffer;
+    return this.list[Math.floor((position - this.start) / PAGE_LENGTH)] ?? fail('a position lies outside of the pages');
   }
 
   /** @param field of the header of the record at this position. */
@@ -244,7 +245,7 @@ export class RecordQueue {
   }
 
   #segmentOf(bucket: number): Float64Array {
-    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] as Float64Array;
+    return this.#segments[Math.floor(bucket / BUCKETS_PER_SEGMENT)] ?? fail('a bucket lies outside of the index');
   }
 
   #link(position: number): void {

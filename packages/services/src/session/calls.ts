@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Sends requests, repeats them after a failover, and says what a failure means for the caller. */
-import { DURATION_FORMS, type Duration, isAeronError, parseDurationMs } from '@aeron/core/portable';
+import { assert, DURATION_FORMS, type Duration, fail, isAeronError, parseDurationMs } from '@aeron/core/portable';
 import { type Schema, validate } from '../definition/shape.ts';
 import { CALL_ERRORS, CallError, type CallErrorCode, messageOf } from '../wire/call-error.ts';
 import { decode, encode, PackedWriter } from '../wire/encoding.ts';
 import {
   ACTIVATE,
   COMMAND,
-  type Command,
   decodeAnswer,
   decodeRequest,
   HELLO,
@@ -181,7 +180,7 @@ export class Calls {
       const isFirst = attempt === 1 && known !== undefined;
       if (!isFirst) {
         // The caller may change the bytes of its input while this call waits.
-        plain = command === undefined ? detached(plain) : (decodeRequest(decode(command)) as Command).input;
+        plain = command === undefined ? detached(plain) : inputOf(command);
       }
       const caller = known ?? (await this.#registerUntil(deadlineMs, signal));
       const id = this.#nextId++;
@@ -248,12 +247,15 @@ export class Calls {
     let next = 0;
     if (this.#oldestPendingId < this.#behindUntilId) {
       this.#advanceOldest(this.#nextId);
-      for (const part of withOldestPendingId(commands[next++] as Uint8Array, encode(this.#oldestPendingId))) {
+      for (const part of withOldestPendingId(
+        commands[next++] ?? fail('a list lacks a command'),
+        encode(this.#oldestPendingId),
+      )) {
         writer.add(part);
       }
     }
     while (next < commands.length) {
-      writer.add(commands[next++] as Uint8Array);
+      writer.add(commands[next++] ?? fail('a list lacks a command'));
     }
     return writer.message(start, writer.length, commands.length);
   }
@@ -306,6 +308,12 @@ export class Calls {
 
 export function invalid(message: string, issues?: unknown): CallError {
   return new CallError('INVALID_INPUT', message, { outcome: 'not-applied', data: issues });
+}
+
+function inputOf(command: Uint8Array): unknown {
+  const request = decodeRequest(decode(command));
+  assert(request?.type === COMMAND, 'the client has encoded an invalid command');
+  return request.input;
 }
 
 function detached(plain: unknown): unknown {

@@ -4,6 +4,7 @@
  * copies. So no operation takes longer as it grows by more than the logarithm, not even a copy. See ADR 197.
  */
 
+import { fail } from '@aeron/core/internal';
 import type { Bounds, IndexSpec, TableKey } from '@aeron/services/internal';
 import library from 'sorted-btree';
 
@@ -113,7 +114,7 @@ export class Index {
     const values = bound == null ? prefix : [...prefix, bound];
     const value: Record<string, unknown> = {};
     values.forEach((each, index) => {
-      value[(this.#fields[index] as Field).name] = each;
+      value[(this.#fields[index] ?? fail('an index has no such field')).name] = each;
     });
     return { value, order: (isExclusive ? -side : side) * Number.POSITIVE_INFINITY, fieldCount: values.length };
   }
@@ -227,7 +228,7 @@ function comparatorOf(fields: readonly Field[]): (a: Place, b: Place) => number 
   return (a, b) => {
     const count = a.fieldCount ?? b.fieldCount ?? fields.length;
     for (let i = 0; i < count; i++) {
-      const { name, sign } = fields[i] as Field;
+      const { name, sign } = fields[i] ?? fail('an index has no such field');
       const result = compareValues((a.value as Row)[name] as TableKey, (b.value as Row)[name] as TableKey);
       if (result !== 0) {
         return sign * result;

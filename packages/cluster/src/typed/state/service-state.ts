@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** All that a typed service replicates. It changes only in entries of the log. */
 import { AeronError } from '@aeron/core';
-import { fail } from '@aeron/core/internal';
+import { assert, fail } from '@aeron/core/internal';
 import {
   type Announcement,
   announcementFields,
@@ -9,6 +9,7 @@ import {
   decodeRequest,
   endingWith,
   FrozenCopier,
+  HELLO,
   type Hello,
   type LimitFacts,
   MAX_VALUE_LENGTH,
@@ -160,7 +161,11 @@ export class ServiceState {
         return (memberId, [sessionId, fields]: [number, unknown]) =>
           this.announcements.set(memberId, { sessionId, announcement: decodeAnnouncement(fields) });
       case 'earlyHellos':
-        return (sessionId, fields) => this.earlyHellos.set(sessionId, decodeRequest(fields) as Hello);
+        return (sessionId, fields) => {
+          const hello = decodeRequest(fields);
+          assert(hello?.type === HELLO, 'the snapshot has another request in place of a hello');
+          this.earlyHellos.set(sessionId, hello);
+        };
       case 'callers':
         return this.callers.load;
       case 'answers':
@@ -282,7 +287,8 @@ class Callers {
 
   /** @returns what `store` has got. */
   answerOf({ answers }: Caller, id: number): Uint8Array | undefined {
-    return id > answers.highestRank ? undefined : answers.get(id)?.[2];
+    const record = id > answers.highestRank ? undefined : answers.get(id);
+    return record && keyRecordOf(record).outcome;
   }
 
   store({ identity, answers }: Caller, id: number, outcome: Uint8Array): void {

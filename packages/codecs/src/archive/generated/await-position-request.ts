@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AwaitPositionRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * AwaitPositionRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
@@ -25,7 +28,8 @@ export interface AwaitPositionRequestFields {
 }
 
 /**
- * Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails if the recording is truncated meanwhile.
+ * Answered by a PositionReport when the position is reached or beyond the stop, and otherwise within a second. It fails
+ * if the recording is truncated meanwhile.
  *
  * @source aeron-archive-codecs.xml template 1006
  */

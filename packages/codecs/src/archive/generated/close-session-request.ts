@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** CloseSessionRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this file. */
+/**
+ * CloseSessionRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ConnectRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this file. */
+/**
+ * ConnectRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ControlResponseCode, generated from tools/codegen/tables/archive/common.layout.ts: change the table, never this file. */
+/**
+ * ControlResponseCode, generated from tools/codegen/tables/archive/common.layout.ts: change the table, never this file.
+ */
 
 /** Result of a request to an archive. */
 export const ControlResponseCode = {

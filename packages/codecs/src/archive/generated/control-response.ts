@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ControlResponse, generated from tools/codegen/tables/archive/responses.layout.ts: change the table, never this file. */
+/**
+ * ControlResponse, generated from tools/codegen/tables/archive/responses.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

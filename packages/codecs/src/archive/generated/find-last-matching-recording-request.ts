@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** FindLastMatchingRecordingRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this file. */
+/**
+ * FindLastMatchingRecordingRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table,
+ * never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -18,7 +21,9 @@ const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a FindLastMatchingRecordingRequest until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of a FindLastMatchingRecordingRequest until something is set: empty groups and data.
+ */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of FindLastMatchingRecordingRequest as a plain object. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ListDamageRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * ListDamageRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

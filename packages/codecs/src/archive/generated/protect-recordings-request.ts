@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ProtectRecordingsRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * ProtectRecordingsRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never
+ * this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
@@ -22,7 +25,8 @@ export interface ProtectRecordingsRequestFields {
 }
 
 /**
- * Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their sync level.
+ * Asks for frame checksums and syncs for all that this session records or replicates from now on. The answer has their
+ * sync level.
  *
  * @source aeron-archive-codecs.xml template 1110
  */

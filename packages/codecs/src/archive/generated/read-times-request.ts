@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ReadTimesRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * ReadTimesRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,
@@ -24,7 +27,8 @@ export interface ReadTimesRequestFields {
 }
 
 /**
- * Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there is none, then OK.
+ * Reads the next entries of the time index that lie behind a position. Answered by a FileChunk, which is empty if there
+ * is none, then OK.
  *
  * @source aeron-archive-codecs.xml template 1008
  */

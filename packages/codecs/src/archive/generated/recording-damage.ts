@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RecordingDamage, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * RecordingDamage, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RecordingDescriptor, generated from tools/codegen/tables/archive/storage.layout.ts: change the table, never this file. */
+/**
+ * RecordingDescriptor, generated from tools/codegen/tables/archive/storage.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

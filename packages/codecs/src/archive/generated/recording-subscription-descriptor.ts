@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RecordingSubscriptionDescriptor, generated from tools/codegen/tables/archive/responses.layout.ts: change the table, never this file. */
+/**
+ * RecordingSubscriptionDescriptor, generated from tools/codegen/tables/archive/responses.layout.ts: change the table,
+ * never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ReplicateRequest2, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never this file. */
+/**
+ * ReplicateRequest2, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -269,7 +272,9 @@ export class ReplicateRequest2Flyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.srcResponseChannelOffset - 4);
   }
 
-  /** Channel URI on which the source archive responds. Empty: the default. Since version 10; empty from an older sender. */
+  /**
+   * Channel URI on which the source archive responds. Empty: the default. Since version 10; empty from an older sender.
+   */
   get srcResponseChannel(): string {
     if (this.actingVersion < 10) {
       return '';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RetentionResult, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * RetentionResult, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

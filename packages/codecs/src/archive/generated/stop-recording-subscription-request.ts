@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** StopRecordingSubscriptionRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table, never this file. */
+/**
+ * StopRecordingSubscriptionRequest, generated from tools/codegen/tables/archive/requests.layout.ts: change the table,
+ * never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

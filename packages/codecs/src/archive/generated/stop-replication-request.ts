@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** StopReplicationRequest, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never this file. */
+/**
+ * StopReplicationRequest, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never
+ * this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

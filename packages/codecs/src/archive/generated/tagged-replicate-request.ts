@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** TaggedReplicateRequest, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never this file. */
+/**
+ * TaggedReplicateRequest, generated from tools/codegen/tables/archive/replication.layout.ts: change the table, never
+ * this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

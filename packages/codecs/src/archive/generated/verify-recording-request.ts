@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** VerifyRecordingRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never this file. */
+/**
+ * VerifyRecordingRequest, generated from tools/codegen/tables/archive/extensions.layout.ts: change the table, never
+ * this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

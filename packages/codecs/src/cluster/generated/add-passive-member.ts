@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AddPassiveMember, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file. */
+/**
+ * AddPassiveMember, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AdminRequestType, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file. */
+/**
+ * AdminRequestType, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file.
+ */
 
 /** What an administrator asks for. */
 export const AdminRequestType = {

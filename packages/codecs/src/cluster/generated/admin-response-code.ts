@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AdminResponseCode, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file. */
+/**
+ * AdminResponseCode, generated from tools/codegen/tables/cluster/common.layout.ts: change the table, never this file.
+ */
 
 /** Result of an administrative request. */
 export const AdminResponseCode = {

@@ -22,7 +22,9 @@ const SCHEMA_VERSION = 17;
 /** What follows the fixed fields of a BackupResponse until something is set: empty groups and data. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 0, 0, 0, 0);
 
-/** What follows the fixed fields of an element of BackupResponseSnapshots until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of BackupResponseSnapshots until something is set: empty groups and data.
+ */
 const BACKUP_RESPONSE_SNAPSHOTS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of BackupResponseSnapshots as a plain object. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** CatchupPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file. */
+/**
+ * CatchupPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

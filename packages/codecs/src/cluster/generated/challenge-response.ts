@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ChallengeResponse, generated from tools/codegen/tables/cluster/session.layout.ts: change the table, never this file. */
+/**
+ * ChallengeResponse, generated from tools/codegen/tables/cluster/session.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

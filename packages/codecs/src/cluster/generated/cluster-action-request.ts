@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterActionRequest, generated from tools/codegen/tables/cluster/log.layout.ts: change the table, never this file. */
+/**
+ * ClusterActionRequest, generated from tools/codegen/tables/cluster/log.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

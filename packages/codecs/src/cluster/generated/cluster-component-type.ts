@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterComponentType, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file. */
+/**
+ * ClusterComponentType, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file.
+ */
 
 /** Which part of a cluster a mark file belongs to. CONTAINER: a service. */
 export const ClusterComponentType = {

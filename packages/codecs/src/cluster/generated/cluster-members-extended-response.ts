@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterMembersExtendedResponse, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this file. */
+/**
+ * ClusterMembersExtendedResponse, generated from tools/codegen/tables/cluster/service.layout.ts: change the table,
+ * never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -22,7 +25,10 @@ const SCHEMA_VERSION = 17;
 /** What follows the fixed fields of a ClusterMembersExtendedResponse until something is set: empty groups and data. */
 const EMPTY_TAIL = Uint8Array.of(28, 0, 0, 0, 28, 0, 0, 0);
 
-/** What follows the fixed fields of an element of ClusterMembersExtendedResponseActiveMembers until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of ClusterMembersExtendedResponseActiveMembers until something is set:
+ * empty groups and data.
+ */
 const CLUSTER_MEMBERS_EXTENDED_RESPONSE_ACTIVE_MEMBERS_EMPTY_TAIL = Uint8Array.of(
   0,
   0,
@@ -348,7 +354,10 @@ export class ClusterMembersExtendedResponseActiveMembers {
   }
 }
 
-/** What follows the fixed fields of an element of ClusterMembersExtendedResponsePassiveMembers until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of ClusterMembersExtendedResponsePassiveMembers until something is set:
+ * empty groups and data.
+ */
 const CLUSTER_MEMBERS_EXTENDED_RESPONSE_PASSIVE_MEMBERS_EMPTY_TAIL = new Uint8Array(20);
 
 /** The fields of ClusterMembersExtendedResponsePassiveMembers as a plain object. */

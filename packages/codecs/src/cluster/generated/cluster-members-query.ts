@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterMembersQuery, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this file. */
+/**
+ * ClusterMembersQuery, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

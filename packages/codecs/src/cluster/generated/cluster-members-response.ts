@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterMembersResponse, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this file. */
+/**
+ * ClusterMembersResponse, generated from tools/codegen/tables/cluster/service.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

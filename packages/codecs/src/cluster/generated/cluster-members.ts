@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ClusterMembers, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file. */
+/**
+ * ClusterMembers, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** CommitPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file. */
+/**
+ * CommitPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 

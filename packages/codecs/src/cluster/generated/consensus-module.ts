@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ConsensusModule, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file. */
+/**
+ * ConsensusModule, generated from tools/codegen/tables/cluster/snapshot.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 
@@ -65,7 +67,10 @@ export class ConsensusModuleFlyweight implements SbeFlyweight {
     this.buffer.putInt64Unaligned(this.offset, value);
   }
 
-  /** Id of a message of a service; negative, with the service in bits 56 to 62. Since version 3; 0n from an older sender. */
+  /**
+   * Id of a message of a service; negative, with the service in bits 56 to 62. Since version 3; 0n from an older
+   * sender.
+   */
   get nextServiceSessionId(): bigint {
     return this.actingVersion < 3 ? 0n : this.buffer.getBigInt64(this.offset + 8);
   }
@@ -74,7 +79,10 @@ export class ConsensusModuleFlyweight implements SbeFlyweight {
     this.buffer.putBigInt64(this.offset + 8, value);
   }
 
-  /** Id of a message of a service; negative, with the service in bits 56 to 62. Since version 3; 0n from an older sender. */
+  /**
+   * Id of a message of a service; negative, with the service in bits 56 to 62. Since version 3; 0n from an older
+   * sender.
+   */
   get logServiceSessionId(): bigint {
     return this.actingVersion < 3 ? 0n : this.buffer.getBigInt64(this.offset + 16);
   }

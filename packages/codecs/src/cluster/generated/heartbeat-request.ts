@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** HeartbeatRequest, generated from tools/codegen/tables/cluster/backup.layout.ts: change the table, never this file. */
+/**
+ * HeartbeatRequest, generated from tools/codegen/tables/cluster/backup.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

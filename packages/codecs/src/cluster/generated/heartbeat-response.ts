@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** HeartbeatResponse, generated from tools/codegen/tables/cluster/backup.layout.ts: change the table, never this file. */
+/**
+ * HeartbeatResponse, generated from tools/codegen/tables/cluster/backup.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

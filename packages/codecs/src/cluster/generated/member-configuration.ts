@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** MemberConfiguration, generated from tools/codegen/tables/cluster/members.layout.ts: change the table, never this file. */
+/**
+ * MemberConfiguration, generated from tools/codegen/tables/cluster/members.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -19,7 +22,10 @@ const SCHEMA_VERSION = 17;
 /** What follows the fixed fields of a MemberConfiguration until something is set: empty groups and data. */
 const EMPTY_TAIL = Uint8Array.of(12, 0, 0, 0);
 
-/** What follows the fixed fields of an element of MemberConfigurationMembers until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of MemberConfigurationMembers until something is set: empty groups and
+ * data.
+ */
 const MEMBER_CONFIGURATION_MEMBERS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of MemberConfigurationMembers as a plain object. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** MemberJoinRequest, generated from tools/codegen/tables/cluster/members.layout.ts: change the table, never this file. */
+/**
+ * MemberJoinRequest, generated from tools/codegen/tables/cluster/members.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

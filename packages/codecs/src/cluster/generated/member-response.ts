@@ -21,7 +21,9 @@ const SCHEMA_VERSION = 17;
 /** What follows the fixed fields of a MemberResponse until something is set: empty groups and data. */
 const EMPTY_TAIL = Uint8Array.of(32, 0, 0, 0, 0, 0, 0, 0);
 
-/** What follows the fixed fields of an element of MemberResponseStates until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of MemberResponseStates until something is set: empty groups and data.
+ */
 const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of MemberResponseStates as a plain object. */

@@ -28,7 +28,8 @@ export interface ModuleGreetingFields {
 }
 
 /**
- * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is repeated when a field changes.
+ * All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is repeated
+ * when a field changes.
  *
  * @source aeron-cluster-codecs.xml template 1007
  */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** NewLeadershipTermEvent, generated from tools/codegen/tables/cluster/log.layout.ts: change the table, never this file. */
+/**
+ * NewLeadershipTermEvent, generated from tools/codegen/tables/cluster/log.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** NewLeadershipTerm, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file. */
+/**
+ * NewLeadershipTerm, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

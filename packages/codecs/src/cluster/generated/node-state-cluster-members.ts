@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** NodeStateClusterMembers, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file. */
+/**
+ * NodeStateClusterMembers, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

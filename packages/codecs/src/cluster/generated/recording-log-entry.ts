@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RecordingLogEntry, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file. */
+/**
+ * RecordingLogEntry, generated from tools/codegen/tables/cluster/files.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,
@@ -24,7 +26,8 @@ export const RECORDING_LOG_ENTRY_BLOCK_LENGTH = 48;
 export const RECORDING_LOG_ENTRY_MIN_LENGTH = 48;
 
 /**
- * An entry of recording.log, at a multiple of 64. With type 2 the endpoint of an archive follows: length (i32) and text.
+ * An entry of recording.log, at a multiple of 64. With type 2 the endpoint of an archive follows: length (i32) and
+ * text.
  *
  * ```text
  *       +---------------+---------------+---------------+---------------+

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** SessionConnectRequest, generated from tools/codegen/tables/cluster/session.layout.ts: change the table, never this file. */
+/**
+ * SessionConnectRequest, generated from tools/codegen/tables/cluster/session.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,

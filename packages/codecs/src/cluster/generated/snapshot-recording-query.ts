@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** SnapshotRecordingQuery, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file. */
+/**
+ * SnapshotRecordingQuery, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   describeMessage,

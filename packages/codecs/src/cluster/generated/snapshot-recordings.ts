@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** SnapshotRecordings, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file. */
+/**
+ * SnapshotRecordings, generated from tools/codegen/tables/cluster/retired.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   dataEnd,
@@ -22,7 +24,10 @@ const SCHEMA_VERSION = 17;
 /** What follows the fixed fields of a SnapshotRecordings until something is set: empty groups and data. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 0, 0, 0, 0);
 
-/** What follows the fixed fields of an element of SnapshotRecordingsSnapshots until something is set: empty groups and data. */
+/**
+ * What follows the fixed fields of an element of SnapshotRecordingsSnapshots until something is set: empty groups and
+ * data.
+ */
 const SNAPSHOT_RECORDINGS_SNAPSHOTS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of SnapshotRecordingsSnapshots as a plain object. */

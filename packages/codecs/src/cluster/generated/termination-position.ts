@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** TerminationPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this file. */
+/**
+ * TerminationPosition, generated from tools/codegen/tables/cluster/consensus.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { describeMessage, NO_BUFFER, type SbeFlyweight, tooShort } from '../../sbe/flyweight.ts';
 

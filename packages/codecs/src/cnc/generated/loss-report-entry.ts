@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** LossReportEntry, generated from tools/codegen/tables/cnc/loss-report.layout.ts: change the table, never this file. */
+/**
+ * LossReportEntry, generated from tools/codegen/tables/cnc/loss-report.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   align4,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** AddStaticCounter, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this file. */
+/**
+ * AddStaticCounter, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   align4,

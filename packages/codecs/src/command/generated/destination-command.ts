@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** DestinationCommand, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this file. */
+/**
+ * DestinationCommand, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** OnAvailableImage, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this file. */
+/**
+ * OnAvailableImage, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   align4,
@@ -136,7 +138,10 @@ export class OnAvailableImageFlyweight implements Flyweight {
     return this.buffer.getInt32(this.logFileNameOffset + align4(this.logFileNameLength));
   }
 
-  /** Address of the publisher as `host:port`, or `aeron:ipc`. Set it after the fields before it, whose lengths decide where it is. */
+  /**
+   * Address of the publisher as `host:port`, or `aeron:ipc`. Set it after the fields before it, whose lengths decide
+   * where it is.
+   */
   get sourceIdentity(): string {
     return this.buffer.getAscii(this.sourceIdentityOffset, this.sourceIdentityLength);
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** OnNextAvailableSessionId, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this file. */
+/**
+ * OnNextAvailableSessionId, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

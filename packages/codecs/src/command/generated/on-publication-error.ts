@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** OnPublicationError, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this file. */
+/**
+ * OnPublicationError, generated from tools/codegen/tables/command/events.layout.ts: change the table, never this file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

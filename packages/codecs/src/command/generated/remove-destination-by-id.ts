@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** RemoveDestinationById, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this file. */
+/**
+ * RemoveDestinationById, generated from tools/codegen/tables/command/commands.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** LogMetadata, generated from tools/codegen/tables/logbuffer/log-metadata.layout.ts: change the table, never this file. */
+/**
+ * LogMetadata, generated from tools/codegen/tables/logbuffer/log-metadata.layout.ts: change the table, never this file.
+ */
 
 /**
  * Metadata of a log buffer.

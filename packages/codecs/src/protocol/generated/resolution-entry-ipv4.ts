@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** ResolutionEntryIpv4, generated from tools/codegen/tables/protocol/frames.layout.ts: change the table, never this file. */
+/**
+ * ResolutionEntryIpv4, generated from tools/codegen/tables/protocol/frames.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

@@ -61,7 +61,9 @@ export class RttMeasurementFlyweight implements Flyweight {
     return this;
   }
 
-  /** Length with this header, in bytes. In a term: 0 before the frame is written, negative while it is being written. */
+  /**
+   * Length with this header, in bytes. In a term: 0 before the frame is written, negative while it is being written.
+   */
   get frameLength(): number {
     return this.buffer.getInt32(this.offset);
   }

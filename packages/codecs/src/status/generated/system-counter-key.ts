@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** SystemCounterKey, generated from tools/codegen/tables/status/counter-keys.layout.ts: change the table, never this file. */
+/**
+ * SystemCounterKey, generated from tools/codegen/tables/status/counter-keys.layout.ts: change the table, never this
+ * file.
+ */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {
   type DissectedFields,

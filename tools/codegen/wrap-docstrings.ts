@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Generated docstrings contain names of any length. This keeps them within the width that tidy demands. */
+
+const MAX_COLUMNS = 120;
+
+export function wrapDocstrings(code: string): string {
+  return code.replace(
+    /^( *)(?:\/\*\* (.*) \*\/| \* (.*))$/gm,
+    (line, indent: string, whole?: string, part?: string) => {
+      if (line.length <= MAX_COLUMNS) {
+        return line;
+      }
+      const prefix = `${indent} * `;
+      const pieces =
+        (whole ?? part)?.match(new RegExp(`\\S.{0,${MAX_COLUMNS - prefix.length - 1}}(?= |$)|\\S+`, 'g')) ?? [];
+      const body = pieces.map((piece) => prefix + piece).join('\n');
+      return whole === undefined ? body : `${indent}/**\n${body}\n${indent} */`;
+    },
+  );
+}
