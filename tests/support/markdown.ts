@@ -3,7 +3,7 @@
  * Code blocks of a page. The words after the language say how they are tested:
  *
  *     ```ts                      a program: types are checked, it runs to its end and prints something
- *     ```js                      the same without types; one whose first line is `// name.mjs` is a file for later blocks
+ *     ```js                      the same without types; with `// name.mjs` as first line, a file for later blocks
  *     ```xml                     a file for later blocks; its first line is `<!-- name.xml -->`
  *     ```sh                      commands, run by bash; each must succeed
  *     ```sh terminal             long-running commands: the reader keeps them running in a separate terminal

@@ -5,7 +5,8 @@
  *
  *     import { align } from './a.js';    import { align as align$ } from './a.js'; const align = align$;
  *     var HEADER_LENGTH = 32;            const HEADER_LENGTH=32;
- *     export { HEADER_LENGTH };          const $HEADER_LENGTH = HEADER_LENGTH; export { $HEADER_LENGTH as HEADER_LENGTH };
+ *     export { HEADER_LENGTH };          const $HEADER_LENGTH = HEADER_LENGTH;
+ *                                        export { $HEADER_LENGTH as HEADER_LENGTH };
  *
  * Lines and columns outside of imports and exports stay the same.
  */

@@ -2,7 +2,8 @@
 /**
  * Takes real clusters to their limits. It needs minutes and several GiB, so it is not a test. Build the packages first:
  *
- *     npm run script -- tests/cluster/limits/main.ts [sessions] [shared-sessions] [members] [services] [message] [snapshot] [background-snapshot] [hang] [disks]
+ *     npm run script -- tests/cluster/limits/main.ts [sessions] [shared-sessions] [members] [services]
+ *       [message] [snapshot] [background-snapshot] [hang] [disks]
  *
  * `disks` mounts small volumes, so put `unshare -rm` in front of the command.
  */

@@ -100,7 +100,8 @@ export async function restore(call: ClusterToolCall, args: readonly string[]): P
     files.createDirectories(clusterDirectory);
     const onError = (error: Error): void => call.print(error.message);
     const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
-    // A member refuses an origin without members. It would take half a restore for an empty directory, and found a cluster.
+    // Mark the directory as incomplete first, by an origin without members. Otherwise a member would found a new
+    // cluster after an interrupted restore.
     memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
     const entries = await copyBackup(call, archiveDirectory);
     const contents = await withOwnArchive(call, archiveDirectory, async (archive) => {

@@ -170,7 +170,8 @@ export type ArchiveCounterName = keyof typeof ARCHIVE_COUNTERS;
 
 // The keys of the counters of archives. Each begins with the id of the archive, except that of a recording:
 //
-//     recordingId int64, sessionId int32, length of the source identity int32, source identity, archiveId int64 (not aligned)
+//     recordingId int64, sessionId int32, length of the source identity int32, source identity,
+//     archiveId int64 (not aligned)
 //
 // @source aeron-archive/ArchiveCounters, aeron-archive/RecordingPos
 

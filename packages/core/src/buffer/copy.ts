@@ -3,10 +3,10 @@
  * Copies bytes between buffers, in the fastest way for each length (bench/micro/buffer-copy.ts, ns on Node 20):
  *
  *     bytes                               8    32   128   256  1024
- *     64-bit words, both sides aligned    4     7    22    42   167     as integers, because doubles can lose the bits of NaNs
+ *     64-bit words, both sides aligned    4     7    22    42   167     as integers: doubles lose the bits of NaNs
  *     32-bit words, any alignment        10    25    51    99   395
  *     `set` of a whole array             19    19    19    22    30
- *     `Buffer.copy` of a range           58    57    58    62    73     and 96 bytes of garbage on Node 20, none on later versions
+ *     `Buffer.copy` of a range           58    57    58    62    73     and 96 bytes of garbage on Node 20 only
  *
  * Compiled code copies elements of a BigInt64Array without creating BigInts.
  *

@@ -9,7 +9,7 @@ import type { OpenFile, Platform } from '../platform/ports.ts';
 // The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct error has one record; further
 // occurrences are counted. Errors are the same if name, message and stack are equal, also those of their causes.
 //
-//     record, aligned to 8:  +0 i32 length including this header, 0 after the last record   +4 i32 number of observations
+//     record, aligned to 8:  +0 i32 length including this header, 0 after the last record   +4 i32 observation count
 //                            +8 i64 last, +16 i64 first observation (epoch ms)              +24 UTF-8 text
 //
 // Each thread has its own instance. Instances over the same memory record the same error once each.

@@ -3,7 +3,9 @@
  * The command line of a program, described as data. Everything that can be set is a row of a settings table, which gives the option its
  * help text, its default and its checks. The same setting can be given as an option, a property or an environment variable:
  *
- *     backlog-stat --timeout 500        backlog-stat -Daeron.example.timeout=500        AERON_EXAMPLE_TIMEOUT=500 backlog-stat
+ *     backlog-stat --timeout 500
+ *     backlog-stat -Daeron.example.timeout=500
+ *     AERON_EXAMPLE_TIMEOUT=500 backlog-stat
  */
 
 import { Argument, Command, CommanderError, Help, InvalidArgumentError, Option } from 'commander';

@@ -3,7 +3,8 @@
  * The folder `wake` in the directory of a driver, which the reference ignores. It has one wake pipe for each sleeper, and
  * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
  *
- *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │ per sleeper: state, signalled keys
+ *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │
+ *     per sleeper: state, signalled keys
  */
 
 import { isAeronError } from '../base/aeron-error.ts';

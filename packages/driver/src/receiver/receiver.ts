@@ -2,7 +2,8 @@
 /**
  * The receiver agent. It shares only queues, mapped memory and the image states with the conductor, so it can run in any thread.
  *
- *     stages    a command, sockets that open, timers of endpoints ─▶ sockets ─▶ images: their subscribers and control frames
+ *     stages    a command, sockets that open, timers of endpoints ─▶ sockets
+ *               ─▶ images: their subscribers and control frames
  */
 import { Ledger } from '@aeron/codecs/internal';
 import {

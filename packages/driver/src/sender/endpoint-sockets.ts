@@ -4,7 +4,8 @@
  *
  *     unicast          one socket, bound to the control address and connected to the destination
  *     multi-destination one socket, bound to the control address, not connected
- *     multicast        one socket that joins the control group and receives control frames, and one that sends to the data group
+ *     multicast        one socket that joins the control group and receives control frames,
+ *                      and one that sends to the data group
  */
 import type { DatagramOptions, DatagramSocket, SocketAddress } from '@aeron/core/internal';
 import { MulticastMembership } from '../channels/path-problems.ts';

@@ -2,10 +2,10 @@
 /**
  * The destinations of an endpoint that sends each datagram to several receivers (multi-destination-cast). Runs in the sender.
  *
- *     manual   Added and removed by commands. The first status message from its address tells the id of its receiver. From then on the
- *              destination is identified by id and port. It never times out, but its name is resolved again if the receiver is silent.
- *     dynamic  Added by a valid status message, identified by receiver id and address, removed when the receiver is silent. A receiver
- *              that has moved is a new destination. So nobody can redirect the stream by sending from another address.
+ * - A manual destination is added and removed by commands. The first status message from its address tells the id of its receiver. From then on the
+ *   destination is identified by id and port. It never times out, but its name is resolved again if the receiver is silent.
+ * - A dynamic one is added by a valid status message, identified by receiver id and address, removed when the receiver is silent. A receiver
+ *   that has moved is a new destination. So nobody can redirect the stream by sending from another address.
  *
  * @hot
  * @source aeron-driver/MultiSndDestination

@@ -149,7 +149,8 @@ export const POLLIN = 1;
 /**
  * `struct mmsghdr`: one message of sendmmsg or recvmmsg.
  *
- *     0 name*   8 name length   16 iovec*   24 iovec count   32 control*   40 control length   48 flags   56 number of bytes
+ *     0 name*   8 name length   16 iovec*   24 iovec count   32 control*   40 control length
+ *     48 flags   56 number of bytes
  */
 export const MessageHeader = {
   LENGTH: 64,
