@@ -277,10 +277,9 @@ export class Guard {
     if (!this.#host.rules.hasTopics) {
       return 'This service has no topics besides its events';
     }
-    const lacking = way.filter(
-      (each) => !this.#has(each, rootName) && (each !== 'share' || this.#has('read', rootName)),
-    );
-    if (lacking.every((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
+    const mayRead = this.#has('read', rootName);
+    const lacking = way.filter((each) => (mayRead ? !this.#has(each, rootName) : each !== 'share'));
+    if (lacking.some((each) => !this.#allows('topics', { action: each, topic: rootName }, true))) {
       return 'A permission in the code of the service forbids it';
     }
     if (this.caller === '') {
