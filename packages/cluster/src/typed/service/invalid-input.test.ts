@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+/** No call can carry junk into the log, even if its caller has all rights. */
+
+import type { AtomicBuffer } from '@aeron/core';
+import { defineService } from '@aeron/services/definition/service-definition';
+import { BUILT_IN_CALLS, type BuiltInName, type CallRow } from '@aeron/services/wire/built-in-calls';
+import { encode } from '@aeron/services/wire/encoding';
+import { MAX_MESSAGE_LENGTH } from '@aeron/services/wire/envelope';
+import { codeOf, MEMBER, type TestClient, TestService, textOf } from './fixtures/test-service.ts';
+import { CALL_NAMES, messageFor, recordWith, valid } from './fixtures/valid-inputs.ts';
+import { decodeMessage } from './typed-service.ts';
+
+function connect(): TestClient {
+  const member = new TestService(defineService({ version: 1, topics: true })).connect(MEMBER);
+  member.call(...valid('aeron.create'));
+  member.call(...valid('aeron.join'));
+  return member;
+}
+
+function expectRefused(client: TestClient, message: unknown, code = 'INVALID_INPUT'): void {
+  expect([client.screen(message), client.log(message)]).toMatchObject([
+    { passes: false, outcome: { code } },
+    { isJunk: true, outcome: { code } },
+  ]);
+}
+
+it.each(CALL_NAMES)('%s refuses a further field, and a value of the wrong kind in each field', (name) => {
+  const client = connect();
+  const { kind, fields } = BUILT_IN_CALLS[name];
+  expectRefused(client, [...messageFor(client, name), null], 'INVALID_MESSAGE');
+  for (const field of ['junk', 'constructor', ...Object.keys(fields)]) {
+    const message = messageFor(client, name, { [field]: -1 });
+    expectRefused(client, message, kind === 'request' ? 'INVALID_MESSAGE' : 'INVALID_INPUT');
+    if (kind === 'query') {
+      expect([client.askLeader(message), client.askStandby(message)].map(codeOf)).toEqual(
+        Array(2).fill('INVALID_INPUT'),
+      );
+    }
+  }
+});
+
+it.each<[BuiltInName, string, (more: object) => object]>([
+  ['aeron.create', 'its settings', (more) => ({ settings: { keepUnread: true, ...more } })],
+  ['aeron.configure', 'its access lists', (more) => ({ settings: { access: { read: [], ...more } } })],
+  ['aeron.reset', 'a place', (more) => ({ from: { offset: 0, ...more } })],
+  ['aeron.join', 'a checkpoint', (more) => ({ from: { offset: 0, fingerprint: 0, ...more } })],
+  ['aeron.read', 'a time', (more) => ({ from: { timeMs: 2e12, ...more } })],
+  ['aeron.take', 'a failure', (more) => ({ failed: [{ lease: 1, error: '', ...more }] })],
+  ['aeron.take', 'an extension', (more) => ({ extended: [{ lease: 1, durationMs: 1, ...more }] })],
+])('%s refuses an unknown field in %s', (name, _, changesWith) => {
+  const client = connect();
+  client.call(...valid(name, changesWith({})));
+  expectRefused(client, messageFor(client, name, changesWith({ junk: null })));
+});
+
+it('the name of a call can come with a traceparent, and with nothing else', () => {
+  const client = connect();
+  const traceparent = `00-${'1'.repeat(32)}-${'1'.repeat(16)}-01`;
+  const named = (...more: string[]) =>
+    messageFor(client, 'aeron.take').map((field) => (field === 'aeron.take' ? [field, ...more] : field));
+  expect(client.screen(named(traceparent)).passes).toBe(true);
+  expectRefused(client, named(traceparent, 'junk'), 'INVALID_MESSAGE');
+  expectRefused(client, named('junk'), 'INVALID_MESSAGE');
+});
+
+it('a built-in command refuses an idempotency key', () => {
+  const client = connect();
+  const message = client.command(...valid('aeron.publish'), { idempotencyKey: 'key' });
+  expect(textOf(client.screen(message).outcome)).toContain('no idempotency key');
+  expectRefused(client, message);
+});
+
+it('a publish refuses the headers of the cluster, wherever they stand', () => {
+  const client = connect();
+  const batchWith = (name: string) => ({
+    records: Buffer.concat([recordWith({}), recordWith({ a: '', [name]: '1' })]),
+  });
+  for (const name of ['aeron-offset', 'aeron-']) {
+    expectRefused(client, messageFor(client, 'aeron.publish', batchWith(name)));
+  }
+  for (const name of ['aeron', 'my-aeron-offset']) {
+    client.call(...valid('aeron.publish', batchWith(name)));
+  }
+});
+
+it.each<[string, number, (padding: Uint8Array) => unknown]>([
+  ['a list of several commands', 8192, (padding) => [[1], [1, padding]]],
+  ['a list of one command', MAX_MESSAGE_LENGTH, (padding) => [[1, padding]]],
+  ['a command', MAX_MESSAGE_LENGTH, (padding) => [1, padding]],
+])('%s is decoded up to %d bytes', (_, maxLength, messageWith) => {
+  const overhead = encode(messageWith(new Uint8Array(maxLength))).length - maxLength;
+  const isDecoded = (length: number) => {
+    const bytes = Buffer.concat([Buffer.alloc(32), encode(messageWith(new Uint8Array(length - overhead)))]);
+    return decodeMessage({ bytes } as unknown as AtomicBuffer, 32, length) !== undefined;
+  };
+  expect([isDecoded(maxLength), isDecoded(maxLength + 1)]).toEqual([true, false]);
+});
+
+it('an incomplete row of the table does not compile', () => {
+  const { kind, doc, fields, result, right, grows, work } = BUILT_IN_CALLS['aeron.publish'];
+  [
+    { kind, doc, fields, result, right, grows, work },
+    // @ts-expect-error It has no fields.
+    { kind, doc, result, right, grows, work },
+    // @ts-expect-error It has no right.
+    { kind, doc, fields, result, grows, work },
+    // @ts-expect-error It does not say what it can make grow.
+    { kind, doc, fields, result, right, work },
+    // @ts-expect-error It has no price.
+    { kind, doc, fields, result, right, grows },
+    // @ts-expect-error It makes something grow that is no pool.
+    { kind, doc, fields, result, right, grows: ['files'], work },
+    // @ts-expect-error Its right is about a topic, but it names none.
+    { kind, doc, fields: {}, result, right, grows, work },
+    // @ts-expect-error Its right is about a consumer, but it names none.
+    { kind, doc, fields, result, right: 'consume', grows, work },
+  ] satisfies CallRow[];
+});
