@@ -197,8 +197,18 @@ export class Executor implements TopicHost {
     if (handler === undefined) {
       return this.#unknown('commands', name).outcome;
     }
+    return this.#runCheck(caller, () => this.#permittedInput(handler, input, name));
+  }
+
+  /** Runs the permission `*`, on the leader alone. */
+  checkCaller(caller: string): Outcome {
+    const name = '*';
+    return this.#runCheck(caller, () => this.#requirePermission(name, this.rules.permissions.get(name), undefined));
+  }
+
+  #runCheck(caller: string, check: () => unknown): Outcome {
     try {
-      this.#run(caller, () => this.#permittedInput(handler, input, name), false);
+      this.#run(caller, check, false);
       return { code: null, result: undefined };
     } catch (thrown) {
       return executionOf(thrown).outcome;

@@ -101,8 +101,7 @@ export class Screening {
       }
       if (request?.type === HELLO) {
         // A caller that `*` refuses will probably send junk, so it is screened from its first command on.
-        const question = { name: '*', value: undefined, fallback: true };
-        return !(this.#tryPay(session) && this.#dependencies.executor.allows(identityOf(session), question, false));
+        return !(this.#tryPay(session) && this.#dependencies.executor.checkCaller(identityOf(session)).code === null);
       }
     }
     return true;
