@@ -216,8 +216,12 @@ export class Requests {
 
   /** @param atStandby undefined on the leader. @returns undefined while a query about a topic waits. */
   #query(session: ClientSession, request: Request | undefined, atStandby?: StandbyQuery): Outcome | undefined {
+    if (request?.type === STATUS) {
+      const { outcome } = checkRequest(this.#dependencies, session, 'status', false);
+      return outcome.code === null ? { code: null, result: this.#status() } : outcome;
+    }
     if (request?.type !== QUERY) {
-      return request?.type === STATUS ? { code: null, result: this.#status() } : INVALID.outcome;
+      return INVALID.outcome;
     }
     const { id, name, input } = request;
     if (isBuiltInQuery(name)) {
