@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  BYTES,
+  between,
+  COUNT,
+  either,
+  type Field,
+  FLAG,
+  fieldProblemOf,
+  listOf,
+  mapOf,
+  matching,
+  NAME,
+  oneOf,
+  orNull,
+  someOf,
+  textUpTo,
+} from './fields.ts';
+
+const FIELDS = { a: COUNT, b: FLAG };
+
+it.each<[doc: string, kind: Field, accepted: unknown[], refused: unknown[]]>([
+  ['a whole number', COUNT, [0, 2 ** 53 - 1], [-1, 0.5, 2 ** 53, Number.NaN, '1', null]],
+  ['a whole number from 2', between(2), [2, 2 ** 40], [1, 2.5, '3']],
+  ['a whole number from 2 to 4', between(2, 4), [2, 4], [1, 5]],
+  [
+    'a name of 1 to 255 characters',
+    NAME,
+    ['a', '😀', 'a'.repeat(255)],
+    ['', 'a'.repeat(256), '\ud800', '\ufeffa', ['a']],
+  ],
+  ['true or false', FLAG, [true, false], [0, 'true', null]],
+  ['bytes', BYTES, [Buffer.alloc(0)], ['a', [1]]],
+  ['a text of up to 2 characters', textUpTo(2), ['', 'ab'], ['abc', ['a']]],
+  ['digits', matching('digits', /^\d+$/), ['12'], ['a', 12, ['12']]],
+  ['"a" or "b"', oneOf('a', 'b'), ['a', 'b'], ['c', ['a']]],
+  ['bytes or a whole number', either(BYTES, COUNT), [Buffer.alloc(0), 1], ['a']],
+  ['nil or a whole number', orNull(COUNT), [null, 1], [undefined, 'a']],
+  ['a list of up to 2 items, each a whole number', listOf(2, COUNT), [[], [1, 2]], [[1, 2, 3], [1, 'a'], Buffer.of(1)]],
+  ['{ a, b }', mapOf(FIELDS), [{ a: 1, b: true }], [{ a: 1 }, { a: 1, b: 1 }, { a: 1, b: true, toString: 1 }, null]],
+  ['a map with any of a, b', someOf(FIELDS), [{}, { b: true }], [{ a: 1, b: 1 }, { toString: 1 }, [], new Date(0), 1]],
+])('a field takes only %s', (doc, kind, accepted, refused) => {
+  expect([kind.doc, [...accepted, ...refused].filter(kind.accepts)]).toEqual([doc, accepted]);
+});
+
+it.each<[unknown, RegExp]>([
+  [null, /must be a map: input=null$/],
+  [[1], /must be a map: input=\[object Array]$/],
+  [{ ['x'.repeat(100)]: 1 }, /unknown field: field=x{60}$/],
+  [{ a: 1 }, /field=b value=undefined\. Send true or false$/],
+  [{ a: { toString: 1 } }, /field=a value=\[object Object]/],
+])('the problem with %j is told briefly', (input, problem) => {
+  expect(fieldProblemOf(FIELDS, input)).toMatch(problem);
+});
