@@ -32,6 +32,7 @@ const tasks = {
   docs: ['everything', docs],
   api: ['everything', () => node(join(root, 'tools', 'api', 'main.mjs'), args)],
   site: ['everything', site],
+  mutation: ['everything', mutation],
   'install-into': ['everything', () => installInto(root, args)],
 };
 if (!Object.hasOwn(tasks, task ?? '')) {
@@ -147,6 +148,13 @@ function site() {
   const vitepress = (command) =>
     node(join(folder, 'node_modules', 'vitepress', 'bin', 'vitepress.js'), [command, folder]);
   return docs() || vitepress('build') || (args.includes('--serve') ? vitepress('preview') : 0);
+}
+
+/** Stryker is installed only here. */
+function mutation() {
+  const folder = join(root, 'tools', 'mutation');
+  ensureInstalled(folder);
+  return node(join(folder, 'main.mjs'), args);
 }
 
 function jest(extra) {

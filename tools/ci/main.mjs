@@ -77,6 +77,7 @@ const NIGHTLY_STEPS = [
   ['search-members', 'npm run script -- tests/sim/consensus/search/main.ts pairs,4,0,vll pairs,3,1,vvl'],
   ['search-moves', 'npm run script -- tests/sim/consensus/search/main.ts pairs,3,1,vvv,moves'],
   ['sabotage', 'env AERON_UNGUIDED=1 npm test -- tests/sim/cluster-nodes/swarm'],
+  ['mutation', 'npm run mutation'],
   ['elections', 'npm run sim -- --scenario elections --first random --minutes 1'],
   ['monitoring', 'npm run script -- tests/monitoring/main.ts'],
   ['platforms', 'npm run script -- tests/platforms/main.ts'],

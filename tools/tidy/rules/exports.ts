@@ -39,6 +39,7 @@ const EXEMPT: readonly { readonly path: RegExp; readonly reason: string }[] = [
   { path: /^tests\/platforms\/(examples\/service\.mjs|jest-globals\.ts)$/, reason: 'loaded by a node, or by esbuild' },
   { path: /^tools\/ci\/run-steps\.mjs$/, reason: 'tested through the source text of a process' },
   { path: /^tools\/docs\/links\.ts$/, reason: 'the checks that the test of links applies to all pages' },
+  { path: /^tools\/mutation\/runner\.mjs$/, reason: 'loaded by Stryker, as a plugin' },
 ];
 
 const ALL_NAMES = '*';

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The plugin by which Stryker runs `suite.mjs`. Stryker loads it in a child process, in a copy of the sources. */
+import { INSTRUMENTER_CONSTANTS } from '@stryker-mutator/api/core';
+import { declareClassPlugin, PluginKind } from '@stryker-mutator/api/plugin';
+import { DryRunStatus, MutantRunStatus, TestStatus } from '@stryker-mutator/api/test-runner';
+import { compileSuite, firstFailureOf } from './suite.mjs';
+
+class BundleRunner {
+  /** The instrumented code reads the active mutant here, and notes what each test covers. */
+  #shared = {};
+  #load;
+  #tests;
+
+  capabilities() {
+    return { reloadEnvironment: true };
+  }
+
+  async init() {
+    globalThis[INSTRUMENTER_CONSTANTS.NAMESPACE] = this.#shared;
+    this.#load = await compileSuite();
+    this.#tests = this.#load().tests;
+  }
+
+  async dryRun() {
+    const tests = [];
+    for (const test of this.#tests) {
+      const { id, name } = test;
+      const startMs = performance.now();
+      this.#shared.currentTestId = id;
+      const failure = await firstFailureOf([test]);
+      const status = failure === undefined ? TestStatus.Success : TestStatus.Failed;
+      tests.push({ id, name, status, failureMessage: failure?.message, timeSpentMs: performance.now() - startMs });
+    }
+    this.#shared.currentTestId = undefined;
+    return { status: DryRunStatus.Complete, tests, mutantCoverage: this.#shared.mutantCoverage };
+  }
+
+  async mutantRun({ activeMutant, mutantActivation, testFilter }) {
+    let tests = this.#tests;
+    this.#shared.activeMutant = activeMutant.id;
+    if (mutantActivation === 'static') {
+      try {
+        tests = this.#load().tests;
+      } catch (error) {
+        return { status: MutantRunStatus.Killed, killedBy: [], failureMessage: String(error), nrOfTests: 0 };
+      }
+    }
+    const chosen = tests.filter(({ id }) => testFilter?.includes(id) ?? true);
+    const failure = await firstFailureOf(chosen);
+    const nrOfTests = chosen.length;
+    return failure === undefined
+      ? { status: MutantRunStatus.Survived, nrOfTests }
+      : { status: MutantRunStatus.Killed, killedBy: [failure.id], failureMessage: failure.message, nrOfTests };
+  }
+}
+
+export const strykerPlugins = [declareClassPlugin(PluginKind.TestRunner, 'bundle', BundleRunner)];

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs the tests from one bundle, and stops at the first failure. Jest would load each file again for each mutant, and
+ * would run it to its end, which takes seconds.
+ */
+import { createRequire } from 'node:module';
+import { compileFunction } from 'node:vm';
+import { build } from 'esbuild';
+import { expect } from 'expect';
+import { TABLE_PATH, TEST_PATHS } from './targets.mjs';
+
+/** Bundles the sources below the working directory. @returns a function that evaluates all modules anew. */
+export async function compileSuite() {
+  const lines = [...TEST_PATHS.map((path) => `import './${path}';`), `export * from './${TABLE_PATH}';`];
+  const { outputFiles } = await build({
+    stdin: { contents: lines.join('\n'), resolveDir: process.cwd() },
+    absWorkingDir: process.cwd(),
+    tsconfig: 'tsconfig.json',
+    bundle: true,
+    ignoreAnnotations: true, // the packages declare that no file has side effects, but a test has
+    packages: 'external',
+    platform: 'node',
+    target: 'node20',
+    logLevel: 'error',
+    write: false,
+  });
+  const evaluate = compileFunction(outputFiles[0].text, ['module', 'require', 'describe', 'it', 'expect']);
+  return () => {
+    const module = {};
+    const tests = [];
+    const describe = withEach((_, declare) => declare());
+    const it = withEach((name, run) => tests.push({ id: String(tests.length), name, run }));
+    evaluate(module, createRequire(import.meta.url), describe, it, expect);
+    return { tests, table: module.exports };
+  };
+}
+
+function withEach(declare) {
+  const each = (rows) => (name, run) => {
+    for (const row of rows) {
+      declare(name, () => run(...(Array.isArray(row) ? row : [row])));
+    }
+  };
+  return Object.assign(declare, { each });
+}
+
+/** For each test that has failed, the number of its last failure. */
+const lastFailures = new Map();
+let failureCount = 0;
+
+/** Neighbouring mutants often fail the same test, so the latest failures run first. @returns undefined if all pass. */
+export async function firstFailureOf(tests) {
+  for (const { id, run } of tests.toSorted((a, b) => (lastFailures.get(b.id) ?? 0) - (lastFailures.get(a.id) ?? 0))) {
+    try {
+      await run();
+    } catch (error) {
+      lastFailures.set(id, ++failureCount);
+      return { id, message: String(error) };
+    }
+  }
+  return undefined;
+}
