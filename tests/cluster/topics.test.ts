@@ -129,7 +129,9 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
   expect(observer.sample()[0]?.members[0]?.consumers).toContainEqual(
     expect.objectContaining({ topic: 'trips', name: 'journal', lagMessages: 4, deadLetterCount: null }),
   );
-  expect(await tool('lag')).toMatch(/\ntrips +billing +shared +\d .* 1 +\w+\ntrips +journal +single +4 .* idle\n$/);
+  expect(await tool('lag')).toMatch(
+    /\ntrips +billing +shared +\d .* 1 +\w+ +-\ntrips +journal +single +4 .* idle +-\n$/,
+  );
   expect(await tool('dead trips billing')).toMatch(/^0 0 .*aeron-error=no funds {2}one\n$/);
   expect(await tool('redeliver trips billing')).toBe('0 dead letters sent back to billing: 1\n');
   await until(() => seen.length === 5, 'the dead letter', LIMIT_MS / 2);
