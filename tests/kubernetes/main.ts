@@ -97,16 +97,22 @@ async function run(directory: string): Promise<void> {
   await assert.rejects(helm({}), /the members need keys/);
   await helm({ 'keys.secretName': 'bank-keys', command: SERVE });
   await until(() => kubelet.pods.get('bank-0')?.isReady, 'pod 0', LIMIT_MS);
-  const client = await connect(
-    defineService({ version: 1 }).command('add', v.void(), () => 0),
-    {
+  const counter = defineService({ version: 1 }).command('add', v.void(), () => 0);
+  const connectWith = (securityKeyFile: string) =>
+    connect(counter, {
       peers: [`bank-0.bank.${NAMESPACE}.svc.cluster.local:9000`],
-      securityKeyFile: join(directory, 'client.key'),
+      securityKeyFile,
       securityPeersFile: join(keys, 'peers.txt'),
       connectTimeoutMs: WAIT.timeoutMs,
       errorHandler: () => undefined, // the names of pods come and go
-    },
-  );
+    });
+  if (HAS_TOPICS) {
+    const operator = await connectWith(join(keys, '0.key'));
+    await operator.topic('counts', WAIT);
+    await operator.admin.grant('client', ['publish'], 'counts', WAIT);
+    await operator.close();
+  }
+  const client = await connectWith(join(directory, 'client.key'));
   const topic = HAS_TOPICS ? await client.topic('counts', WAIT) : undefined;
   const add = async (): Promise<number> =>
     topic === undefined ? client.add(undefined, WAIT) : (await topic.publish(`${count}`, WAIT)).offset + 1;
