@@ -28,6 +28,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
   'aeron_service_limit name="tableMemoryLength"': '100+0',
   'aeron_service_used name="eventDiskLength"': '100+0',
   'aeron_service_limit name="eventDiskLength"': '100+0',
+  'aeron_service_limit name="topicDiskLength"': '100+0',
   aeron_backup_success_timestamp_seconds: '0+60',
   'aeron_service_consumer_lag_seconds topic="trips",consumer="billing"': '2+0',
   'aeron_service_consumer_dead_letters topic="trips",consumer="billing"': '0+0',
@@ -99,6 +100,7 @@ const tests = [
   testOf('healthy', {}, []),
   testOf('a lost leader is no error', { aeron_cluster_errors_total: '5+1', aeron_cluster_elections_total: '1+1' }, []),
   testOf('no backup yet', { 'up job="aeron-backup"': '1+0' }, ['AeronBackupOld']),
+  testOf('a share of the disk', { 'aeron_service_used name="topicDiskLength"': '90+0' }, ['AeronServiceLimitNear']),
   ...Object.entries(FAULTS).map(([name, fault]) => testOf(name, fault, [name])),
 ];
 run('test', 'rules', write('tests.yaml', { rule_files: [ALERTS_FILE], evaluation_interval: '1m', tests }));

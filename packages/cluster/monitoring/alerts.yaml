@@ -69,12 +69,12 @@ groups:
           summary: '{{ $labels.instance }} has only {{ $value | humanize1024 }}B of shared memory left, so new clients may be refused.'
           description: 'Enlarge /dev/shm, for example with the option --shm-size of Docker.'
       - alert: AeronServiceLimitNear
-        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryLength|topicNames|consumerNames"} / aeron_service_limit) > 0.8'
+        expr: 'max by (job, name) (aeron_service_used{name=~"tableMemoryLength|topicDiskLength|deadLetterDiskLength|heldMemoryLength|topicNames|consumerNames|topicConsumers|readers|grants"} / aeron_service_limit) > 0.8'
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The service in {{ $labels.job }} uses more than 80 % of its limit {{ $labels.name }}.'
-          description: 'Delete data that is no longer needed, or raise the limit with setLimit.'
+          description: 'The warning in the output of a member says who uses it, and what to delete or which limit to raise.'
       - alert: AeronBackupOld
         expr: 'time() - aeron_backup_success_timestamp_seconds > 900 or (up{job="aeron-backup"} == 1 unless aeron_backup_success_timestamp_seconds)'
         labels: { severity: critical }
