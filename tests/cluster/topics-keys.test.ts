@@ -104,7 +104,7 @@ it('revoke ends a loop that runs', async () => {
 
 it('remove-caller passes on or deletes what a caller holds', async () => {
   expect(await tool('node', 'callers')).toMatch(/\noffice 0 1 0 B .*\nshop 1 0 [1-9]/);
-  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers use a topic of this caller/);
+  expect(await tool('node', 'remove-caller shop')).toMatch(/^2 .*other callers may use a topic of this caller/);
   expect(await tool('node', 'remove-caller shop --heir office')).toBe(
     '0 passed on to office: topics=1 consumers=0\nrevoked: grants=1\n',
   );
@@ -113,4 +113,9 @@ it('remove-caller passes on or deletes what a caller holds', async () => {
     '0 deleted: topics=1 consumers=1\nrevoked: grants=1\n',
   );
   expect(await tool('node', 'list --json')).toBe('0 ');
+  expect(await tool('node', 'remove-caller ofice')).toMatch(/warning: the caller had no topic/);
+});
+
+it('create warns of a size that the share of the owner does not allow', async () => {
+  expect(await tool('node', 'create huge --max-bytes 1000000g')).toMatch(/warning: publishing will stop/);
 });

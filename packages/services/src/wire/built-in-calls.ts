@@ -52,7 +52,7 @@ import {
 export const NEEDED_RIGHTS = {
   none: 'Every caller that can connect.',
   member: 'A member.',
-  admin: "A member, or else whom the service's permission `'admin'` allows.",
+  admin: "A caller that the service's permission `'admin'` allows. If there is no such permission, a member.",
   create: 'A caller that has the right `create` for the name.',
   see: 'A caller that has the right `read`, `manage` or `publish`. For dead letters, `publish` is not enough.',
   publish: 'A caller that has the right `publish`. Nobody may publish events or dead letters.',

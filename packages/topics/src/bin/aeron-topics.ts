@@ -105,6 +105,7 @@ async function runClient({ resolve, signal, sources, has }: Call, name: string, 
       signal,
       nowMs: Date.now(),
       input: () => createInterface({ input: process.stdin, crlfDelay: Number.POSITIVE_INFINITY, signal }),
+      warn: (text) => console.error(`aeron-topics: warning: ${text}`),
       async print(lines) {
         if (lines.length > 0 && !process.stdout.write(`${lines.join('\n')}\n`)) {
           await once(process.stdout, 'drain', { signal });

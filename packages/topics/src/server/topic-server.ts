@@ -30,7 +30,7 @@ export const createService = (): ClusteredService => createTypedService(topicSer
 export type Connection = SessionHolder & Pick<ClientBase<Shape>, 'close' | typeof Symbol.asyncDispose>;
 
 /** A client of a topic server. */
-export type TopicClient = TopicCalls & Connection & Pick<ClientBase<Shape>, 'admin' | 'setLimit'>;
+export type TopicClient = TopicCalls & Connection & Pick<ClientBase<Shape>, 'admin' | 'setLimit' | 'status'>;
 
 /** A client that reads at a standby. */
 export type StandbyTopicClient = StandbyTopicCalls & Connection;

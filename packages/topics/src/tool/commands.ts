@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands of aeron-topics that are clients of a server. */
 
-import type { Message, Position, Schema, Topic } from '@aeron/cluster/typed';
+import type { Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
 import { EVERY_CALLER } from '@aeron/services/internal';
@@ -14,6 +14,7 @@ import {
   parsePlace,
   parseRights,
   settingsOf,
+  sizeText,
   toJson,
   topicTable,
 } from './texts.ts';
@@ -45,6 +46,7 @@ export interface ToolCall {
   /** The lines of standard input. */
   readonly input: () => AsyncIterable<string>;
   readonly print: (lines: readonly string[]) => Promise<void>;
+  readonly warn: (text: string) => void;
 }
 
 export interface Command extends CommandFacts {
@@ -69,7 +71,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await call.client.topic(name, { ...settingsOf(call.settings), signal: call.signal });
-      await show(call, [await topic.info({ signal: call.signal })], topicTable);
+      await showSettings(call, await topic.info({ signal: call.signal }));
     },
   },
   configure: {
@@ -79,7 +81,7 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     options: TOPIC_OPTIONS,
     async run(call, name) {
       const topic = await open(call, name);
-      await show(call, [await topic.configure(settingsOf(call.settings), { signal: call.signal })], topicTable);
+      await showSettings(call, await topic.configure(settingsOf(call.settings), { signal: call.signal }));
     },
   },
   delete: {
@@ -219,6 +221,11 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const { heir, force } = call.settings;
       const removed = await call.client.admin.removeCaller(caller, { heir, force, signal: call.signal });
       const { topicCount, consumerCount, grantCount } = removed;
+      if (topicCount + consumerCount + grantCount === 0) {
+        call.warn(
+          `the caller had no topic, consumer or grant: caller=${caller}. Compare the name with aeron-topics callers`,
+        );
+      }
       await show(call, [{ caller, heir, ...removed }], () => [
         `${heir === undefined ? 'deleted' : `passed on to ${heir}`}: topics=${topicCount} consumers=${consumerCount}`,
         `revoked: grants=${grantCount}`,
@@ -226,6 +233,20 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     },
   },
 };
+
+/** Without keys, a topic has no owner, and by default no share. */
+async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
+  await show(call, [info], topicTable);
+  if (info.owner === '' || info.maxBytes === null || info.sentBackOffset !== undefined || call.settings.standby) {
+    return;
+  }
+  const { topicDiskLength } = (await call.client.status({ signal: call.signal })).diskLimits;
+  if (info.maxBytes >= topicDiskLength) {
+    const facts = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
+    const advice = 'Lower --max-bytes, or raise topicDiskLength with cluster-tool set-limit';
+    call.warn(`publishing will stop at the share of the owner, before the topic reaches its size: ${facts}. ${advice}`);
+  }
+}
 
 /** The grants for every key apply to this caller too. */
 async function showGrants(call: ToolCall, caller?: string): Promise<void> {

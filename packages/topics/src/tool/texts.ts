@@ -144,7 +144,7 @@ export function callerTable(callers: readonly CallerInfo[]): string[] {
     each.consumerCount,
     ...[each.topicBytes, each.deadLetterBytes, each.heldBytes].map(sizeText),
   ]);
-  return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'MESSAGES', 'DEAD LETTERS', 'HELD MEMORY'], ...rows]);
+  return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'TOPIC SIZE', 'DEAD LETTER SIZE', 'HELD MEMORY'], ...rows]);
 }
 
 function columns(rows: readonly (readonly unknown[])[]): string[] {
@@ -164,7 +164,8 @@ function printable(text: string): string {
   return text.replace(CONTROL_CHARACTERS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-const sizeText = (length: number): string => inUnits(length, { GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
+export const sizeText = (length: number): string =>
+  inUnits(length, { GiB: 1024 ** 3, MiB: 1024 ** 2, KiB: 1024, B: 1 });
 const durationText = (durationMs: number): string =>
   inUnits(durationMs, { d: 864e5, h: 36e5, min: 6e4, s: 1000, ms: 1 });
 

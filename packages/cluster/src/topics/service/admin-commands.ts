@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands by which an operator gives rights, takes them back, and removes what a caller holds. See ADR 254. */
 
-import { EVERY_CALLER, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
+import { EVERY_CALLER, type Grant, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
+import { matchesPattern } from '../store/grants.ts';
 import type { Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { CommandHandlers } from './command-handler.ts';
@@ -44,12 +45,13 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     }
     const all = [...topics.all.values()];
     const owned = all.filter(({ owner }) => owner === caller);
-    const used = heir === null && !isForced ? owned.find(isUsedByOthers) : undefined;
+    const readGrants = topics.grants.all().filter(({ rights }) => rights.includes('read'));
+    const used = heir === null && !isForced ? owned.find((topic) => isUsedByOthers(topic, readGrants)) : undefined;
     if (used !== undefined) {
       const advice = 'Name an heir, who gets its topics and consumers, or use force to delete them';
       reject(
         'INVALID_INPUT',
-        `other callers use a topic of this caller: topic=${used.name} caller=${caller}. ${advice}`,
+        `other callers may use a topic of this caller: topic=${used.name} caller=${caller}. ${advice}`,
       );
     }
     return () => {
@@ -70,10 +72,17 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
   },
 };
 
-function isUsedByOthers(topic: Topic): boolean {
-  const letters = topic.kind === 'messages' ? topic.deadLetters.values() : [];
-  const hasOtherConsumers = [...topic.consumers.values(), ...letters].some(({ owner }) => owner !== topic.owner);
-  return hasOtherConsumers || (topic.kind === 'messages' && topic.hasOtherPublishers);
+/** A reader leaves no trace, so the right to read counts as a use. What a member has created is for everybody. */
+function isUsedByOthers(topic: Topic, readGrants: readonly Grant[]): boolean {
+  const isOther = (caller: string): boolean => caller !== topic.owner;
+  const consumers = Array.from(topic.consumers.values(), ({ owner }) => owner);
+  if (topic.kind === 'deadLetters') {
+    return consumers.some(isOther);
+  }
+  const letters = Array.from(topic.deadLetters.values(), ({ owner }) => owner);
+  const granted = readGrants.filter(({ topics }) => matchesPattern(topics, topic.name)).map(({ caller }) => caller);
+  const readers = [...(topic.settings.access.read ?? []), ...granted];
+  return topic.isOwnerMember || topic.hasOtherPublishers || [...consumers, ...letters, ...readers].some(isOther);
 }
 
 /** A later key with the same name must inherit nothing. @returns the number of grants that it has deleted. */

@@ -445,6 +445,21 @@ describe('removing a caller', () => {
     expect(member.codeOf('aeron.removeCaller', { ...REMOVE, isForced: true })).toBeNull();
   });
 
+  it.each([
+    ['a list lets another read', 'aeron.configure', { topic: 'e9', settings: { access: { read: ['ann'] } } }],
+    ['a grant lets another read', 'aeron.grant', { caller: 'ann', topics: 'e9*', rights: ['read'] }],
+    ['has the consumer of another', 'aeron.join', { ...OF, ...JOIN, topic: 'e9' }],
+  ])('keeps a topic that %s', (_, call, input) => {
+    const { member } = withHoldings();
+    expect([member.codeOf(call, input), member.codeOf('aeron.removeCaller', REMOVE)]).toEqual([null, 'INVALID_INPUT']);
+  });
+
+  it('keeps a topic that another member has created', () => {
+    const { callerOf } = start(server);
+    callerOf('member').codeOf('aeron.create', { topic: 't', settings: {} });
+    expect(callerOf('').codeOf('aeron.removeCaller', { ...REMOVE, caller: 'member' })).toBe('INVALID_INPUT');
+  });
+
   it('with an heir deletes nothing, and moves each share', () => {
     const { member, ann, state, mentionsEve } = withHoldings();
     const heldBy = (name: string) => ({

@@ -35,7 +35,7 @@ export class Grants {
 
   allows(caller: string, right: TopicRight, topic: string): boolean {
     return namesFor(caller).some((name) =>
-      this.of(name).some(({ topics, rights }) => rights.includes(right) && matches(topics, topic)),
+      this.of(name).some(({ topics, rights }) => rights.includes(right) && matchesPattern(topics, topic)),
     );
   }
 }
@@ -45,6 +45,6 @@ export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
 }
 
-function matches(pattern: string, topic: string): boolean {
+export function matchesPattern(pattern: string, topic: string): boolean {
   return pattern.endsWith('*') ? topic.startsWith(pattern.slice(0, -1)) : topic === pattern;
 }

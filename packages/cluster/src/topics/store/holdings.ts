@@ -107,8 +107,8 @@ export class Holdings {
     const usage = isAnonymous(topic)
       ? this.anonymousBytes.usageOf(owner, anonymousDiskLength)
       : this.topicBytes.usageOf(owner, limits.topicDiskLength);
-    // With a `maxBytes` that fits the share, the owner has decided how much the others may fill.
-    const isBounded = settings.maxBytes !== null && settings.maxBytes < usage.limit;
+    // With a `maxBytes` that fits the limit, the owner has decided how much the others may fill.
+    const isBounded = settings.maxBytes !== null && settings.maxBytes < limits.topicDiskLength;
     return isForOthers && !isBounded ? partOfShare(usage, log.diskLength, `topic=${name}`) : usage;
   }
 
