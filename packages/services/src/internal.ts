@@ -4,6 +4,7 @@
 export { createClient, type ServiceCalls, type StandbyCalls, setLimit } from './client/service-client.ts';
 export {
   diskLimitsOf,
+  fittedToDisk,
   heapProblem,
   type LimitFacts,
   limitProblem,

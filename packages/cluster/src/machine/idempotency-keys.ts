@@ -5,9 +5,10 @@
  * share, its new ones are refused.
  */
 
-import { endingWith, type ServiceLimits } from '@aeron/services/internal';
+import { fail } from '@aeron/core/internal';
+import type { ServiceLimits } from '@aeron/services/internal';
 import { QUEUE_LENGTH, type RecordKey, RecordQueue, type StoredRecord } from './record-queue.ts';
-import type { Section } from './sections.ts';
+import type { RowLoader, Section } from './sections.ts';
 import { Shares, type Usage } from './shares.ts';
 
 /** Bounds the pause when many keys or answers are due at once. Each takes less than a microsecond. */
@@ -16,7 +17,7 @@ export const MAX_DROPS_PER_STEP = 1000;
 const MAX_DROPS_FOR_ROOM = 10_000;
 const SWEEP_INTERVAL_MS = 1000;
 
-/** The keys of a caller, or with `topicId`, the ids of a topic. Both count for the share of `owner`. */
+/** The keys of a caller, or with `topicId`, the ids of a topic. What is added counts for the share of `owner`. */
 export interface KeyScope {
   readonly owner: string;
   readonly topicId?: number | undefined;
@@ -29,9 +30,20 @@ export interface KeyRecord {
   readonly timeMs: number;
 }
 
-interface KeyQueue extends KeyScope {
+/** What the records of one owner take in a queue. */
+interface Account {
   owner: string;
+  memoryLength: number;
+}
+
+interface KeyQueue {
+  /** The caller, or the id of the topic. */
+  readonly id: number | string;
+  /** The record of an id needs no hash, so its tag is the index of its account. */
+  readonly hasIds: boolean;
   readonly records: RecordQueue;
+  /** The first account also pays for the queue itself. */
+  readonly accounts: Account[];
 }
 
 const idOfScope = ({ owner, topicId }: KeyScope): number | string => topicId ?? owner;
@@ -46,10 +58,15 @@ export class IdempotencyKeys {
   }
 
   sections(): Section[] {
-    return Array.from(this.#queues.values(), ({ owner, topicId, records }) => [
-      endingWith(['keys', owner], topicId),
+    return Array.from(this.#queues.values(), ({ id, accounts, records }) => [
+      ['keys', id, accounts.map(({ owner }) => owner)],
       records.frozen(),
     ]);
+  }
+
+  loader(id: number | string, owners: readonly string[]): RowLoader<RecordKey, StoredRecord> {
+    const queue = this.#open(id, owners);
+    return (key, [timeMs, tag, outcome]) => this.#append(queue, key, timeMs, tag, outcome);
   }
 
   get(scope: KeyScope, key: string): KeyRecord | undefined {
@@ -58,30 +75,20 @@ export class IdempotencyKeys {
   }
 
   add(scope: KeyScope, key: RecordKey, { timeMs, callHash, outcome }: KeyRecord): void {
-    let queue = this.#queues.get(idOfScope(scope));
-    if (queue === undefined) {
-      queue = { owner: scope.owner, topicId: scope.topicId, records: new RecordQueue() };
-      this.#queues.set(idOfScope(scope), queue);
-      this.shares.add(queue.owner, QUEUE_LENGTH);
-    }
-    const { memoryLength } = queue.records;
-    queue.records.add(key, timeMs, callHash, outcome);
-    this.shares.add(queue.owner, queue.records.memoryLength - memoryLength);
+    const { owner } = scope;
+    const queue = this.#queues.get(idOfScope(scope)) ?? this.#open(idOfScope(scope), [owner]);
+    this.#append(queue, key, timeMs, queue.hasIds ? accountIndexOf(queue, owner) : callHash, outcome);
   }
 
-  memoryLengthOf(scope: KeyScope): number {
+  /** While the share of the owner is full, drops the keys of the scope that are no longer sure to hold. */
+  makeRoom(scope: KeyScope, nowMs: number, { keyTtlMs, keyMemoryLength }: ServiceLimits): Usage {
     const queue = this.#queues.get(idOfScope(scope));
-    return queue === undefined ? 0 : QUEUE_LENGTH + queue.records.memoryLength;
-  }
-
-  /** Drops keys from before that time while `usage` has no room. @returns the usage that is left. */
-  makeRoom(scope: KeyScope, beforeMs: number, usage: () => Usage): Usage {
-    for (let count = 0; ; count++) {
-      const present = usage();
-      if (present.used < present.limit || count === MAX_DROPS_FOR_ROOM || !this.#dropOldest(scope, beforeMs)) {
-        return present;
+    for (let count = 0; queue !== undefined && count < MAX_DROPS_FOR_ROOM; count++) {
+      if (!(this.shares.isFull(scope.owner, keyMemoryLength) && this.#dropOldest(queue, nowMs - keyTtlMs))) {
+        break;
       }
     }
+    return this.shares.usageOf(scope.owner, keyMemoryLength);
   }
 
   /** Drops keys whose time is over. It begins with the scope whose oldest key has been due for longest. */
@@ -89,8 +96,8 @@ export class IdempotencyKeys {
     if (nowMs < this.#scalars.nextKeySweepMs) {
       return;
     }
-    const ttlOf = ({ topicId }: KeyQueue): number =>
-      topicId !== undefined || this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs;
+    const ttlOf = ({ hasIds }: KeyQueue): number =>
+      hasIds || this.shares.isCrowded(keyMemoryLength) ? keyTtlMs : keyMaxTtlMs;
     const dueOf = (queue: KeyQueue): number => queue.records.oldestRank + ttlOf(queue);
     const due = [...this.#queues.values()].filter((queue) => dueOf(queue) < nowMs).sort((a, b) => dueOf(a) - dueOf(b));
     let dropsLeft = MAX_DROPS_PER_STEP;
@@ -105,33 +112,76 @@ export class IdempotencyKeys {
 
   /** Drops all keys of the scope. */
   delete(scope: KeyScope): void {
-    this.shares.add(scope.owner, -this.memoryLengthOf(scope));
-    this.#queues.delete(idOfScope(scope));
-  }
-
-  /** The ids of a topic go with it to its next owner. */
-  passOn(topicId: number, heir: string): void {
-    const queue = this.#queues.get(topicId);
+    const queue = this.#queues.get(idOfScope(scope));
     if (queue !== undefined) {
-      this.shares.add(queue.owner, -this.memoryLengthOf(queue));
-      this.shares.add(heir, this.memoryLengthOf(queue));
-      queue.owner = heir;
+      this.#close(queue);
     }
   }
 
-  /** @returns false if the scope has no key from before that time. */
-  #dropOldest(scope: KeyScope, beforeMs: number): boolean {
-    const records = this.#queues.get(idOfScope(scope))?.records;
-    const memoryLength = records?.memoryLength ?? 0;
-    if (records === undefined || !records.dropOldest(beforeMs)) {
+  /** The ids of the caller's messages must still remove duplicates, so they count for the heir until they expire. */
+  passOnIds(caller: string, heir: string): void {
+    for (const account of [...this.#queues.values()].flatMap(({ hasIds, accounts }) => (hasIds ? accounts : []))) {
+      if (account.owner === caller) {
+        this.shares.add(caller, -account.memoryLength);
+        this.shares.add(heir, account.memoryLength);
+        account.owner = heir;
+      }
+    }
+  }
+
+  #open(id: number | string, owners: readonly string[]): KeyQueue {
+    const accounts = owners.map((owner) => ({ owner, memoryLength: 0 }));
+    const queue = { id, hasIds: typeof id === 'number', records: new RecordQueue(), accounts };
+    this.#queues.set(id, queue);
+    this.#charge(queue, 0, QUEUE_LENGTH);
+    return queue;
+  }
+
+  #close({ id, accounts }: KeyQueue): void {
+    this.#queues.delete(id);
+    for (const { owner, memoryLength } of accounts) {
+      this.shares.add(owner, -memoryLength);
+    }
+  }
+
+  #append(queue: KeyQueue, key: RecordKey, timeMs: number, tag: number, outcome: Uint8Array): void {
+    const { memoryLength } = queue.records;
+    queue.records.add(key, timeMs, tag, outcome);
+    this.#charge(queue, tag, queue.records.memoryLength - memoryLength);
+  }
+
+  /** @returns false if the queue has no key from before that time. */
+  #dropOldest(queue: KeyQueue, beforeMs: number): boolean {
+    const { records } = queue;
+    if (records.oldestRank >= beforeMs) {
       return false;
     }
-    this.shares.add(scope.owner, records.memoryLength - memoryLength);
+    const { memoryLength, oldestTag } = records;
+    records.dropOldest(beforeMs);
+    this.#charge(queue, oldestTag, records.memoryLength - memoryLength);
     if (records.size === 0) {
-      this.delete(scope);
+      this.#close(queue);
     }
     return true;
   }
+
+  #charge({ hasIds, accounts }: KeyQueue, tag: number, length: number): void {
+    const account = accounts[hasIds ? tag : 0] ?? fail(`an id belongs to no account: tag=${tag}`);
+    account.memoryLength += length;
+    this.shares.add(account.owner, length);
+  }
+}
+
+/** A new owner takes over an empty account, so that there are no more accounts than publishers within one window. */
+function accountIndexOf({ accounts }: KeyQueue, owner: string): number {
+  const own = accounts.findIndex((account) => account.owner === owner);
+  if (own >= 0) {
+    return own;
+  }
+  const empty = accounts.findIndex(({ memoryLength }) => memoryLength === 0);
+  const index = empty >= 0 ? empty : accounts.length;
+  accounts[index] = { owner, memoryLength: 0 };
+  return index;
 }
 
 export function keyRecordOf([timeMs, callHash, outcome]: StoredRecord): KeyRecord {

@@ -173,6 +173,11 @@ export class RecordQueue {
     }
   }
 
+  /** The tag of the oldest record. There must be one. */
+  get oldestTag(): number {
+    return this.#pages.int(this.#head, TAG);
+  }
+
   /** The rank of the oldest record; Infinity if there is none. */
   get oldestRank(): number {
     return this.size === 0 ? Number.POSITIVE_INFINITY : this.#pages.float(this.#head, RANK);

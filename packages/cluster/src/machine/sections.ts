@@ -14,7 +14,7 @@ const MAX_PIECE_LENGTH = 8000;
 const CONTINUED = Uint8Array.of(0);
 const COMPLETE = Uint8Array.of(1);
 
-export type SectionName = readonly [kind: string, detail?: string | number, topicId?: number];
+export type SectionName = readonly [kind: string, detail?: string | number, owners?: readonly string[]];
 /** The rows must not change any more. */
 export type Section = readonly [name: SectionName, rows: Iterable<readonly [key: unknown, value: unknown]>];
 export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ readonly data: Uint8Array }>;

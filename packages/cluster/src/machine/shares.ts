@@ -67,19 +67,6 @@ export class Shares {
   }
 }
 
-/**
- * The usage of one thing that other callers fill, within the share of its owner. It gets half of the room that the
- * owner's other things leave, so that those callers can't stop the owner elsewhere.
- */
-export function partOfShare(owner: Usage, used: number, facts: string): Usage {
-  return {
-    identity: owner.identity,
-    used,
-    limit: Math.max(0, Math.ceil((owner.limit - owner.used + used) / 2)),
-    facts,
-  };
-}
-
 export function fullestOf(first: Usage, others: readonly Usage[]): Usage {
   return others.reduce(
     (fullest, each) => (each.used * fullest.limit > fullest.used * each.limit ? each : fullest),

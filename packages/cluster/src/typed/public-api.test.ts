@@ -35,7 +35,7 @@ it('the typed layer imports only public names', () => {
   const foreign = LAYER.flatMap((folder) =>
     readdirSync(folder, { recursive: true }).map((name) => join(folder, `${name}`)),
   )
-    .filter((name) => /(?<!\.test)\.ts$/.test(name))
+    .filter((name) => /(?<!\.test)\.ts$/.test(name) && !name.includes('fixtures'))
     .flatMap(borrowedBy)
     .filter(
       ({ name, from }) =>

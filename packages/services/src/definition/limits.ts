@@ -19,6 +19,7 @@ const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
 };
 /** Limits that add up to more than this share of a member's heap can exhaust it. */
 const SAFE_HEAP_SHARE = 3 / 4;
+const SNAPSHOT_DISK_SHARE = 1 / 32;
 /** Less would leave no room for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
@@ -44,12 +45,18 @@ export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce
     facts.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
   for (const name of MEMORY_LIMIT_NAMES) {
-    limits[name] = chosen(name) ?? Math.min(limits[name], Math.floor(facts.heapLength * HEAP_SHARES[name]));
+    const fitted = Math.min(limits[name], Math.floor(facts.heapLength * HEAP_SHARES[name]));
+    limits[name] = chosen(name) ?? (name === 'tableMemoryLength' ? fitted : fittedToDisk(fitted, facts.diskLength));
   }
   for (const name of DISK_LIMIT_NAMES) {
     limits[name] = chosen(name) ?? Math.floor(defaultDiskLimits(facts)[name]);
   }
   return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
+}
+
+/** Each snapshot has the keys, the answers and the held messages of all callers. They must not fill a small disk. */
+export function fittedToDisk(memoryLength: number, diskLength: number): number {
+  return Math.min(memoryLength, Math.floor(diskLength * SNAPSHOT_DISK_SHARE));
 }
 
 /**

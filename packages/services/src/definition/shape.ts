@@ -232,7 +232,7 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   readonly whenEventsFull: 'drop' | 'refuse';
 }
 
-/** The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. */
+/** The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. Those for keys and answers are also at most 1/32 of the disk. */
 export interface MemoryLimits {
   /**
    * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
@@ -251,7 +251,7 @@ export interface MemoryLimits {
 /** Further limits that an operator can change with `setLimit`. Each caller has a share of them. */
 export interface DiskLimits {
   /**
-   * Bytes for the topics of one owner. Beyond that, publishing fails with LIMIT_REACHED. The default is a third of the
+   * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a third of the
    * first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
    */
   readonly topicDiskLength: number;

@@ -26,8 +26,8 @@ export const POOLS = {
   },
   keyMemoryLength: {
     what: 'bytes of idempotency keys, and of the ids of messages',
-    owner: 'the caller; for ids, the owner of the topic',
-    limit: '256 MiB, and at most an eighth of the heap',
+    owner: 'the caller',
+    limit: '256 MiB, and at most an eighth of the heap and 1/32 of the disk',
     atLimit:
       'idempotency keys are dropped after keyTtlMs, and if that is not enough, new keys and ids are refused. Shorten duplicateWindow, or raise it with cluster-tool set-limit',
     needsFreeDisk: false,
@@ -35,7 +35,7 @@ export const POOLS = {
   answerMemoryLength: {
     what: 'bytes of stored answers',
     owner: 'the caller',
-    limit: '64 MiB, and at most 1/32 of the heap',
+    limit: '64 MiB, and at most 1/32 of the heap and of the disk',
     atLimit: 'the longest silent clients are forgotten',
     needsFreeDisk: false,
   },
@@ -48,10 +48,10 @@ export const POOLS = {
   },
   topicDiskLength: {
     what: 'bytes of the files of topics',
-    owner: 'the owner of the topic',
+    owner: 'the caller that has published them',
     limit: 'a third of the disk without its reserve; none for callers without keys or names',
     atLimit:
-      'publishing is refused. Give the topics a lower maxBytes or maxAge, delete some, or raise it with cluster-tool set-limit',
+      'publishing is refused. Give the topics of its messages a lower maxBytes or maxAge, delete some, or raise it with cluster-tool set-limit',
     needsFreeDisk: true,
   },
   deadLetterDiskLength: {
@@ -65,7 +65,7 @@ export const POOLS = {
   heldMemoryLength: {
     what: 'bytes of memory for messages that are with a worker, or wait for a retry or for their key',
     owner: 'the owner of the consumer',
-    limit: 64 * 1024 ** 2,
+    limit: '64 MiB, and at most 1/32 of the disk',
     atLimit: 'each shared consumer of this caller gets new messages only while fewer than 22 of its own are not done',
     needsFreeDisk: false,
   },

@@ -57,7 +57,7 @@ export interface CallerInfo {
   /** Its topics, including one for the dead letters of each of its shared consumers. */
   readonly topicCount: number;
   readonly consumerCount: number;
-  /** What counts for its share of `topicDiskLength`. */
+  /** What it has published to any topic, and is still stored. That counts for its share of `topicDiskLength`. */
   readonly topicBytes: number;
   /** What counts for its share of `deadLetterDiskLength`. */
   readonly deadLetterBytes: number;

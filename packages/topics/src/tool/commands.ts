@@ -244,7 +244,9 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
   if (info.maxBytes >= topicDiskLength) {
     const facts = `maxBytes=${sizeText(info.maxBytes)} topicDiskLength=${sizeText(topicDiskLength)}`;
     const advice = 'Lower --max-bytes, or raise topicDiskLength with cluster-tool set-limit';
-    call.warn(`publishing will stop at the share of the owner, before the topic reaches its size: ${facts}. ${advice}`);
+    call.warn(
+      `publishing will stop at the share of a single publisher, before the topic reaches its size: ${facts}. ${advice}`,
+    );
   }
 }
 

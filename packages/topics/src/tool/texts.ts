@@ -144,7 +144,7 @@ export function callerTable(callers: readonly CallerInfo[]): string[] {
     each.consumerCount,
     ...[each.topicBytes, each.deadLetterBytes, each.heldBytes].map(sizeText),
   ]);
-  return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'TOPIC SIZE', 'DEAD LETTER SIZE', 'HELD MEMORY'], ...rows]);
+  return columns([['CALLER', 'TOPICS', 'CONSUMERS', 'PUBLISHED', 'DEAD LETTER SIZE', 'HELD MEMORY'], ...rows]);
 }
 
 function columns(rows: readonly (readonly unknown[])[]): string[] {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands by which an operator gives rights, takes them back, and removes what a caller holds. See ADR 254. */
 
-import { EVERY_CALLER, type Grant, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
+import { EVERY_CALLER, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import { matchesPattern } from '../store/grants.ts';
+import { Grants } from '../store/grants.ts';
 import type { Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
-import type { CommandHandlers } from './command-handler.ts';
+import type { CommandCall, CommandHandlers } from './command-handler.ts';
+import { SharedWork } from './shared-work.ts';
 
 /** Each topic has files, so one entry of the log deletes only so many. */
 const DELETED_TOPICS_PER_COMMAND = 200;
@@ -38,21 +39,21 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
     };
   },
 
-  'aeron.removeCaller'({ guard, state, topics, moment: { nowMs } }, { caller, heir, isForced }) {
+  'aeron.removeCaller'(call, { caller, heir, isForced }) {
+    const {
+      guard,
+      state,
+      topics,
+      moment: { nowMs },
+    } = call;
     if (caller === guard.caller || caller === heir || caller === EVERY_CALLER || heir === EVERY_CALLER) {
       const rule = 'the caller to remove must be one key, and differ from your own and from the heir';
       reject('INVALID_INPUT', `${rule}: caller=${caller} heir=${heir} ownName=${guard.caller}`);
     }
     const all = [...topics.all.values()];
     const owned = all.filter(({ owner }) => owner === caller);
-    const readGrants = topics.grants.all().filter(({ rights }) => rights.includes('read'));
-    const used = heir === null && !isForced ? owned.find((topic) => isUsedByOthers(topic, readGrants)) : undefined;
-    if (used !== undefined) {
-      const advice = 'Name an heir, who gets its topics and consumers, or use force to delete them';
-      reject(
-        'INVALID_INPUT',
-        `other callers may use a topic of this caller: topic=${used.name} caller=${caller}. ${advice}`,
-      );
+    if (heir === null && !isForced) {
+      requireUnusedByOthers(topics, caller);
     }
     return () => {
       const consumerCount = topics.holdings.consumerNames.amountOf(caller);
@@ -63,6 +64,7 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       } else {
         all.forEach((topic) => void topics.passOn(topic, caller, heir));
       }
+      leaveRemainingTopics(call, caller, heir);
       topics.holdings.forgetDeleted(({ owner }) => owner === caller);
       state.keys.delete({ owner: caller });
       state.callers.forget(caller);
@@ -72,17 +74,40 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
   },
 };
 
+/** @throws Rejection INVALID_INPUT. */
+function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
+  const others = new Grants();
+  for (const grant of grants.all().filter((each) => each.caller !== caller && each.rights.includes('read'))) {
+    others.set({ ...grant, caller: EVERY_CALLER });
+  }
+  for (const topic of all.values()) {
+    const consumer = [...topic.consumers.values()].find(
+      ({ owner, hasOtherUsers }) => owner === caller && hasOtherUsers,
+    );
+    if (
+      consumer !== undefined ||
+      (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
+    ) {
+      const facts = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
+      const advice = 'Name an heir, who gets its topics and consumers, or use force to delete them';
+      reject(
+        'INVALID_INPUT',
+        `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${facts}. ${advice}`,
+      );
+    }
+  }
+}
+
 /** A reader leaves no trace, so the right to read counts as a use. What a member has created is for everybody. */
-function isUsedByOthers(topic: Topic, readGrants: readonly Grant[]): boolean {
+function isUsedByOthers(topic: Topic, isGrantedToOthers: boolean): boolean {
   const isOther = (caller: string): boolean => caller !== topic.owner;
   const consumers = Array.from(topic.consumers.values(), ({ owner }) => owner);
   if (topic.kind === 'deadLetters') {
     return consumers.some(isOther);
   }
   const letters = Array.from(topic.deadLetters.values(), ({ owner }) => owner);
-  const granted = readGrants.filter(({ topics }) => matchesPattern(topics, topic.name)).map(({ caller }) => caller);
-  const readers = [...(topic.settings.access.read ?? []), ...granted];
-  return topic.isOwnerMember || topic.hasOtherPublishers || [...consumers, ...letters, ...readers].some(isOther);
+  const users = [...consumers, ...letters, ...(topic.settings.access.read ?? [])];
+  return isGrantedToOthers || topic.isOwnerMember || topic.hasOtherPublishers || users.some(isOther);
 }
 
 /** A later key with the same name must inherit nothing. @returns the number of grants that it has deleted. */
@@ -114,6 +139,22 @@ function deleteHoldings(topics: Topics, caller: string, owned: readonly Topic[],
     // Dead letters have already gone if their topic was earlier in the list.
     if (topics.all.has(topic.name)) {
       topics.delete(topic, nowMs);
+    }
+  }
+}
+
+/** The caller's messages stay in the topics of others, but no longer count for it. Its workers lose what they hold. */
+function leaveRemainingTopics(call: CommandCall<'aeron.removeCaller'>, caller: string, heir: string | null): void {
+  const { state, topics } = call;
+  state.keys.passOnIds(caller, heir ?? '');
+  for (const topic of topics.all.values()) {
+    if (topic.kind === 'messages') {
+      topics.holdings.passOnPublished(topic, caller, heir);
+    }
+    for (const consumer of topic.consumers.values()) {
+      if (consumer.kind === 'shared' && consumer.deliveries.isHeld) {
+        new SharedWork(call, consumer).takeBackFrom(caller);
+      }
     }
   }
 }

@@ -116,9 +116,9 @@ const HANDLERS: QueryHandlers = {
   },
 
   'aeron.callers'({ topics: { holdings } }, page) {
-    const names = [holdings.topicNames, holdings.consumerNames, holdings.deadLetterBytes].flatMap((each) => [
-      ...each.identities,
-    ]);
+    const names = [holdings.topicNames, holdings.consumerNames, holdings.topicBytes, holdings.deadLetterBytes].flatMap(
+      (each) => [...each.identities],
+    );
     return pageOf(new Map(names.map((name) => [name, name])), page, (name) => holdings.infoOf(name));
   },
 };

@@ -32,6 +32,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     }
     const consumer = existing ?? newSingleConsumer(checkNewConsumer(call, topic, name, from));
     return () => {
+      consumer.hasOtherUsers ||= call.guard.caller !== consumer.owner;
       if (consumer.sessionId !== null && consumer.instance !== instance) {
         return null;
       }
@@ -103,7 +104,11 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   'aeron.take'(call, input) {
     const topic = call.topics.get(input.topic);
     const consumer = sharedConsumerOf(topic, input.consumer);
-    return () => new SharedWork(call, consumer).take(input, call.guard.filterOf(topic, null, consumer.name));
+    const { guard } = call;
+    return () => {
+      consumer.hasOtherUsers ||= guard.caller !== consumer.owner;
+      return new SharedWork(call, consumer).take(input, guard.caller, guard.filterOf(topic, null, consumer.name));
+    };
   },
 
   'aeron.reset'({ topics, moment: { nowMs } }, { topic: topicName, consumer: name, from }) {
@@ -158,7 +163,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
   },
 };
 
-type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'offset'>;
+type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'offset'>;
 
 /** @throws Rejection LIMIT_REACHED, and what `locate` throws. */
 function checkNewConsumer(
@@ -170,7 +175,7 @@ function checkNewConsumer(
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
   requireRoom('consumerNames', topics.holdings.consumerNames.usageOf(owner, POOLS.consumerNames.limit));
   requireRoom('topicConsumers', topic.consumerShares.usageOf(owner, POOLS.topicConsumers.limit));
-  return { name, owner, offset: locate(topic, from) };
+  return { name, owner, hasOtherUsers: false, offset: locate(topic, from) };
 }
 
 function newSingleConsumer(facts: NewConsumer): SingleConsumer {

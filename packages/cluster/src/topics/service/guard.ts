@@ -97,7 +97,7 @@ export class Guard {
     return this.#may('see', nameOf(topic), null);
   }
 
-  /** Every caller may read the events, so their consumers are shown only to the callers that may use them. */
+  /** Reading the events needs no grant, so their consumers are shown only to the callers that may use them. */
   maySeeConsumer(topic: Topic, consumer: string): boolean {
     return rootOf(topic).kind === 'messages' || this.#mayUseEventConsumer(topic.name, consumer);
   }
@@ -200,12 +200,21 @@ export class Guard {
       case 'see':
       case 'read':
       case 'consume':
-        return mayUseAll();
+        return isDeadLetters || consumer !== null ? mayUseAll() : this.#maySeeAnyEvent() || this.#hasRole('admin');
       case 'manage':
         return isDeadLetters && this.#hasRole('admin');
       case 'delete':
         return isDeadLetters && mayUseAll();
     }
+  }
+
+  /** The permission of an event needs its data, so the filter asks that one. */
+  #maySeeAnyEvent(): boolean {
+    const { events, permissions } = this.#host.rules;
+    return (
+      [...events.keys()].some((name) => permissions.has(name)) ||
+      (this.#allows('*', undefined, true) && events.size > 0)
+    );
   }
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
@@ -272,7 +281,7 @@ export class Guard {
       return 'The key of a replica changes nothing. Use a key with the role client';
     }
     if (rootName === EVENTS_TOPIC) {
-      return "The permissions 'consumers' and 'admin' of the service decide that";
+      return "The permissions 'consumers' and 'admin' of the service decide that, and '*' decides who may read";
     }
     if (!this.#host.rules.hasTopics) {
       return 'This service has no topics besides its events';

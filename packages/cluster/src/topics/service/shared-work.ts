@@ -25,6 +25,8 @@ import type { RecordFilter } from './guard.ts';
 const MESSAGE_WORK = 16;
 const BLOCK_WORK = 4096;
 const WORK_LIMIT = 64 * BLOCK_WORK;
+/** Letters that fail again may exceed a full share by this factor, or one of them would keep all from being freed. */
+const SENT_BACK_ALLOWANCE = 1.2;
 
 export function hasWork({ holdings }: Topics, consumer: SharedConsumer): boolean {
   const { dead, deliveries } = consumer;
@@ -101,14 +103,18 @@ export class SharedWork {
    *
    * @throws Rejection MESSAGES_GONE, after the report has been applied.
    */
-  take(input: CallInput<'aeron.take'>, filter: RecordFilter | undefined): TakeResult {
+  take(input: CallInput<'aeron.take'>, caller: string, filter: RecordFilter | undefined): TakeResult {
     const consumer = this.#consumer;
     const { messages, lost } = this.#changing(() => {
       const settled = consumer.deliveries.settle(input, this.#rules);
       this.#wakeAt(settled.dueMs);
-      return { messages: consumer.isReset ? [] : this.#handOut(input, filter), lost: settled.lost };
+      return { messages: consumer.isReset ? [] : this.#handOut(input, caller, filter), lost: settled.lost };
     });
     return { messages, hasMore: hasWork(this.#topics, consumer), lost };
+  }
+
+  takeBackFrom(caller: string): void {
+    this.#changing(() => this.#consumer.deliveries.takeBackFrom(caller));
   }
 
   /** Ends the deadlines and the waits that are over. */
@@ -118,7 +124,11 @@ export class SharedWork {
     this.#wakeAt(this.#changing(() => deliveries.expire(this.#rules, () => this.#mayGoOn())));
   }
 
-  #handOut({ count, maxLength, deadlineMs }: CallInput<'aeron.take'>, filter: RecordFilter | undefined): Taken[] {
+  #handOut(
+    { count, maxLength, deadlineMs }: CallInput<'aeron.take'>,
+    caller: string,
+    filter: RecordFilter | undefined,
+  ): Taken[] {
     const { deliveries, name } = this.#consumer;
     const { nowMs } = this.#moment;
     const messages: Taken[] = [];
@@ -140,7 +150,7 @@ export class SharedWork {
       }
       const lease = this.#topics.nextToken(nowMs);
       this.#wakeAt(nowMs + deadlineMs);
-      deliveries.hold(delivery, lease, nowMs + deadlineMs);
+      deliveries.hold(delivery, lease, nowMs + deadlineMs, caller);
       messages.push({ lease, offset, timeMs, deliveryCount: delivery.count, record });
     }
     return messages;
@@ -250,7 +260,8 @@ export class SharedWork {
     const dead = this.#dead;
     // A letter that fails again takes the place of its first copy, which can go when all that were sent back are done.
     const hasAllowance = isSentBack && dead.log.length < 2 * (dead.settings.maxBytes ?? 0);
-    const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, this.#deadLetterDiskLength);
+    const limit = this.#deadLetterDiskLength * (isSentBack ? SENT_BACK_ALLOWANCE : 1);
+    const isShareFull = this.#topics.holdings.deadLetterBytes.isFull(dead.owner, limit);
     return !isShareFull && (hasAllowance || !isTopicFull(dead));
   }
 

@@ -17,7 +17,7 @@ import {
 } from '@aeron/services/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
 import { isTopicFull } from '../store/retention.ts';
-import { DEFAULT_SETTINGS, idScopeOf, type Topic, topicInfo } from '../store/topic.ts';
+import { DEFAULT_SETTINGS, type Topic, topicInfo } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
@@ -72,15 +72,15 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       const facts = `topic=${name} maxBytes=${topic.settings.maxBytes}`;
       reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${facts}. ${advice}`);
     }
-    const isOther = !guard.isMember && guard.caller !== topic.owner;
-    call.requireRoom('topicDiskLength', topics.holdings.diskUsageOf(topic, rules, isOther));
+    const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
+    call.requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
     return () => {
       const offset = topic.log.nextOffset;
-      const { records, duplicates } = withoutDuplicates(call, topic, given, isOther);
+      const { records, duplicates } = withoutDuplicates(call, topic, given);
       call.state.work.total += workOfBytes(bytes.length);
       topic.hasOtherPublishers ||= guard.caller !== topic.owner && !(guard.isMember && topic.isOwnerMember);
       if (records.length > 0) {
-        topics.append(topic, records, count - duplicates.length, moment);
+        topics.append(topic, records, count - duplicates.length, moment, publisher);
       }
       return { offset, duplicates };
     };
@@ -103,12 +103,11 @@ export function configureEvents({ executor: { moment, rules }, state: { topics }
 }
 
 /** Remembers the new ids, as idempotency keys. @throws Rejection LIMIT_REACHED, before it has remembered any. */
-function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer, isOther: boolean) {
-  const { state, topics, rules, moment } = call;
-  const scope = idScopeOf(topic);
+function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, given: Buffer) {
+  const { guard, state, rules, moment } = call;
+  const scope = { owner: guard.caller, topicId: topic.log.scalars.topicId };
   // A key is sure to hold for keyTtlMs from its time on.
-  const expiredMs = moment.nowMs - rules.limits.keyTtlMs;
-  const timeMs = expiredMs + topic.settings.duplicateWindowMs;
+  const timeMs = moment.nowMs - rules.limits.keyTtlMs + topic.settings.duplicateWindowMs;
   const duplicates: { index: number; offset: number }[] = [];
   const parts: Buffer[] = [];
   let partStart = 0;
@@ -119,10 +118,7 @@ function withoutDuplicates(call: CommandCall<'aeron.publish'>, topic: Topic, giv
       continue;
     }
     if (!hasRoom) {
-      call.requireRoom(
-        'keyMemoryLength',
-        state.keys.makeRoom(scope, expiredMs, () => topics.idUsageOf(topic, rules, isOther)),
-      );
+      call.requireRoom('keyMemoryLength', state.keys.makeRoom(scope, moment.nowMs, rules.limits));
       hasRoom = true;
     }
     const first = state.keys.get(scope, id)?.outcome;

@@ -10,6 +10,7 @@ import { POOL_NAMES } from '@aeron/services/wire/pools';
 import { encodeRecord } from '@aeron/services/wire/records';
 import { TAKE_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
+import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
 import { Requests } from '../../typed/service/requests.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
@@ -31,7 +32,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 const recordOf = (length: number, id?: string): Buffer =>
   encodeRecord({ key: undefined, id, headers: {}, value: new Uint8Array(length), isPacked: false });
 
-function start({ rules }: Definition = server.allow('topics', () => true)) {
+function start({ rules }: Definition = server.allow('topics', () => true), diskLength = DISK_LENGTH) {
   const answers: unknown[][] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
@@ -56,7 +57,7 @@ function start({ rules }: Definition = server.allow('topics', () => true)) {
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, DISK_LENGTH, RESERVE_LENGTH]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, RESERVE_LENGTH]);
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
@@ -101,7 +102,7 @@ function start({ rules }: Definition = server.allow('topics', () => true)) {
   return { advance, callerOf, send, ask, sessionOf, requests, state, cluster, files, answers };
 }
 
-it('ids count for the creator of their topic, end with their window, and go with the topic', () => {
+it('ids count for their publisher, end with their window, and go with the topic', () => {
   const { callerOf, send, state, cluster } = start();
   send('member', [6, 1, 'keyMemoryLength', MIB]);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
@@ -210,7 +211,7 @@ it('a standby refuses a query with a stray field', () => {
 });
 
 describe('the bytes of topics', () => {
-  it('have a share for each owner, which a deletion frees, and which an operator can raise', () => {
+  it('have a share for each publisher, which a deletion frees, and which an operator can raise', () => {
     const { callerOf, send, requests } = start();
     const [eve, ann] = [callerOf('eve'), callerOf('ann')];
     ['a', 'b'].forEach((topic) => void eve.codeOf('aeron.create', { topic, settings: {} }));
@@ -223,15 +224,16 @@ describe('the bytes of topics', () => {
     expect(ann.fill('own')).toBe(11);
   });
 
-  it('that another caller publishes leave the owner half of its share, unless the owner has set their limit', () => {
-    const { callerOf, requests } = start();
+  it('count for their publisher in the topics of another, until retention deletes them', () => {
+    const { callerOf, state } = start();
     const [eve, ann] = [callerOf('eve'), callerOf('ann')];
-    ann.codeOf('aeron.create', { topic: 't', settings: {} });
-    expect([eve.fill('t'), requests.usage().topicDiskLength.facts]).toEqual([42, 'topic=t']);
-    ann.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 1024 * MIB } });
-    expect(eve.fill('t')).toBe(0);
-    ann.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 7 * MIB } });
-    expect(eve.fill('t')).toBe(200);
+    const names = ['a', 'b', 'c', 'own'];
+    names.forEach((topic) => void ann.codeOf('aeron.create', { topic, settings: { maxBytes: 5 * MIB } }));
+    expect([eve.fill('a'), eve.fill('b') < 40, eve.fill('c'), ann.fill('a')]).toEqual([200, true, 0, 200]);
+    const sumOf = (lengths: number[]) => lengths.reduce((sum, length) => sum + length);
+    const counted = ['eve', 'ann'].map((name) => state.topics.holdings.topicBytes.amountOf(name));
+    expect(sumOf(counted)).toBe(sumOf(names.map((name) => state.topics.get(name).log.diskLength)));
+    expect(eve.fill('c')).toBeGreaterThan(15);
   });
 
   it('have no default limit without keys, and take no room from the keys that come later', () => {
@@ -245,17 +247,28 @@ describe('the bytes of topics', () => {
   });
 });
 
-it('the ids of another publisher leave the owner room for its other topics', () => {
-  const { callerOf, send } = start();
+it('the ids of another publisher leave the owner room, and each gets its own back', async () => {
+  const { callerOf, send, state, files, requests, cluster } = start();
   send('member', [SET_LIMIT, 1, 'keyMemoryLength', MIB]);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
-  ['t', 'own'].forEach((topic) => void ann.codeOf('aeron.create', { topic, settings: {} }));
+  ann.codeOf('aeron.create', { topic: 't', settings: {} });
   const batchOf = (round: number) =>
     Buffer.concat(range(100).map((index) => recordOf(0, `${round} ${index}`.padEnd(255))));
   expect(range(50).map((round) => eve.codeOf('aeron.publish', { topic: 't', records: batchOf(round) }))).toContain(
     'LIMIT_REACHED',
   );
-  expect(ann.codeOf('aeron.publish', { topic: 'own', records: batchOf(0) })).toBeNull();
+  cluster.time += 60_000;
+  expect(ann.codeOf('aeron.publish', { topic: 't', records: batchOf(99) })).toBeNull();
+  const loaded = new ServiceState(memoryFiles(files));
+  await loaded.load(
+    Array.from(state.snapshot(), (data) => ({ data })),
+    () => requests.rules,
+  );
+  range(5).forEach((step) => void loaded.keys.expire(cluster.time + 61_000 + step, requests.rules.limits));
+  expect(['eve', 'ann'].map((name) => loaded.keys.shares.amountOf(name))).toEqual([
+    QUEUE_LENGTH,
+    state.keys.shares.amountOf('ann'),
+  ]);
 });
 
 describe('dead letters', () => {
@@ -296,15 +309,17 @@ describe('dead letters', () => {
     expect(bury(eve, 'c')).toBe(10);
   });
 
-  it('that were sent back and are done make room for new ones', () => {
+  it('that were sent back make room for new ones, also if one fails again at a full share', () => {
     const { eve, bury, advance } = withMessages();
     bury(eve, 'c');
+    bury(eve, 'rest');
     eve.codeOf('aeron.redeliver', OF);
+    eve.take({ count: 0, failed: [{ lease: eve.take().messages[0]?.lease, error: '' }] });
     for (let { messages } = eve.take(); messages.length > 0; ) {
       messages = eve.take({ done: messages.map(({ lease }) => lease) }).messages;
     }
     advance(660_000);
-    expect(bury(eve, 'next')).toBe(10);
+    expect(bury(eve, 'next')).toBe(9);
   });
 
   it.each([
@@ -323,7 +338,7 @@ describe('dead letters', () => {
 });
 
 it('the messages that the workers of one caller hold leave room for those of another', () => {
-  const { callerOf, requests } = start();
+  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   eve.codeOf('aeron.create', { topic: 't', settings: {} });
   eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
@@ -338,6 +353,14 @@ it('the messages that the workers of one caller hold leave room for those of ano
     hold(ann, 'own'),
   ]).toEqual([22, 10_000]);
   expect(requests.usage().heldMemoryLength.identity).toBe('eve');
+  // A worker of another topic waits for that room.
+  const other = { ...OF, topic: 'other' };
+  eve.codeOf('aeron.create', { topic: 'other', settings: {} });
+  eve.codeOf('aeron.publish', { topic: 'other', records: Buffer.concat(Array(100).fill(recordOf(0))) });
+  eve.codeOf('aeron.join', { ...other, ...JOIN });
+  eve.holdAll(other);
+  ask('eve', 'aeron.await', { ...other, reader: 1 });
+  expect([answers.length, eve.codeOf('aeron.delete', { topic: 't' }), answers.length]).toEqual([0, null, 1]);
 });
 
 it('the consumers of one caller push another neither out of a topic nor out of the metrics', () => {
@@ -454,6 +477,24 @@ describe('removing a caller', () => {
     expect([member.codeOf(call, input), member.codeOf('aeron.removeCaller', REMOVE)]).toEqual([null, 'INVALID_INPUT']);
   });
 
+  it('keeps a consumer that another caller runs too', () => {
+    const { member } = withHoldings();
+    member.take();
+    expect(member.codeOf('aeron.removeCaller', REMOVE)).toBe('INVALID_INPUT');
+  });
+
+  it('takes back what its workers hold of the consumer of another, also during a reset', () => {
+    const { callerOf } = start(server);
+    const [member, eve] = [callerOf('member'), callerOf('eve')];
+    member.codeOf('aeron.grant', { caller: 'eve', topics: 't', rights: ['read', 'consume', 'share'] });
+    member.codeOf('aeron.create', { topic: 't', settings: {} });
+    member.codeOf('aeron.publish', { topic: 't', records: recordOf(0) });
+    member.codeOf('aeron.join', { ...OF, ...JOIN });
+    eve.take({ deadlineMs: 3e12 });
+    member.codeOf('aeron.reset', { ...OF, from: 'start' });
+    expect([member.holdAll({}), member.codeOf('aeron.removeCaller', REMOVE), member.holdAll({})]).toEqual([0, null, 1]);
+  });
+
   it('keeps a topic that another member has created', () => {
     const { callerOf } = start(server);
     callerOf('member').codeOf('aeron.create', { topic: 't', settings: {} });
@@ -504,4 +545,20 @@ it('a command makes only those pools grow that its row names', () => {
     );
     expect([name, code, new Set(grown)]).toEqual([name, null, new Set(BUILT_IN_CALLS[name].grows)]);
   }
+});
+
+it('the loops of a caller that sees no event cost the entry of another little', () => {
+  let askedCount = 0;
+  const service = defineService({ version: 1, events: { placed: v.void() } })
+    .command('place', v.null(), ({ emit }) => range(1000).forEach(() => void emit('placed')))
+    .allow('placed', () => ++askedCount < 0);
+  const { callerOf, ask, answers } = start(service);
+  range(256).forEach((reader) => void ask('eve', 'aeron.read', { ...READ, topic: '$events', reader }));
+  callerOf('ann').codeOf('place', null);
+  expect([askedCount, answers.length]).toEqual([4000, 256]);
+});
+
+it('what callers can put into a snapshot fits a small disk', () => {
+  const { keyMemoryLength, answerMemoryLength, heldMemoryLength } = start().requests.usage();
+  expect(keyMemoryLength.limit + answerMemoryLength.limit + heldMemoryLength.limit).toBeLessThan(DISK_LENGTH / 10);
 });

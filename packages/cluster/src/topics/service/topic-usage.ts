@@ -16,24 +16,17 @@ export function topicUsage({ topics, keys }: TopicState, rules: RulesInForce) {
   const { holdings, grants } = topics;
   const { limits, anonymousDiskLength } = rules;
   const all = [...topics.all.values()];
-  const shared = all.flatMap((topic) => (topic.kind === 'messages' && topic.hasOtherPublishers ? topic : []));
   const named = holdings.topicBytes.usage(limits.topicDiskLength);
   const anonymous =
     anonymousDiskLength < Number.MAX_SAFE_INTEGER ? [holdings.anonymousBytes.usage(anonymousDiskLength)] : [];
   const crowded = all.reduce((a, b) => (b.consumers.size > a.consumers.size ? b : a));
   const notable = rankedConsumers(topics).filter(({ rank }) => rank >= NOTABLE_LAG_COUNT);
   return {
-    keyMemoryLength: fullestOf(
-      keys.shares.usage(limits.keyMemoryLength),
-      shared.map((topic) => topics.idUsageOf(topic, rules, true)),
-    ),
+    keyMemoryLength: keys.shares.usage(limits.keyMemoryLength),
     eventDiskLength: eventUsage(topics.get(EVENTS_TOPIC), limits.eventDiskLength),
-    topicDiskLength: fullestOf(named, [
-      ...anonymous,
-      ...shared.map((topic) => holdings.diskUsageOf(topic, rules, true)),
-    ]),
+    topicDiskLength: fullestOf(named, anonymous),
     deadLetterDiskLength: holdings.deadLetterBytes.usage(limits.deadLetterDiskLength),
-    heldMemoryLength: holdings.heldMemory.usage(POOLS.heldMemoryLength.limit),
+    heldMemoryLength: holdings.heldMemory.usage(holdings.heldLimit),
     topicNames: holdings.topicNames.usage(POOLS.topicNames.limit),
     consumerNames: holdings.consumerNames.usage(POOLS.consumerNames.limit),
     topicConsumers: { ...crowded.consumerShares.usage(POOLS.topicConsumers.limit), facts: `topic=${crowded.name}` },

@@ -17,7 +17,7 @@ import { requireRoom, Shares } from '../../machine/shares.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import { activeConsumerOf, type Consumer, consumerOf, rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
-import { Guard } from './guard.ts';
+import { Guard, type RecordFilter } from './guard.ts';
 import { nothingAt, readFrom } from './read-messages.ts';
 import { hasWork } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
@@ -26,6 +26,8 @@ const MAX_REQUESTS_PER_READER = 8;
 /** What one entry sends to the waiting reads of one caller. The others end empty, and come again through admission. */
 const SERVED_LENGTH = 4 * 1024 ** 2;
 const SERVED_READ_LENGTH = 16 * 1024;
+/** Decoding an event for a filter costs as much as sending this many bytes, also if the event is then left out. */
+const FILTERED_EVENT_LENGTH = 1024;
 const DONE: Outcome = { code: null, result: undefined };
 
 interface ReadWait extends Pick<CallInput<'aeron.read'>, 'maxLength' | 'only' | 'consumer' | 'epoch'> {
@@ -142,7 +144,11 @@ export class WaitingReaders {
   /** Call it at the end of each entry. */
   serveWaiting(): void {
     const { cluster, replies, state } = this.#dependencies;
-    const { changed } = state.topics;
+    const { changed, holdings } = state.topics;
+    if (holdings.hasFreedMemory) {
+      holdings.hasFreedMemory = false;
+      this.#lookAtAll();
+    }
     if (changed.size > 0 && this.#waiting.size > 0) {
       cluster.asQuery(() => {
         const sent = new Shares();
@@ -160,9 +166,7 @@ export class WaitingReaders {
       this.#end(reader, undefined);
     }
     // The session may have been woken for work that it never took.
-    for (const topic of this.#waiting.keys()) {
-      this.#dependencies.state.topics.changed.add(topic);
-    }
+    this.#lookAtAll();
   }
 
   /** The clients send their requests again to each new leader. */
@@ -171,6 +175,12 @@ export class WaitingReaders {
       for (const reader of readers.values()) {
         this.#end(reader, undefined);
       }
+    }
+  }
+
+  #lookAtAll(): void {
+    for (const topic of this.#waiting.keys()) {
+      this.#dependencies.state.topics.changed.add(topic);
     }
   }
 
@@ -249,7 +259,8 @@ export class WaitingReaders {
     if (wait.from.offset === topic.log.nextOffset) {
       return undefined;
     }
-    const result = readFrom(topic, wait, reader.session, guard.filterOf(topic, wait.only, wait.consumer));
+    const filter = guard.filterOf(topic, wait.only, wait.consumer);
+    const result = readFrom(topic, wait, reader.session, filter && charged(filter, reader));
     wait.from = result.next;
     reader.servedLength += Math.max(
       SERVED_READ_LENGTH,
@@ -281,6 +292,13 @@ export class WaitingReaders {
       this.#waiting.delete(reader.topic);
     }
   }
+}
+
+function charged(filter: RecordFilter, reader: Reader): RecordFilter {
+  return (record) => {
+    reader.servedLength += FILTERED_EVENT_LENGTH + record.length;
+    return filter(record);
+  };
 }
 
 function groupKeyOf({ wait: { call, consumer } }: Reader): string {

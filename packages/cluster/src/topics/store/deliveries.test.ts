@@ -25,9 +25,9 @@ function start(keys: number[], given: Partial<RetryPolicy> = {}, burial: ReturnT
     settle,
     ready: () => Array.from(deliveries.ready, ({ offset }) => offset),
     /** Gives the oldest ready message to a worker. */
-    take(deadlineMs = 5000): Delivery {
+    take(deadlineMs = 5000, caller = 'ann'): Delivery {
       const [delivery] = [...deliveries.ready] as [Delivery];
-      deliveries.hold(delivery, delivery.offset, deadlineMs);
+      deliveries.hold(delivery, delivery.offset, deadlineMs, caller);
       return delivery;
     },
     fail: (...leases: number[]) => settle({ failed: leases.map((lease) => ({ lease, error: 'bad' })) }).dueMs,
@@ -114,8 +114,8 @@ it('a snapshot keeps each state and does not follow later changes, and a reset k
   const { deliveries, take, fail } = start([KEY, 8, NO_KEY, KEY]);
   take(5000);
   fail(take().offset);
-  const common = { isSentBack: false, count: 1, lease: null, isReady: false, behind: [] };
-  const held = { ...common, offset: 0, keyHash: KEY, lease: 0, dueMs: 5000 };
+  const common = { isSentBack: false, count: 1, lease: null, holder: null, isReady: false, behind: [] };
+  const held = { ...common, offset: 0, keyHash: KEY, lease: 0, holder: 'ann', dueMs: 5000 };
   const rows = deliveries.rows();
   deliveries.add({ isSentBack: false, offset: 4 }, KEY);
   expect(rows).toEqual([
@@ -130,7 +130,15 @@ it('a broken invariant throws', () => {
   const { deliveries, take } = start([KEY]);
   const delivery = take();
   expect(() => new Deliveries([...deliveries.rows(), ...deliveries.rows()])).toThrow('two deliveries');
-  expect(() => deliveries.hold(delivery, 1, 1)).toThrow('only a ready message');
+  expect(() => deliveries.hold(delivery, 1, 1, 'ann')).toThrow('only a ready message');
   deliveries.finish(delivery);
   expect(() => deliveries.finish(delivery)).toThrow('neither ready, held nor delayed');
+});
+
+it('only the messages of the removed caller are taken back', () => {
+  const { deliveries, ready, take } = start([NO_KEY, NO_KEY]);
+  take(5000, 'ann');
+  take(5000, 'eve');
+  deliveries.takeBackFrom('eve');
+  expect(ready()).toEqual([1]);
 });

@@ -36,6 +36,8 @@ export interface Delivery extends MessagePlace {
   count: number;
   /** Names this delivery while a worker holds it; otherwise null. */
   lease: number | null;
+  /** The caller of the worker that holds it; otherwise null. */
+  holder: string | null;
   /** The deadline while it is held, and the end of the wait while it is delayed. */
   dueMs: number;
 }
@@ -81,7 +83,7 @@ export class Deliveries {
     for (const row of rows) {
       const delivery = this.add(row, row.keyHash) ?? fail(`a key has two deliveries: offset=${row.offset}`);
       if (row.lease !== null) {
-        this.hold(delivery, row.lease, row.dueMs);
+        this.hold(delivery, row.lease, row.dueMs, row.holder);
       } else if (!row.isReady) {
         this.#delay(delivery, row.dueMs);
       }
@@ -107,9 +109,9 @@ export class Deliveries {
 
   rows(): DeliveryRow[] {
     return this.#all().map((delivery) => {
-      const { isSentBack, offset, keyHash, count, lease, dueMs } = delivery;
+      const { isSentBack, offset, keyHash, count, lease, holder, dueMs } = delivery;
       const behind = this.#behind.get(keyHash)?.slice() ?? [];
-      return { isSentBack, offset, keyHash, count, lease, dueMs, isReady: this.ready.has(delivery), behind };
+      return { isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady: this.ready.has(delivery), behind };
     });
   }
 
@@ -138,12 +140,22 @@ export class Deliveries {
   }
 
   /** Gives a ready message to a worker. */
-  hold(delivery: Delivery, lease: number, deadlineMs: number): void {
+  hold(delivery: Delivery, lease: number, deadlineMs: number, holder: string | null): void {
     assert(this.ready.delete(delivery), 'only a ready message can be given to a worker');
     delivery.count++;
     delivery.lease = lease;
+    delivery.holder = holder;
     delivery.dueMs = deadlineMs;
     this.#held.set(lease, delivery);
+  }
+
+  /** Takes back all messages from the workers of a caller, whatever their deadlines. */
+  takeBackFrom(caller: string): void {
+    for (const delivery of this.#held.values()) {
+      if (delivery.holder === caller) {
+        this.#release(delivery);
+      }
+    }
   }
 
   /** Ends a message, and makes the next one of its key ready. */
@@ -260,11 +272,12 @@ export class Deliveries {
       lease === null ? this.ready.delete(delivery) || this.#delayed.delete(delivery) : this.#held.delete(lease);
     assert(wasFound, 'a delivery is neither ready, held nor delayed');
     delivery.lease = null;
+    delivery.holder = null;
     delivery.dueMs = 0;
   }
 
   #makeReady({ isSentBack, offset }: MessagePlace, keyHash: number): Delivery {
-    const delivery = { isSentBack, offset, keyHash, count: 0, lease: null, dueMs: 0 };
+    const delivery = { isSentBack, offset, keyHash, count: 0, lease: null, holder: null, dueMs: 0 };
     this.ready.add(delivery);
     return delivery;
   }

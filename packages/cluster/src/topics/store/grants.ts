@@ -6,6 +6,8 @@ export class Grants {
   count = 0;
   /** By caller, and then by pattern. */
   readonly #byCaller = new Map<string, Map<string, Grant>>();
+  /** The lengths of the prefixes in all patterns so far. A name is looked up by these, however many grants there are. */
+  readonly #prefixLengths = new Set<number>();
 
   all(): Grant[] {
     return [...this.#byCaller.keys()].flatMap((caller) => this.of(caller));
@@ -28,23 +30,21 @@ export class Grants {
     if (rights.length > 0) {
       this.#byCaller.set(caller, grants.set(topics, { caller, topics, rights }));
       this.count++;
+      if (topics.endsWith('*')) {
+        this.#prefixLengths.add(topics.length - 1);
+      }
     } else if (grants.size === 0) {
       this.#byCaller.delete(caller);
     }
   }
 
   allows(caller: string, right: TopicRight, topic: string): boolean {
-    return namesFor(caller).some((name) =>
-      this.of(name).some(({ topics, rights }) => rights.includes(right) && matchesPattern(topics, topic)),
-    );
+    const patterns = [topic, ...Array.from(this.#prefixLengths, (length) => `${topic.slice(0, length)}*`)];
+    return namesFor(caller).some((name) => patterns.some((pattern) => this.rightsOf(name, pattern).includes(right)));
   }
 }
 
 /** The names by which a grant or an access list can mean a caller. One without a name can be given nothing. */
 export function namesFor(caller: string): string[] {
   return caller === '' ? [] : [caller, EVERY_CALLER];
-}
-
-export function matchesPattern(pattern: string, topic: string): boolean {
-  return pattern.endsWith('*') ? topic.startsWith(pattern.slice(0, -1)) : topic === pattern;
 }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What each owner holds of the pools that topics use. See ADR 254. */
 
-import { type CallerInfo, POOLS, type RulesInForce } from '@aeron/services/internal';
-import { partOfShare, Shares, type Usage } from '../../machine/shares.ts';
-import type { Consumer, RootTopic, SharedConsumer, Topic } from './topic.ts';
+import { assert } from '@aeron/core/internal';
+import { type CallerInfo, fittedToDisk, type LimitFacts, type RulesInForce } from '@aeron/services/internal';
+import { Shares, type Usage } from '../../machine/shares.ts';
+import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
 /** Each shared consumer may use this much of the heap, however full the share of its owner is. */
 const SURE_MEMORY_LENGTH = 8 * 1024;
+const HELD_MEMORY_LENGTH = 64 * 1024 ** 2;
 const CONSUMER_MEMORY_LENGTH = 4 * 1024 ** 2;
 /**
  * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
@@ -27,34 +29,66 @@ export class Holdings {
   readonly topicNames = new Shares();
   readonly consumerNames = new Shares();
   readonly topicBytes = new Shares();
-  /** The topics that were made without keys or principals. They take no room from callers that get keys later. */
+  /** What the `Publisher` null holds. It takes no room from the callers that have names. */
   readonly anonymousBytes = new Shares();
   readonly deadLetterBytes = new Shares();
   /** What consumers use beyond `SURE_MEMORY_LENGTH`. */
   readonly heldMemory = new Shares();
   /** Oldest first. */
   readonly deletedLetters = new Map<string, DeletedLetters>();
+  /** Whether the full share of an owner has got room for held messages, since the waiting workers were last served. */
+  hasFreedMemory = false;
   /** The bytes with which each topic and each consumer is counted. */
   readonly #counted = new Map<Topic | Consumer, number>();
+  readonly #facts: Pick<LimitFacts, 'diskLength'>;
+
+  constructor(facts: Pick<LimitFacts, 'diskLength'>) {
+    this.#facts = facts;
+  }
+
+  /** The limit of the pool `heldMemoryLength`. */
+  get heldLimit(): number {
+    return fittedToDisk(HELD_MEMORY_LENGTH, this.#facts.diskLength);
+  }
 
   addTopic(topic: Topic): void {
-    this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : 1);
-    this.#countBytes(topic, topic.log.diskLength);
+    this.#counted.set(topic, topic.log.diskLength);
+    this.#countTopic(topic, 1);
   }
 
   removeTopic(topic: Topic): void {
-    this.topicNames.add(topic.owner, -1);
-    this.#countBytes(topic, 0);
+    assert(this.#counted.get(topic) === topic.log.diskLength, 'a change of a topic was not counted');
     this.#counted.delete(topic);
+    this.#countTopic(topic, -1);
   }
 
-  /** Call it after each append, and after each deletion of messages. */
-  recountTopic(topic: Topic, nowMs: number): void {
-    const growth = this.#countBytes(topic, topic.log.diskLength);
-    if (growth < 0 && topic.kind === 'deadLetters') {
-      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_LETTERS_MS;
-      this.addDeleted({ owner: topic.owner, length: -growth, untilMs });
+  /** Call it after each append. Events count for nobody, because `eventDiskLength` bounds them. */
+  onAppend(topic: Topic, publisher: Publisher): void {
+    const growth = this.#growthOf(topic, topic.log.diskLength);
+    if (topic.kind === 'messages') {
+      this.#addPublished(topic, publisher, growth);
+    } else if (topic.kind === 'deadLetters') {
+      this.deadLetterBytes.add(topic.owner, growth);
     }
+  }
+
+  /** Call it whenever messages may have been deleted. */
+  onDeletion(topic: Topic, nowMs: number): void {
+    const length = -this.#growthOf(topic, topic.log.diskLength);
+    if (length > 0 && topic.kind === 'messages') {
+      this.#relieve(topic, length);
+    } else if (length > 0 && topic.kind === 'deadLetters') {
+      const untilMs = Math.ceil(nowMs / DELETION_STEP_MS) * DELETION_STEP_MS + DELETED_LETTERS_MS;
+      this.deadLetterBytes.add(topic.owner, -length);
+      this.addDeleted({ owner: topic.owner, length, untilMs });
+    }
+  }
+
+  /** What the caller has published to the topic counts for the heir from now on. */
+  passOnPublished(topic: RootTopic, caller: string, heir: Publisher): void {
+    const length = topic.published.get(caller) ?? 0;
+    this.#addPublished(topic, caller, -length);
+    this.#addPublished(topic, heir, length);
   }
 
   addConsumer(topic: Topic, consumer: Consumer): void {
@@ -66,13 +100,13 @@ export class Holdings {
   removeConsumer(topic: Topic, consumer: Consumer): void {
     this.consumerNames.add(consumer.owner, -1);
     topic.consumerShares.add(consumer.owner, -1);
-    this.#count(this.heldMemory, consumer, 0);
+    this.#countHeld(consumer, 0);
     this.#counted.delete(consumer);
   }
 
   recountConsumer(consumer: Consumer): void {
     const length = consumer.kind === 'shared' ? consumer.deliveries.memoryLength : 0;
-    this.#count(this.heldMemory, consumer, Math.max(0, length - SURE_MEMORY_LENGTH));
+    this.#countHeld(consumer, Math.max(0, length - SURE_MEMORY_LENGTH));
   }
 
   addDeleted({ owner, length, untilMs }: DeletedLetters): void {
@@ -97,19 +131,14 @@ export class Holdings {
 
   /** Whether a shared consumer may look at a further message. */
   mayHoldMore({ deliveries, owner }: SharedConsumer): boolean {
-    const isFull = this.heldMemory.isFull(owner, POOLS.heldMemoryLength.limit);
+    const isFull = this.heldMemory.isFull(owner, this.heldLimit);
     return deliveries.memoryLength < (isFull ? SURE_MEMORY_LENGTH : CONSUMER_MEMORY_LENGTH);
   }
 
-  /** @param isForOthers whether a client other than the owner publishes. */
-  diskUsageOf(topic: RootTopic, { limits, anonymousDiskLength }: RulesInForce, isForOthers: boolean): Usage {
-    const { log, name, owner, settings } = topic;
-    const usage = isAnonymous(topic)
-      ? this.anonymousBytes.usageOf(owner, anonymousDiskLength)
-      : this.topicBytes.usageOf(owner, limits.topicDiskLength);
-    // With a `maxBytes` that fits the limit, the owner has decided how much the others may fill.
-    const isBounded = settings.maxBytes !== null && settings.maxBytes < limits.topicDiskLength;
-    return isForOthers && !isBounded ? partOfShare(usage, log.diskLength, `topic=${name}`) : usage;
+  diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {
+    return publisher === null
+      ? this.anonymousBytes.usageOf('', anonymousDiskLength)
+      : this.topicBytes.usageOf(publisher, limits.topicDiskLength);
   }
 
   infoOf(name: string): CallerInfo {
@@ -123,26 +152,53 @@ export class Holdings {
     };
   }
 
-  #countBytes(topic: Topic, length: number): number {
-    switch (topic.kind) {
-      case 'events':
-        return 0; // `eventDiskLength` bounds them
-      case 'messages':
-        return this.#count(isAnonymous(topic) ? this.anonymousBytes : this.topicBytes, topic, length);
-      case 'deadLetters':
-        return this.#count(this.deadLetterBytes, topic, length);
+  /** @param factor 1 adds the topic to the shares, and -1 takes it out. */
+  #countTopic(topic: Topic, factor: 1 | -1): void {
+    this.topicNames.add(topic.owner, topic.kind === 'events' ? 0 : factor);
+    if (topic.kind === 'deadLetters') {
+      this.deadLetterBytes.add(topic.owner, factor * topic.log.diskLength);
+    } else {
+      topic.published.forEach((length, publisher) => void this.#addToShare(publisher, factor * length));
     }
   }
 
-  /** @returns by how much the amount has grown. */
-  #count(shares: Shares, holder: Topic | Consumer, length: number): number {
+  /** A segment does not know its publishers, so a deletion relieves all of them in proportion. */
+  #relieve(topic: RootTopic, deletedLength: number): void {
+    let leftLength = deletedLength;
+    let wholeLength = topic.log.diskLength + deletedLength;
+    for (const [publisher, length] of topic.published) {
+      const part = Math.round(leftLength * (length / wholeLength));
+      this.#addPublished(topic, publisher, -part);
+      leftLength -= part;
+      wholeLength -= length;
+    }
+  }
+
+  #addPublished({ published }: RootTopic, publisher: Publisher, length: number): void {
+    const sum = (published.get(publisher) ?? 0) + length;
+    if (sum === 0) {
+      published.delete(publisher);
+    } else {
+      published.set(publisher, sum);
+    }
+    this.#addToShare(publisher, length);
+  }
+
+  #addToShare(publisher: Publisher, length: number): void {
+    (publisher === null ? this.anonymousBytes : this.topicBytes).add(publisher ?? '', length);
+  }
+
+  #countHeld(consumer: Consumer, length: number): void {
+    const limit = this.heldLimit;
+    const wasFull = this.heldMemory.isFull(consumer.owner, limit);
+    this.heldMemory.add(consumer.owner, this.#growthOf(consumer, length));
+    this.hasFreedMemory ||= wasFull && !this.heldMemory.isFull(consumer.owner, limit);
+  }
+
+  /** Notes the new length. @returns by how much it has grown. */
+  #growthOf(holder: Topic | Consumer, length: number): number {
     const growth = length - (this.#counted.get(holder) ?? 0);
-    shares.add(holder.owner, growth);
     this.#counted.set(holder, length);
     return growth;
   }
-}
-
-function isAnonymous({ owner, isOwnerMember }: RootTopic): boolean {
-  return owner === '' && isOwnerMember;
 }

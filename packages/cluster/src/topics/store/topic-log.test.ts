@@ -141,7 +141,7 @@ it('deliveries end each message once, in the order of its key, and never give a 
         deliveries.add({ isSentBack: false, offset: keys.push(choice % 4) - 1 }, choice % 4);
       } else if (kind === 'hold' && ready !== undefined) {
         expect(ready.keyHash !== NO_KEY && [...held.keys()].some((each) => keys[each] === ready.keyHash)).toBe(false);
-        deliveries.hold(ready, ++lease, nowMs + 10);
+        deliveries.hold(ready, ++lease, nowMs + 10, '');
         held.set(ready.offset, lease);
       } else if (kind === 'late') {
         const done = [...Array(lease).keys()].filter((each) => ![...held.values()].includes(each));

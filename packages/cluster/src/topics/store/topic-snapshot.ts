@@ -63,7 +63,7 @@ function topicRowOf(topic: Topic) {
     return { kind, ...common, root: root.name, consumerName, sentBackOffset, doneOffset };
   }
   const { kind, isOwnerMember, hasOtherPublishers } = topic;
-  return { kind, ...common, isOwnerMember, hasOtherPublishers };
+  return { kind, ...common, isOwnerMember, hasOtherPublishers, published: [...topic.published] };
 }
 
 function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow): void {
@@ -73,20 +73,31 @@ function loadTopic(topics: Topics, name: string, { segments, ...row }: TopicRow)
   topics.add(
     row.kind === 'deadLetters'
       ? { ...row, ...common, root: rootOf(loaded(topics, row.root)) }
-      : { ...row, ...common, deadLetters: new Map() },
+      : { ...row, ...common, published: new Map(row.published), deadLetters: new Map() },
   );
 }
 
 function consumerRowOf(consumer: Consumer) {
-  const { name, owner, offset, isReset } = consumer;
+  const { name, owner, hasOtherUsers, offset, isReset } = consumer;
   if (consumer.kind === 'single') {
     const { kind, initialOffset, epoch, instance, sessionId } = consumer;
-    return { kind, name, owner, offset, isReset, initialOffset, epoch, instance, sessionId };
+    return { kind, name, owner, hasOtherUsers, offset, isReset, initialOffset, epoch, instance, sessionId };
   }
   const { kind, dueMs, deadOffset, deliveries } = consumer;
   const { maxDeliveries, backoffMs, maxBackoffMs } = consumer.policy;
   const policy = { maxDeliveries, backoffMs, maxBackoffMs };
-  return { kind, name, owner, offset, isReset, policy, dueMs, deadOffset, deliveries: deliveries.rows() };
+  return {
+    kind,
+    name,
+    owner,
+    hasOtherUsers,
+    offset,
+    isReset,
+    policy,
+    dueMs,
+    deadOffset,
+    deliveries: deliveries.rows(),
+  };
 }
 
 function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {

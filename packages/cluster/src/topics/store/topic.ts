@@ -2,7 +2,6 @@
 /** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
 import type { ConsumerInfo, RetryPolicy, Start, TopicInfo, TopicSettings } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
-import type { KeyScope } from '../../machine/idempotency-keys.ts';
 import type { Shares } from '../../machine/shares.ts';
 import type { Deliveries } from './deliveries.ts';
 import type { TopicLog } from './topic-log.ts';
@@ -19,6 +18,8 @@ interface ConsumerBase {
   readonly name: string;
   /** The dead letters of a consumer always have the same owner. */
   owner: string;
+  /** Whether a caller other than its owner has ever run it. */
+  hasOtherUsers: boolean;
   /** The next message that nobody has got. */
   offset: number;
 }
@@ -67,12 +68,17 @@ interface TopicBase {
   readonly consumerShares: Shares;
 }
 
+/** Null stands for the callers of a cluster without keys or principals, and for callers that were removed. */
+export type Publisher = string | null;
+
 /** A topic to which clients publish, or the events of the service. */
 export interface RootTopic extends TopicBase {
   readonly kind: 'messages' | 'events';
   isOwnerMember: boolean;
   /** Whether a caller other than its owner has ever published to it. */
   hasOtherPublishers: boolean;
+  /** The bytes of its files that count for each publisher. For a topic of messages, they add up to `diskLength`. */
+  readonly published: Map<Publisher, number>;
   /** By the name of their consumer, which they can outlive. */
   readonly deadLetters: Map<string, DeadLetters>;
 }
@@ -101,11 +107,6 @@ export function deadLettersOf(topic: Topic, consumer: string): DeadLetters | und
 /** The name of a dropped consumer keeps its owner while it has dead letters. @returns undefined for a free name. */
 export function consumerOwnerOf(topic: Topic, consumer: string): string | undefined {
   return (topic.consumers.get(consumer) ?? deadLettersOf(topic, consumer))?.owner;
-}
-
-/** Where the ids of the topic's messages are kept. */
-export function idScopeOf({ log, owner }: Topic): KeyScope {
-  return { owner, topicId: log.scalars.topicId };
 }
 
 /** @throws Rejection UNKNOWN_CONSUMER. */
@@ -165,6 +166,16 @@ export function topicInfo(topic: Topic): TopicInfo {
   return topic.kind === 'deadLetters' ? { ...info, sentBackOffset: topic.sentBackOffset } : info;
 }
 
+const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
+
+/** The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time. */
+function timeAt(log: TopicLog, consumer: Consumer, offset: number): number {
+  const known = knownTimes.get(consumer);
+  const timeMs = known?.offset === offset ? known.timeMs : log.batchAt(offset).timeMs;
+  knownTimes.set(consumer, { offset, timeMs });
+  return timeMs;
+}
+
 /** @param nowMs for the lag. Only one member may use its own clock for it. */
 export function consumerInfo(topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
   const { log } = topic;
@@ -178,7 +189,7 @@ export function consumerInfo(topic: Topic, consumer: Consumer, nowMs: number): C
     kind,
     offset,
     lagMessages: lagOf(topic, consumer),
-    lagMs: oldestOffset < log.nextOffset ? Math.max(0, nowMs - log.batchAt(oldestOffset).timeMs) : 0,
+    lagMs: oldestOffset < log.nextOffset ? Math.max(0, nowMs - timeAt(log, consumer, oldestOffset)) : 0,
     isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.isHeld,
     hasLostMessages: offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),

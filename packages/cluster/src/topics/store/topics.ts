@@ -2,11 +2,11 @@
 /** All topics of a service. Each change goes through here, so that shares, timers and waiting readers follow it. */
 import { hash as digest } from 'node:crypto';
 import { assert, mix } from '@aeron/core/internal';
-import { deadLetterTopicOf, type Rules, type TopicSettings } from '@aeron/services/internal';
+import { deadLetterTopicOf, type TopicSettings } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Moment } from '../../machine/cluster-time.ts';
 import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
-import { partOfShare, Shares, type Usage } from '../../machine/shares.ts';
+import { Shares } from '../../machine/shares.ts';
 import { Grants } from './grants.ts';
 import { Holdings } from './holdings.ts';
 import { deleteByAge, deleteBySize, nextExpiryOf } from './retention.ts';
@@ -14,7 +14,7 @@ import {
   type Consumer,
   DEFAULT_SETTINGS,
   type DeadLetters,
-  idScopeOf,
+  type Publisher,
   type RootTopic,
   settingsInForce,
   type Topic,
@@ -23,9 +23,12 @@ import { BlockCache, type LogScalars, type SegmentRow, type TopicFiles, TopicLog
 
 /** The `maxBytes` of the dead letters of a topic that has none. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
+/** Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic. */
+const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export interface TopicScalars {
   readonly memberSecret: string;
+  readonly diskLength: number;
   resultHash: number;
   lastTopicId: number;
   /** The last epoch of a single consumer, or lease of a shared one. */
@@ -37,7 +40,7 @@ export interface TopicScalars {
 export class Topics {
   readonly all = new Map<string, Topic>();
   readonly grants = new Grants();
-  readonly holdings = new Holdings();
+  readonly holdings: Holdings;
   readonly scalars: TopicScalars;
   /** The topics that the present entry has changed. */
   readonly changed = new Set<Topic>();
@@ -53,6 +56,7 @@ export class Topics {
     this.#files = files;
     this.#keys = keys;
     this.scalars = scalars;
+    this.holdings = new Holdings(scalars);
   }
 
   /** @throws Rejection UNKNOWN_TOPIC. */
@@ -61,7 +65,13 @@ export class Topics {
   }
 
   create(given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>, moment: Moment): RootTopic {
-    return this.add({ ...given, ...this.#emptyState(moment), hasOtherPublishers: false, deadLetters: new Map() });
+    return this.add({
+      ...given,
+      ...this.#emptyState(moment),
+      hasOtherPublishers: false,
+      published: new Map(),
+      deadLetters: new Map(),
+    });
   }
 
   createDeadLetters(root: RootTopic, consumerName: string, owner: string, moment: Moment): DeadLetters {
@@ -114,15 +124,15 @@ export class Topics {
       topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
     }
     this.deleteBefore(topic, topic.log.nextOffset, nowMs);
-    this.#keys.delete(idScopeOf(topic));
+    this.#keys.delete({ owner: topic.owner, topicId: topic.log.scalars.topicId });
     this.holdings.removeTopic(topic);
     this.all.delete(topic.name);
   }
 
-  append(topic: Topic, records: Uint8Array, count: number, moment: Moment): void {
-    const checksum = topic.log.append(records, count, moment, settingsInForce(topic));
+  append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
+    const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
     this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
-    this.holdings.recountTopic(topic, moment.nowMs); // the growth must not hide what retention deletes next
+    this.holdings.onAppend(topic, publisher);
     this.#afterChange(topic, moment.nowMs);
   }
 
@@ -172,7 +182,6 @@ export class Topics {
         topic.isOwnerMember = false;
       }
       this.holdings.addTopic(topic);
-      this.#keys.passOn(topic.log.scalars.topicId, heir);
     }
   }
 
@@ -180,12 +189,6 @@ export class Topics {
   onRightsChange(): void {
     this.rightsChangeCount++;
     this.all.forEach((topic) => void this.changed.add(topic));
-  }
-
-  /** @param isForOthers whether a client other than the owner publishes. */
-  idUsageOf(topic: Topic, { limits }: Rules, isForOthers: boolean): Usage {
-    const usage = this.#keys.shares.usageOf(topic.owner, limits.keyMemoryLength);
-    return isForOthers ? partOfShare(usage, this.#keys.memoryLengthOf(idScopeOf(topic)), `topic=${topic.name}`) : usage;
   }
 
   wakeAt(dueMs: number | null): void {
@@ -224,7 +227,7 @@ export class Topics {
 
   #afterChange(topic: Topic, nowMs: number): void {
     deleteBySize(topic);
-    this.holdings.recountTopic(topic, nowMs);
+    this.holdings.onDeletion(topic, nowMs);
     this.changed.add(topic);
     const dueMs = nextExpiryOf(topic, nowMs);
     if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
@@ -235,4 +238,12 @@ export class Topics {
       this.wakeAt(this.holdings.dueMs);
     }
   }
+}
+
+function segmentLimitsOf(topic: Topic): Pick<TopicSettings, 'maxAgeMs' | 'maxBytes'> {
+  if (topic.kind !== 'deadLetters') {
+    return topic.settings;
+  }
+  const { maxAgeMs, maxBytes } = settingsInForce(topic);
+  return { maxAgeMs, maxBytes: Math.min(maxBytes ?? Number.POSITIVE_INFINITY, SMALL_TOPIC_LENGTH) };
 }

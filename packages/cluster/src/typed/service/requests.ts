@@ -426,7 +426,7 @@ export class Requests {
         : refusal('KEY_REUSED', `another call has used the key: key=${key}`);
     }
     const { keyMemoryLength, keyTtlMs } = rules.limits;
-    const usage = keys.makeRoom(scope, nowMs - keyTtlMs, () => keys.shares.usageOf(identity, keyMemoryLength));
+    const usage = keys.makeRoom(scope, nowMs, rules.limits);
     if (usage.used >= usage.limit) {
       const facts = `keyMemoryLength=${keyMemoryLength} keyTtlMs=${keyTtlMs}`;
       return refusal('LIMIT_REACHED', `the idempotency keys of this caller use all their memory: ${facts}`);

@@ -41,7 +41,7 @@ const SUBJECTS = {
 /** What a caller can do with the topic `orders`. The two that begin with `use` are about its consumers. */
 type TopicAbility = 'create' | 'see' | 'publish' | 'read' | 'useMine' | 'useTheirs' | 'manage';
 type ServiceAbility = 'useMyEvents' | 'useTheirEvents' | 'admin' | 'announce';
-type Ability = TopicAbility | ServiceAbility;
+type Ability = TopicAbility | ServiceAbility | 'readEvents';
 type Need = 'anybody' | 'nobody' | Ability | `${Ability} ${'or' | 'and'} ${Ability}`;
 type Needs = Partial<Record<keyof typeof SUBJECTS, Need>>;
 
@@ -64,7 +64,7 @@ const ON_DEAD_LETTERS: Needs = {
   newOnTheirDead: 'useTheirs',
   newOnTheirEventDead: 'useTheirEvents',
 };
-const EVENTS: Needs = { events: 'anybody', myEventDead: 'useMyEvents', theirEventDead: 'useTheirEvents' };
+const EVENTS: Needs = { events: 'readEvents', myEventDead: 'useMyEvents', theirEventDead: 'useTheirEvents' };
 const READING: Needs = { topic: 'read', myDead: 'read', theirDead: 'read', ...EVENTS };
 
 /** The calls that a caller may make run in this order, so those that take something away come last. */
@@ -121,6 +121,8 @@ interface Caller {
   readonly ifMissing?: readonly TopicAbility[];
   /** What else it can do. By default, it can use its own consumers of the events. */
   readonly also?: readonly ServiceAbility[];
+  /** By default, it may read the events. */
+  readonly readsEvents?: false;
 }
 
 const EVE: Credentials = { name: 'eve', key: 'client' };
@@ -257,11 +259,26 @@ const CALLERS: Record<string, Caller> = {
   },
   "'*' allows": { ...yes('*'), may: [] },
   "'*' allows a grant of read": { ...yes('*'), ...granted('read'), may: READER },
-  "'*' forbids all grants": { ...no('*'), ...allGranted(), may: [], also: [] },
-  "'*' forbids, but 'topics' allows": { service: no('*').service.allow('topics', () => true), may: OPENED, also: [] },
+  "'*' forbids all grants": { ...no('*'), ...allGranted(), may: [], also: [], readsEvents: false },
+  "'*' forbids, but 'topics' allows": {
+    service: no('*').service.allow('topics', () => true),
+    may: OPENED,
+    also: [],
+    readsEvents: false,
+  },
   'a client, where consumers hold back the events': { service: refusing, may: [], also: [] },
   'a member, where consumers hold back the events': { service: refusing, is: MEMBER, ...AS_MEMBER },
-  'a client of a service without events': { service: defineService({ version: 1, topics: true }), may: [], also: [] },
+  'a client of a service without events': {
+    service: defineService({ version: 1, topics: true }),
+    may: [],
+    also: [],
+    readsEvents: false,
+  },
+  'a member of a service without events': {
+    service: defineService({ version: 1, topics: true }),
+    is: MEMBER,
+    ...AS_MEMBER,
+  },
   'all rights in a service that makes no topics': {
     service: defineService({ ...shape, topics: false }),
     ...allGranted(),
@@ -384,14 +401,15 @@ it('each built-in call has expectations', () => {
 });
 
 describe.each(Object.entries(CALLERS))('%s', (_, caller) => {
-  const { may, ifMissing = may, also = ['useMyEvents'] } = caller;
-  const isAllowed = ({ need }: Case) => fulfils([...may, ...also], need);
+  const { may, ifMissing = may, also = ['useMyEvents'], readsEvents = true } = caller;
+  const isAllowed = ({ need }: Case) =>
+    fulfils([...may, ...also, ...(readsEvents ? (['readEvents'] as const) : [])], need);
 
   it('can make the expected calls, and the others change nothing', () => {
     const scene = prepare(caller);
     const before = stateOf(scene);
     const names = scene.client.call<TopicInfo[]>(...valid('aeron.topics')).map(({ name }) => name);
-    expect(names).toEqual(may.includes('see') ? ['$events', 'orders'] : ['$events']);
+    expect(names).toEqual([readsEvents && '$events', may.includes('see') && 'orders'].filter(Boolean));
     for (const each of CASES.filter((one) => !isAllowed(one))) {
       check(scene, each, 'FORBIDDEN');
     }

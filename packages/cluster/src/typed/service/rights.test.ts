@@ -191,7 +191,6 @@ describe('events', () => {
     ['a filter', plain, ['paid'], [1, 3]],
     ['a permission among others', mine.allow('place', () => true), null, [0, 2, 3]],
     ['a permission and a filter', mine, ['paid'], [3]],
-    ["'*'", onlyPlacing, null, []],
     ["'*' and a permission", onlyPlacing.allow('placed', () => true), null, [0, 2]],
   ])('are chosen by %s', (_, definition, only, offsets) => {
     const { ann, bob } = start(definition);
@@ -200,6 +199,12 @@ describe('events', () => {
     ann.attempt(...valid('aeron.join', EVENTS));
     const { runs } = READ_RESULT.unpack(bob.call(...valid('aeron.read', { ...EVENTS, only })));
     expect(runs.map(({ offset }) => offset)).toEqual(offsets);
+  });
+
+  it("are all left out by '*' for a caller that may only run a consumer", () => {
+    const { ann } = start(onlyPlacing.allow('consumers', () => true));
+    ann.call('place', 'ann');
+    expect(READ_RESULT.unpack(ann.call(...valid('aeron.read', { ...EVENTS, consumer: 'own' }))).runs).toEqual([]);
   });
 
   it("have filters and a permission '*', which do not apply to the messages of a topic", () => {

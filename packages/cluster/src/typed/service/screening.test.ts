@@ -2,6 +2,7 @@
 /** Screening decides more than rights. These tests are about hellos, copies, lists and a full disk. */
 
 import { type Definition, defineService } from '@aeron/services/definition/service-definition';
+import { MAX_LIST_LENGTH } from '@aeron/services/wire/envelope';
 import * as v from 'valibot';
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
 import { codeOf, MEMBER, type TestClient, TestService } from './fixtures/test-service.ts';
@@ -133,12 +134,16 @@ describe('a list', () => {
     expect([3, 4].map((count) => ann.screen(resets(count)).passes)).toEqual([false, true]);
   });
 
-  it('pays for the stored answers that it asks for again', () => {
+  it.each([
+    [MAX_LIST_LENGTH - 5, null],
+    [MAX_LIST_LENGTH - 4, 'FORBIDDEN'],
+  ])('of copies whose caller has lost its right gets a stored result of %d bytes with the code %s', (length, code) => {
     const { service, ann } = start();
-    const command = ann.command('order', 100_000);
+    const command = ann.command('order', length);
     ann.log(command);
     service.replaceCode(closed);
-    expect([2, 100].map((count) => ann.screen(times(count, () => command)).answers.length)).toEqual([2, 0]);
+    const { passes, answers } = ann.screen(times(100, () => command));
+    expect([passes, answers.map(({ outcome }) => outcome.code)]).toEqual([false, times(100, () => code)]);
   });
 });
 

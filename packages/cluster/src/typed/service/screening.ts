@@ -29,7 +29,7 @@ import {
   type Request,
   STATUS,
 } from '@aeron/services/internal';
-import { unpacked, workOfBytes } from '../../machine/budgets.ts';
+import { unpacked } from '../../machine/budgets.ts';
 import { identityOf, isMember } from '../../machine/identity.ts';
 import { fullestOf, Shares, type Usage, usageText } from '../../machine/shares.ts';
 import { ENTRY_OVERHEAD_LENGTH } from '../../protocol/session-header.ts';
@@ -205,8 +205,8 @@ export class Screening {
         isRepeat: stored !== undefined || hasKey,
       };
     }
-    if (stored !== undefined) {
-      state.work.total += workOfBytes(stored.length);
+    // A list of short copies must not make the leader send many long answers. Such a caller learns "unknown" instead.
+    if (stored !== undefined && stored.length <= MAX_LIST_LENGTH) {
       return { kind: 'answered', outcome: unpacked(stored) };
     }
     return { kind: hasKey ? 'tolerated' : 'answered', outcome: notLogged(outcome) };

@@ -147,7 +147,7 @@ export class ServiceState {
     }
   }
 
-  #loaderOf([kind, detail, topicId]: SectionName): RowLoader<never, never> {
+  #loaderOf([kind, detail = '', owners = []]: SectionName): RowLoader<never, never> {
     switch (kind) {
       case 'scalars':
         return (name: string, value) => Object.assign(this.scalars, { [name]: value });
@@ -171,7 +171,7 @@ export class ServiceState {
       case 'answers':
         return this.callers.answerLoader(Number(detail));
       case 'keys':
-        return (key, record) => this.keys.add({ owner: String(detail), topicId }, key, keyRecordOf(record));
+        return this.keys.loader(detail, owners);
       case 'table':
         return this.tables.loader(String(detail));
       default:

@@ -65,9 +65,9 @@ function publish({ topics }: ServiceState, count: number): void {
     const policy = { maxDeliveries: 3, backoffMs: 1, maxBackoffMs: 2 };
     topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, moment);
     topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
-    const held = { isSentBack: false, offset: 0, keyHash: 7, count: 1, lease: 99, dueMs: 500 };
+    const held = { isSentBack: false, offset: 0, keyHash: 7, count: 1, lease: 99, holder: 'shop', dueMs: 500 };
     const deliveries = new Deliveries([{ ...held, isReady: false, behind: [1, 2] }]);
-    const named = { owner: 'shop', offset: 3, isReset: false };
+    const named = { owner: 'shop', hasOtherUsers: false, offset: 3, isReset: false };
     topics.addConsumer(topic, {
       kind: 'shared',
       name: 'billing',
@@ -273,7 +273,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ce82ccd31a1b05a6', 'ce82ccd31a1b05a6']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['37f857b43c7d4b73', '37f857b43c7d4b73']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {
@@ -311,13 +311,8 @@ it('a caller keeps only the answers that it may lack, and no other identity can 
   expect(callers.onCommand(1, 'shop', 42, Number.MAX_SAFE_INTEGER, 0)?.answers.size).toBe(0);
 });
 
-function makesRoom(
-  keys: IdempotencyKeys,
-  owner: string,
-  nowMs: number,
-  { keyTtlMs, keyMemoryLength }: ServiceLimits,
-): boolean {
-  const { used, limit } = keys.makeRoom({ owner }, nowMs - keyTtlMs, () => keys.shares.usageOf(owner, keyMemoryLength));
+function makesRoom(keys: IdempotencyKeys, owner: string, nowMs: number, scaled: ServiceLimits): boolean {
+  const { used, limit } = keys.makeRoom({ owner }, nowMs, scaled);
   return used < limit;
 }
 
