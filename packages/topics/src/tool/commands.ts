@@ -124,9 +124,13 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
       const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
       // The list also has topics to which this client may only publish.
       const consumersOf = async (each: string) =>
-        (await open(call, each))
-          .consumers({ signal })
-          .catch((error) => (name === undefined && error.code === 'FORBIDDEN' ? [] : Promise.reject(error)));
+        (await open(call, each)).consumers({ signal }).catch((error) => {
+          if (name !== undefined || error.code !== 'FORBIDDEN') {
+            throw error;
+          }
+          call.warn(`this key may not read a topic, so its consumers are left out: topic=${each}`);
+          return [];
+        });
       await show(call, (await Promise.all(names.map(consumersOf))).flat(), consumerTable);
     },
   },

@@ -89,7 +89,7 @@ function requireUnusedByOthers({ all, grants }: Topics, caller: string): void {
       (topic.owner === caller && isUsedByOthers(topic, others.allows(EVERY_CALLER, 'read', topic.name)))
     ) {
       const facts = `topic=${topic.name}${consumer === undefined ? '' : ` consumer=${consumer.name}`} caller=${caller}`;
-      const advice = 'Name an heir, who gets its topics and consumers, or use force to delete them';
+      const advice = 'Pass its topics and consumers on to another caller with --heir, or delete them with --force';
       reject(
         'INVALID_INPUT',
         `other callers may use a ${consumer ? 'consumer' : 'topic'} of this caller: ${facts}. ${advice}`,

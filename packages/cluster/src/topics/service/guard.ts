@@ -294,8 +294,15 @@ export class Guard {
     if (this.caller === '') {
       return 'A caller needs a key or a principal before it can get a grant';
     }
-    const command = `aeron-topics grant ${this.caller} ${right === 'see' ? 'RIGHTS' : lacking} ${rootName}`;
-    return `An operator allows it with: ${command}${right === 'see' ? `. ${USUAL_RIGHTS}` : ''}`;
+    const adviceOf = (rights: string) =>
+      `An operator allows it with: aeron-topics grant ${this.caller} ${rights} ${rootName}`;
+    if (this.#isReplica) {
+      return `The key of a replica can only read. ${adviceOf('read')}`;
+    }
+    if (right === 'see') {
+      return `${adviceOf('RIGHTS')}. ${USUAL_RIGHTS}`;
+    }
+    return `${adviceOf(lacking.join())}${lacking.includes('share') ? '. That covers all consumers of the topic' : ''}`;
   }
 }
 

@@ -16,7 +16,7 @@ import {
   type TopicSettings,
 } from '@aeron/services/internal';
 import { reject, workOfBytes } from '../../machine/budgets.ts';
-import { isTopicFull } from '../store/retention.ts';
+import { isBeyondSize, isTopicFull } from '../store/retention.ts';
 import { DEFAULT_SETTINGS, type Topic, topicInfo } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import type { TopicDependencies } from './topic-host.ts';
@@ -73,7 +73,10 @@ export const TOPIC_COMMANDS: CommandHandlers<`aeron.${'create' | 'configure' | '
       reject('LIMIT_REACHED', `the topic is full of messages that a consumer lacks: ${facts}. ${advice}`);
     }
     const publisher = guard.isMember && guard.caller === '' ? null : guard.caller;
-    call.requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
+    // After `maxBytes` was lowered, the newest segment can exceed it. Only a publish ends that segment and frees it.
+    if (!isBeyondSize(topic)) {
+      call.requireRoom('topicDiskLength', topics.holdings.diskUsageOf(publisher, rules));
+    }
     return () => {
       const offset = topic.log.nextOffset;
       const { records, duplicates } = withoutDuplicates(call, topic, given);

@@ -16,7 +16,7 @@ export function keptOffsetOf(topic: Topic): number {
   return offset;
 }
 
-function isBeyondSize({ log, settings }: Topic): boolean {
+export function isBeyondSize({ log, settings }: Topic): boolean {
   return log.length > (settings.maxBytes ?? log.length);
 }
 

@@ -48,8 +48,8 @@ export interface TypedServiceOptions extends MemberCredentials {
  *
  *     export const createService = () => createTypedService(ledger);
  */
-export function createTypedService({ rules }: Definition, options: MemberCredentials = {}): ClusteredService {
-  return serviceOfRules({ ...options, rules: () => rules });
+export function createTypedService(service: Definition, options: MemberCredentials = {}): ClusteredService {
+  return serviceOfRules({ ...options, rules: () => service.rules });
 }
 
 export function serviceOfRules(options: TypedServiceOptions): ClusteredService {

@@ -236,6 +236,14 @@ describe('the bytes of topics', () => {
     expect(eve.fill('c')).toBeGreaterThan(15);
   });
 
+  it('get room again from a lower maxBytes, as the refusal advises', () => {
+    const eve = start().callerOf('eve');
+    eve.codeOf('aeron.create', { topic: 't', settings: {} });
+    eve.fill('t');
+    eve.codeOf('aeron.configure', { topic: 't', settings: { maxBytes: 2 * MIB } });
+    expect(eve.fill('t')).toBe(200);
+  });
+
   it('have no default limit without keys, and take no room from the keys that come later', () => {
     const { callerOf, send } = start();
     const [anybody, ann] = [callerOf(''), callerOf('ann')];
