@@ -30,7 +30,12 @@ export const EXCUSES = {
     },
     { within: 'fieldProblemOf', from: 'kind?.doc', to: 'kind.doc', reason: 'Each name of the loop has a kind.' },
   ],
+  'grants.ts': [
+    { within: 'set', from: "topics.endsWith('*')", to: 'true', reason: 'It is only slower with further prefixes.' },
+    { within: 'set', from: "'*'", to: '""', reason: 'It is only slower with further prefixes.' },
+  ],
   'guard.ts': [
+    { within: '#maySeeAnyEvent', from: "'*'", to: '""', reason: "A name without a permission falls back on '*'." },
     {
       within: 'requireRight',
       from: `\`a call about a topic names none: name=\${name}\``,

@@ -379,3 +379,13 @@ describe('a client that opens a topic', () => {
     await expect(openWith(bob, { owner: 'eve' })).rejects.toThrow('owner=ann expectedOwner=eve');
   });
 });
+
+it('removing a caller that has nothing reports nothing', () => {
+  const member = start().service.connect(MEMBER);
+  expect(member.call(...valid('aeron.removeCaller', { caller: 'nobody' }))).toEqual({
+    topicCount: 0,
+    consumerCount: 0,
+    grantCount: 0,
+    hasMore: false,
+  });
+});
