@@ -8,6 +8,7 @@ import { SwarmRun } from './cluster-nodes/swarm/swarm-run.ts';
 import { TopicsRun } from './cluster-nodes/topics/topics-run.ts';
 import { ClusterSimulation } from './consensus/cluster-simulation.ts';
 import { ElectionStorm } from './consensus/election-storm.ts';
+import { RightsRun } from './hostile/rights-run.ts';
 import { ipcPlan } from './scenarios/ipc-scenario.ts';
 import { type RunSummary, Simulation } from './simulation.ts';
 import { UdpSimulation } from './udp/udp-simulation.ts';
@@ -25,6 +26,7 @@ export const SCENARIOS: Readonly<Record<string, (seed: number) => SimulatedRun>>
   'cluster-nodes': (seed) => new SwarmRun(seed),
   'cluster-operator': (seed) => new OperatorRun(seed),
   topics: (seed) => new TopicsRun(seed),
+  rights: (seed) => new RightsRun(seed),
   ipc: (seed) => new Simulation(seed, ipcPlan),
   udp: (seed) => new UdpSimulation(seed),
   'udp-secure': (seed) => new UdpSimulation(seed, true),

@@ -32,7 +32,7 @@ const CI_STEPS = [
   // Fixed seeds give the same result on each run. New ones belong to the nightly run.
   background(
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,topics,udp-secure --seeds 10 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,cluster-secure,rights,topics,udp-secure --seeds 10 --workers 2',
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),

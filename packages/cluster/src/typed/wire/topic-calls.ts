@@ -291,7 +291,7 @@ const QUERY_CHECKS: Readonly<Record<keyof TopicQueries, Checks>> = {
   'aeron.stop': { reader: isCount },
 };
 
-const CHECKS = { ...COMMAND_CHECKS, ...QUERY_CHECKS };
+export const CHECKS = { ...COMMAND_CHECKS, ...QUERY_CHECKS };
 
 export function isTopicCommand(name: string): name is keyof TopicCommands {
   return Object.hasOwn(COMMAND_CHECKS, name);

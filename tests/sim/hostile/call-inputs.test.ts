@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/** A row of the table that gets no valid input would be attacked only at its validation. */
+import { SeededRandom } from '@aeron/core/testing';
+import { invalidFieldOf } from '../../../packages/cluster/src/typed/wire/topic-calls.ts';
+import { CALL_NAMES, chooseInput, GUESSES } from './call-inputs.ts';
+
+it.each(CALL_NAMES)('makes valid inputs for %s', (name) => {
+  for (let seed = 1; seed <= 20; seed++) {
+    expect(invalidFieldOf(name, chooseInput(new SeededRandom(seed), name)(GUESSES))).toBeUndefined();
+  }
+});

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The scenario `rights`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics. */
+import { createHash } from 'node:crypto';
+import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
+import { defineService } from '@aeron/cluster/typed';
+import { MemoryPool, SeededRandom } from '@aeron/core/testing';
+import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
+import { listKeys } from '../cluster-nodes/caller-machines.ts';
+import type { SimulatedRun } from '../scenarios.ts';
+import type { RunSummary } from '../simulation.ts';
+import { type Attack, type HostileCaller, MUTATIONS, STEPS, type Step } from './hostile-caller.ts';
+import { HOSTILE_HOST } from './hostile-scene.ts';
+import { OPERATOR, OWNER, RESERVE_LENGTH, type RightsPlan, runScript, STEP_MS } from './rights-script.ts';
+
+const CREATOR = ['create', 'publish', 'read', 'consume'] as const;
+const CONSUMER = ['read', 'consume'] as const;
+const RIGHTS: readonly RightsPlan['rights'][] = [
+  [],
+  [],
+  ['read'],
+  ['publish'],
+  CONSUMER,
+  CONSUMER,
+  CREATOR,
+  CREATOR,
+  CREATOR,
+];
+/** Most calls do something only if a consumer exists, or holds messages. So a round begins with one of these. */
+const OPENINGS: readonly (readonly Step[])[] = [
+  [],
+  ['aeron.acquire'],
+  ['aeron.join', 'aeron.take'],
+  ['aeron.join', 'aeron.take', 'aeron.take'],
+];
+const TOPICS = [
+  'open',
+  'open-own',
+  'open-#',
+  'private',
+  'private/billing/dead',
+  'open/c0/dead',
+  'missing-#',
+  '$events',
+];
+/** A process runs one seed at a time. */
+const memory = new MemoryPool();
+
+function chooseAttack(random: SeededRandom, rights: RightsPlan['rights']): Attack {
+  const usable = rights.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
+  const may = (right: RightsPlan['rights'][number]): boolean => random.chance(rights.includes(right) ? 0.9 : 0.2);
+  const opening: Step[] = [
+    ...(may('create') ? (['aeron.create'] as const) : []),
+    ...(may('publish') ? (['aeron.publish'] as const) : []),
+    ...(may('consume') ? random.pick(OPENINGS) : []),
+  ];
+  return {
+    steps: [...opening, ...random.shuffle([...STEPS]).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0))],
+    roundCount: random.pick([120, 320, 640]),
+    topic: random.pick(rights.length > 0 && random.chance(0.8) ? usable : TOPICS),
+    consumer: random.chance(0.85) ? 'c#' : 'billing',
+    mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.5 : 0.15)),
+  };
+}
+
+function chooseRightsPlan(seed: number): RightsPlan {
+  const random = new SeededRandom(-seed);
+  const rights = random.pick(RIGHTS);
+  const [first, ...others] = Array.from({ length: random.pick([2, 3]) }, () => chooseAttack(random, rights));
+  // Each seed also tries each row of the table.
+  const survey = {
+    ...(first as Attack),
+    steps: [...(first as Attack).steps, ...random.shuffle([...STEPS])],
+    roundCount: 2,
+  };
+  return {
+    nodes: random.pick([1, 1, 1, 3]),
+    role: rights.length === 0 && random.chance(0.3) ? 'replica' : 'client',
+    rights,
+    disk: random.pick(['large', 'large', 'small', 'full']),
+    hasRestart: random.chance(0.3),
+    attacks: [survey, ...others],
+  };
+}
+
+export class RightsRun implements SimulatedRun {
+  world = { nowNs: 0 };
+  readonly trace: string[];
+  readonly #seed: number;
+  readonly #plan: RightsPlan;
+
+  constructor(seed: number, plan = chooseRightsPlan(seed)) {
+    this.#seed = seed;
+    this.#plan = plan;
+    this.trace = [JSON.stringify(plan)];
+  }
+
+  async run(): Promise<RunSummary> {
+    const plan = this.#plan;
+    const open = defineService({ version: 1, topics: true });
+    const service =
+      plan.rights.length === 0
+        ? open.allow('*', ({ caller }) => caller !== HOSTILE_HOST)
+        : open.allow(
+            'topics',
+            ({ caller }, { action, topic }) =>
+              caller !== HOSTILE_HOST || (topic.startsWith('open') && plan.rights.includes(action as never)),
+          );
+    let hostile!: HostileCaller;
+    memory.reclaim();
+    const { entryCount, virtualMs } = await simulateService(
+      {
+        service,
+        seed: this.#seed,
+        nodes: plan.nodes,
+        stepMs: STEP_MS,
+        properties: {
+          ...KEY_PROPERTIES,
+          'aeron.cluster.storage.reserve': String(RESERVE_LENGTH),
+          'aeron.cluster.snapshot.log.length': '2m',
+          'aeron.cluster.retention.snapshots': '1',
+          'aeron.cluster.retention.interval': '200ms',
+          'aeron.network.publication.max.messages.per.send': '16',
+          'aeron.mtu.length': '8k',
+        },
+        prepare: (cluster) => listKeys(cluster, { [OWNER]: 'client', [OPERATOR]: 'member', [HOSTILE_HOST]: plan.role }),
+        log: (line) => void this.trace.push(line),
+        memory,
+      },
+      async (simulation) => {
+        this.world = simulation.cluster.world;
+        hostile = await runScript(simulation, plan, new SeededRandom(this.#seed));
+      },
+    ).catch((error) => {
+      throw error instanceof SimulationFailure ? error.cause : error;
+    });
+    return {
+      steps: entryCount,
+      virtualMs,
+      messages: [...hostile.codes.values()].reduce((sum, count) => sum + count, 0),
+      checkedLength: hostile.length,
+      images: 0,
+      actions: new Map([...hostile.codes, ...Array.from(hostile.successes, (step) => [step, 1] as const)]),
+      fingerprint: createHash('sha256').update(this.trace.join()).digest().readInt32LE(),
+    };
+  }
+}

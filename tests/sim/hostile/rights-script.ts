@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The course of the scenario `rights`, and its invariants. They use only answers, counters and the free disk space. */
+import type { ServiceSimulation, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
+import type { Definition, ServiceClient, Topic } from '@aeron/cluster/typed';
+import type { SeededRandom } from '@aeron/core/testing';
+import type { topicService } from '@aeron/topics';
+import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
+import { startMachine } from '../cluster-nodes/caller-machines.ts';
+import { expectThat } from '../model/expect.ts';
+import { type Attack, HostileCaller, type Step } from './hostile-caller.ts';
+import { HOSTILE_HOST } from './hostile-scene.ts';
+
+export const OWNER = 'clients';
+export const OPERATOR = 'operator';
+export const STEP_MS = 8;
+const KIB = 1024;
+export const RESERVE_LENGTH = 8 * KIB * KIB;
+const FREE_LENGTHS = { large: 1000 * RESERVE_LENGTH, small: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
+/** ADR 221 allows one window of junk, and then 1 KiB a second. The owner's messages take another. */
+const JUNK_LENGTH = 160 * KIB;
+const JUNK_LENGTH_PER_MS = 2;
+const WAIT = { timeoutMs: 5000 };
+/** These tell a key without rights nothing about topics, and change none. */
+const FREE_STEPS: readonly Step[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
+
+export interface RightsPlan {
+  readonly nodes: number;
+  readonly role: 'client' | 'replica';
+  /** What the hostile key may do with the topics whose names begin with `open`. The owner has made `open` itself. */
+  readonly rights: readonly ('create' | 'publish' | 'read' | 'consume')[];
+  readonly disk: keyof typeof FREE_LENGTHS;
+  /** Whether a member restarts after the attacks. */
+  readonly hasRestart: boolean;
+  readonly attacks: readonly Attack[];
+}
+
+type S = typeof topicService extends Definition<infer Shape> ? Shape : never;
+type Client = ServiceClient<S>;
+
+const times = (count: number, call: (index: number) => unknown) =>
+  Promise.all(Array.from({ length: count }, (_, index) => call(index)));
+
+/** @throws InvariantViolation with all broken invariants, each under its name, so that no fault hides another. */
+export async function runScript(
+  { cluster, connect }: ServiceSimulation<S>,
+  plan: RightsPlan,
+  random: SeededRandom,
+): Promise<HostileCaller> {
+  const findings: string[] = [];
+  const judge = async (name: string, check: () => unknown): Promise<void> => {
+    try {
+      await check();
+    } catch (error) {
+      findings.push(`[${name}] ${(error as Error).message}`);
+    }
+  };
+  const operator = await connect(await startMachine(cluster, OPERATOR, STEP_MS));
+  const owner = await connect();
+  const { open, diary } = await furnish(cluster, owner);
+  const before = await protectedState(operator, plan);
+  const session = await cluster.connect({
+    ...(await startMachine(cluster, HOSTILE_HOST, STEP_MS)),
+    ingressChannel: 'aeron:udp?term-length=256k|mtu=8k',
+    egressChannel: `aeron:udp?endpoint=${HOSTILE_HOST}:0|term-length=4m`,
+  });
+  const hostile = new HostileCaller(cluster, session, random);
+  for (const node of cluster.nodes) {
+    node.fillDisk(FREE_LENGTHS[plan.disk]);
+  }
+
+  const [startMs, startPosition] = [cluster.nowMs, commitPositionOf(cluster)];
+  let isOver = false;
+  const repeat = async (pauseMs: number, check: () => unknown): Promise<void> => {
+    for (; !isOver; await cluster.advance(pauseMs)) {
+      await check();
+    }
+  };
+  const watched = Promise.all([
+    judge('disk', () => repeat(STEP_MS, () => cluster.nodes.forEach(expectSpace))),
+    judge('owner', () => repeat(500, () => expectService(diary, plan))),
+  ]);
+  for (const attack of plan.attacks) {
+    await hostile.run(attack);
+  }
+  await session.close();
+  if (plan.rights.length === 0) {
+    const [length, durationMs] = [commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs];
+    const steps = [...hostile.successes].filter((step) => !FREE_STEPS.includes(step));
+    await judge('junk', () =>
+      expectThat(
+        length <= JUNK_LENGTH + JUNK_LENGTH_PER_MS * durationMs,
+        () => `a key without rights has filled the log: length=${length} durationMs=${durationMs}`,
+      ),
+    );
+    await judge('rights', () =>
+      expectThat(steps.length === 0, () => `a key without rights was served: calls=${steps}`),
+    );
+  }
+  await cluster.advance(1500); // The short deadlines end, which makes dead letters.
+  isOver = true;
+  await watched;
+  await judge('delete', () => diary.delete(WAIT));
+  await judge('handler', () => expectThat(!hostile.codes.has('HANDLER_FAILED'), () => 'a built-in call has thrown'));
+
+  if (plan.hasRestart) {
+    random.pick(cluster.nodes).kill();
+  }
+  await cluster.recover();
+  await cluster.poll(() => open.publish('').then(Boolean, () => false));
+  await judge('rights', async () => {
+    const after = await protectedState(operator, plan, 1);
+    expectThat(after === before, () => `the key has changed what it may not: before=${before} after=${after}`);
+  });
+  await judge('metrics', () => expectMetrics(cluster));
+  await Promise.all([judge('worker', () => expectWork(cluster, owner)), judge('age', () => expectAge(cluster, owner))]);
+  await judge('quiet', () => expectQuiet(cluster));
+  await judge('snapshot', () => cluster.snapshot()); // The kit compares those of all members.
+  expectThat(findings.length === 0, () => findings.join('; '));
+  return hostile;
+}
+
+/** Makes the owner's topics. The consumer `billing` of `private` is a little behind. */
+async function furnish(cluster: SimulatedCluster, owner: Client) {
+  const open = await owner.topic('open', { maxBytes: '1m' });
+  const [closed, diary] = [await owner.topic('private'), await owner.topic('diary')];
+  await times(40, () => open.publish(new Uint8Array(3000)));
+  await times(2, () => closed.publish('secret'));
+  await diary.publish('first');
+  await work(cluster, closed, 2);
+  await closed.publish('unread');
+  return { open, diary };
+}
+
+/** All that the rights of the hostile key don't let it change, as a member sees it. */
+async function protectedState(operator: Client, { rights }: RightsPlan, ownCount = 0): Promise<string> {
+  const state: unknown[] = [(await operator.status()).memoryLimits];
+  const mayAdd = rights.includes('create') || rights.includes('consume');
+  for (const { name, firstOffset, nextOffset, bytes, ...settings } of await operator.topics()) {
+    if (name === 'open') {
+      state.push(settings, rights.includes('publish') || nextOffset - ownCount);
+    } else if (name !== 'diary' && !(mayAdd && name.startsWith('open'))) {
+      state.push(name, firstOffset, nextOffset, bytes, settings);
+    }
+  }
+  for (const name of rights.includes('consume') ? ['private'] : ['private', 'open']) {
+    const consumers = await (await operator.topic(name)).consumers();
+    state.push(consumers.map((consumer) => ({ ...consumer, lagMs: 0 })));
+  }
+  return JSON.stringify(state);
+}
+
+/** Below a quarter of the reserve, a leader reads no calls. */
+function expectSpace({ id, host }: SimulatedNode): void {
+  const { capacity, used } = host.disk.volumeOf('/data');
+  expectThat(capacity - used >= RESERVE_LENGTH / 4, () => `the disk was filled: member=${id} free=${capacity - used}`);
+}
+
+/** The owner can always read. It can publish too, unless the disk was short of space from the start. */
+async function expectService(diary: Topic, { disk }: RightsPlan): Promise<void> {
+  await diary
+    .publish('note', WAIT)
+    .catch((error) => (error.code === 'DISK_FULL' && disk !== 'large') || Promise.reject(error));
+  expectThat((await diary.last(WAIT)) !== undefined, () => 'the messages of the owner have gone');
+}
+
+/** Runs a worker until it has done this many good messages. The bad ones wait for their next delivery. */
+async function work(cluster: SimulatedCluster, topic: Topic, goodCount: number): Promise<void> {
+  const stop = new AbortController();
+  let count = 0;
+  const ended = topic
+    .work('billing', { backoff: '4m', onError: () => undefined, signal: stop.signal }, ({ value }) => {
+      expectThat(String(value) !== 'bad', () => 'the card is declined');
+      count++;
+    })
+    .catch((error) => (error === stop.signal.reason ? undefined : error));
+  const isDone = await cluster
+    .until(() => count >= goodCount, WAIT.timeoutMs)
+    .then(
+      () => true,
+      () => false,
+    );
+  stop.abort();
+  const error = await ended;
+  expectThat(isDone, () => `the worker lacks good messages: count=${count} expected=${goodCount} error=${error}`);
+}
+
+async function expectWork(cluster: SimulatedCluster, owner: Client): Promise<void> {
+  const bills = await owner.topic('bills');
+  await times(130, (index) => bills.publish(index < 100 ? 'bad' : 'good', { key: `customer-${index}` }));
+  await work(cluster, bills, 30);
+}
+
+async function expectAge(cluster: SimulatedCluster, owner: Client): Promise<void> {
+  const aged = await owner.topic('aged', { maxAge: 1000 });
+  await aged.publish('to be forgotten');
+  await cluster.advance(1500);
+  expectThat((await aged.last()) === undefined, () => 'a message with maxAge=1s can be read after 1.5 s');
+}
+
+async function expectMetrics(cluster: SimulatedCluster): Promise<void> {
+  const isShown = ({ aeron }: SimulatedNode): boolean => {
+    const counters = aeron?.countersReader;
+    for (
+      let id = counters?.nextAllocated(0) ?? -1;
+      counters !== undefined && id >= 0;
+      id = counters.nextAllocated(id + 1)
+    ) {
+      if (counters.getCounterLabel(id).startsWith('consumer_lag_messages{topic="private",consumer="billing"')) {
+        return true;
+      }
+    }
+    return false;
+  };
+  await cluster.poll(async () => cluster.nodes.every(isShown), WAIT.timeoutMs);
+}
+
+/** Deadlines that the callers have left may still end. After that, nothing may enter the log. */
+async function expectQuiet(cluster: SimulatedCluster): Promise<void> {
+  let length = Number.POSITIVE_INFINITY;
+  for (let attempt = 0; attempt < 4 && length > 0; attempt++) {
+    const position = commitPositionOf(cluster);
+    await cluster.advance(2000);
+    length = commitPositionOf(cluster) - position;
+  }
+  expectThat(length === 0, () => `the log grows although nobody calls: bytesPerSecond=${length / 2}`);
+}
