@@ -6,23 +6,22 @@
 import type { ClusterClient } from '@aeron/cluster';
 import type { SimulatedCluster } from '@aeron/cluster/testing';
 import type { SeededRandom } from '@aeron/core/testing';
-import { decode, encode } from '@msgpack/msgpack';
 import {
-  ACTIVATE,
+  BUILT_IN_CALLS,
+  type BuiltInName,
   COMMAND,
-  decodeAnswer,
   HELLO,
   isList,
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
-  type Request,
+  REQUEST_NAMES,
   requestFields,
-  SET_LIMIT,
-  STATUS,
-} from '../../../packages/cluster/src/typed/wire/envelope.ts';
-import { isTopicQuery } from '../../../packages/cluster/src/typed/wire/topic-calls.ts';
-import { CALL_NAMES, type CallName, chooseInput, GUESSES, type Known } from './call-inputs.ts';
+  resultCodecOf,
+} from '@aeron/services/internal';
+import { decodeAnswer } from '@aeron/services/wire/envelope';
+import { decode, encode } from '@msgpack/msgpack';
+import { chooseInput, GUESSES, type Known } from './call-inputs.ts';
 
 const SECRET = 7;
 /** This many rounds run side by side. */
@@ -35,29 +34,24 @@ const MAX_LIST_LENGTH = 28_000;
 const MAX_ATTACK_MS = 8000;
 const MAX_ATTACK_LENGTH = 8 * 1024 ** 2;
 
-/** The requests of the envelope that are no rows of the table. */
-const REQUESTS = {
-  hello: (id) => ({ type: HELLO, id, protocolVersion: PROTOCOL_VERSION, secret: SECRET }),
-  status: (id) => ({ type: STATUS, id }),
-  activate: (id) => ({ type: ACTIVATE, id, version: 1 + (id % 2) }),
-  setLimit: (id) => ({ type: SET_LIMIT, id, name: 'answerMemoryLength', length: 4 * 1024 ** 2 }),
-} satisfies Record<string, (id: number) => Request>;
+const HELLO_FIELDS = { protocolVersion: PROTOCOL_VERSION, secret: SECRET };
 
-export type Step = CallName | keyof typeof REQUESTS;
-export const STEPS = [...CALL_NAMES, ...Object.keys(REQUESTS)] as Step[];
 export const MUTATIONS = [
   'unknown-field',
   'padding',
   'copies',
   'keys',
   'lists',
+  'stowaways',
   'kept-answers',
   'logged-queries',
 ] as const;
+/** These make a call invalid. They hit only some steps, so that the others still build something up. */
+const SPOILERS: Attack['mutations'] = ['unknown-field', 'padding', 'keys'];
 
 export interface Attack {
   /** The calls of one round. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly BuiltInName[];
   readonly roundCount: number;
   /** In both names, `#` stands for the number of the round. */
   readonly topic: string;
@@ -65,9 +59,12 @@ export interface Attack {
   readonly mutations: readonly (typeof MUTATIONS)[number][];
 }
 
+/** Makes the fields of a message. */
+type RequestMaker = (id: number, known: Known) => readonly unknown[];
+
 export class HostileCaller {
-  /** The steps that have succeeded at least once. */
-  readonly successes = new Set<Step>();
+  /** The calls that have succeeded, and the topics of their rounds. */
+  readonly successes: { readonly name: BuiltInName; readonly topic: string }[] = [];
   /** How often each code was the answer. */
   readonly codes = new Map<string, number>();
   /** The bytes that it has sent and received. */
@@ -91,63 +88,77 @@ export class HostileCaller {
   async run(attack: Attack): Promise<void> {
     const [endMs, endLength] = [this.#cluster.nowMs + MAX_ATTACK_MS, this.length + MAX_ATTACK_LENGTH];
     const goesOn = (): boolean => this.#cluster.nowMs < endMs && this.length < endLength;
-    const steps = attack.steps.map((step) => ({ step, requestOf: this.#choose(step, attack) }));
+    const steps = attack.steps.map((name) => {
+      const mutations = attack.mutations.filter((each) => !SPOILERS.includes(each) || this.#random.chance(0.25));
+      return { name, mutations, requestOf: this.#choose(name, mutations) };
+    });
     this.#cluster.note(`an attack begins: ${JSON.stringify(attack)}`);
-    await this.#exchange([this.#expect('hello', REQUESTS.hello(this.#nextId++), { ...GUESSES })], []);
+    const hello: RequestMaker = (id) => requestFields({ type: HELLO, id, ...HELLO_FIELDS });
+    await this.#exchange('hello', [this.#prepare('hello', hello, { ...GUESSES })], []);
     for (let left = attack.roundCount; left > 0 && goesOn(); left -= WAVE_COUNT) {
       const rounds = Array.from({ length: Math.min(left, WAVE_COUNT) }, () => {
         const number = String(this.#round++);
         return { ...GUESSES, topic: attack.topic.replace('#', number), consumer: attack.consumer.replace('#', number) };
       });
-      for (const { step, requestOf } of steps) {
+      for (const { name, mutations, requestOf } of steps) {
         if (goesOn()) {
-          const requests = rounds.map((known) => this.#expect(step, requestOf(this.#nextId++, known), known));
-          await this.#exchange(requests, attack.mutations);
+          const requests = rounds.map((known) => this.#prepare(name, requestOf, known));
+          await this.#exchange(name, requests, mutations);
         }
       }
     }
     this.#cluster.note(`the attack ends: length=${this.length} answers=${[...this.codes].join(' ')}`);
   }
 
-  #choose(step: Step, { mutations }: Attack): (id: number, known: Known) => Request {
-    if (step in REQUESTS) {
-      return REQUESTS[step as keyof typeof REQUESTS];
-    }
-    const name = step as CallName;
+  #choose(name: BuiltInName, mutations: Attack['mutations']): RequestMaker {
+    const { kind } = BUILT_IN_CALLS[name];
     const inputOf = chooseInput(this.#random, name);
-    const extra = mutations.includes('unknown-field') && this.#random.chance(0.5) ? { extra: PADDING } : {};
+    if (kind === 'request') {
+      const [type] = Object.entries(REQUEST_NAMES).find(([, each]) => each === name) ?? [];
+      return (id) => [Number(type), ...Object.values(inputOf({ ...GUESSES, ...HELLO_FIELDS, id }))];
+    }
+    const extra = mutations.includes('unknown-field') ? { extra: PADDING } : {};
     return (id, known) => {
       const call = { id, name, traceparent: undefined, input: { ...inputOf(known), ...extra } };
       const oldestPendingId = mutations.includes('kept-answers') ? 0 : Math.max(0, id - WAVE_COUNT);
       const idempotencyKey = mutations.includes('keys') ? String(id >> 1).padEnd(255, 'k') : null;
-      return isTopicQuery(name)
-        ? { type: QUERY, ...call }
-        : { type: COMMAND, ...call, callerId: this.#callerId, secret: SECRET, oldestPendingId, idempotencyKey };
+      return requestFields(
+        kind === 'query'
+          ? { type: QUERY, ...call }
+          : { type: COMMAND, ...call, callerId: this.#callerId, secret: SECRET, oldestPendingId, idempotencyKey },
+      );
     };
   }
 
-  /** Lets the round learn from the answer to the request. */
-  #expect(step: Step, request: Request, known: Known): Request {
-    this.#pending.set((request as { id: number }).id, (outcome) => {
+  /** Makes a request, and lets the round learn from its answer. */
+  #prepare(name: BuiltInName, requestOf: RequestMaker, known: Known): readonly unknown[] {
+    const id = this.#nextId++;
+    this.#pending.set(id, (outcome) => {
       if (outcome.code === null) {
-        this.successes.add(step);
-        this.#callerId = step === 'hello' ? (outcome.result as number) : this.#callerId;
-        Object.assign(known, outcome.result);
+        this.successes.push({ name, topic: known.topic });
+        this.#callerId = name === 'hello' ? Number(outcome.result) : this.#callerId;
+        Object.assign(known, resultCodecOf(name).unpack(outcome.result));
       }
     });
-    return request;
+    return requestOf(id, known);
   }
 
-  /** Sends requests of one type, and waits for their answers. */
-  async #exchange(requests: readonly Request[], mutations: Attack['mutations']): Promise<void> {
-    const type = requests[0]?.type;
-    const isQuery = (type === QUERY || type === STATUS) && !mutations.includes('logged-queries');
-    const padded = requests.map((each) => [
-      ...requestFields(each),
-      ...(mutations.includes('padding') ? [PADDING] : []),
-    ]);
+  /** Sends the requests, and waits for their answers. */
+  async #exchange(
+    name: BuiltInName,
+    requests: readonly (readonly unknown[])[],
+    mutations: Attack['mutations'],
+  ): Promise<void> {
+    const { kind } = BUILT_IN_CALLS[name];
+    const isQuery = (kind === 'query' || name === 'status') && !mutations.includes('logged-queries');
+    const isPadded = mutations.includes('padding');
+    const padded = requests.map((each) => (isPadded ? [...each, PADDING] : each));
     const all = mutations.includes('copies') ? [...padded, ...padded, ...padded] : padded;
-    const messages = (type === COMMAND && mutations.includes('lists') ? listsOf(all) : all).map((each) => encode(each));
+    // A stowaway is junk that shares a list with a valid command.
+    const listed = mutations.includes('stowaways') ? all.flatMap((each) => [each, [PADDING]]) : all;
+    const messages = (kind === 'command' && mutations.includes('lists') ? listsOf(listed) : all).map((each) =>
+      encode(each),
+    );
     this.#progressMs = this.#cluster.nowMs;
     await this.#cluster.until(() => {
       while (messages[0] !== undefined && this.#client[isQuery ? 'offerQuery' : 'offer'](messages[0]) > 0) {

@@ -2,15 +2,15 @@
 /** The scenario `rights`: a hostile key sends the built-in calls to real nodes, beside an honest owner of topics. */
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
-import { defineService } from '@aeron/cluster/typed';
 import { MemoryPool, SeededRandom } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
-import { listKeys } from '../cluster-nodes/caller-machines.ts';
+import type { BuiltInName, TopicRight } from '@aeron/services/internal';
+import { topicService } from '@aeron/topics';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
-import { type Attack, type HostileCaller, MUTATIONS, STEPS, type Step } from './hostile-caller.ts';
-import { HOSTILE_HOST } from './hostile-scene.ts';
-import { OPERATOR, OWNER, RESERVE_LENGTH, type RightsPlan, runScript, STEP_MS } from './rights-script.ts';
+import { CALL_NAMES } from './call-inputs.ts';
+import { type Attack, type HostileCaller, MUTATIONS } from './hostile-caller.ts';
+import { prepare, RESERVE_LENGTH, type RightsPlan, runScript, STEP_MS } from './rights-script.ts';
 
 const CREATOR = ['create', 'publish', 'read', 'consume'] as const;
 const CONSUMER = ['read', 'consume'] as const;
@@ -24,9 +24,10 @@ const RIGHTS: readonly RightsPlan['rights'][] = [
   CREATOR,
   CREATOR,
   CREATOR,
+  [...CREATOR, 'share'],
 ];
 /** Most calls do something only if a consumer exists, or holds messages. So a round begins with one of these. */
-const OPENINGS: readonly (readonly Step[])[] = [
+const OPENINGS: readonly (readonly BuiltInName[])[] = [
   [],
   ['aeron.acquire'],
   ['aeron.join', 'aeron.take'],
@@ -47,38 +48,38 @@ const memory = new MemoryPool();
 
 function chooseAttack(random: SeededRandom, rights: RightsPlan['rights']): Attack {
   const usable = rights.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
-  const may = (right: RightsPlan['rights'][number]): boolean => random.chance(rights.includes(right) ? 0.9 : 0.2);
-  const opening: Step[] = [
+  const may = (right: TopicRight): boolean => random.chance(rights.includes(right) ? 0.9 : 0.2);
+  const opening: BuiltInName[] = [
     ...(may('create') ? (['aeron.create'] as const) : []),
     ...(may('publish') ? (['aeron.publish'] as const) : []),
     ...(may('consume') ? random.pick(OPENINGS) : []),
   ];
   return {
-    steps: [...opening, ...random.shuffle([...STEPS]).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0))],
+    steps: [
+      ...opening,
+      ...random.shuffle([...CALL_NAMES]).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0)),
+    ],
     roundCount: random.pick([120, 320, 640]),
     topic: random.pick(rights.length > 0 && random.chance(0.8) ? usable : TOPICS),
     consumer: random.chance(0.85) ? 'c#' : 'billing',
-    mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.5 : 0.15)),
+    mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.6 : 0.25)),
   };
 }
 
-function chooseRightsPlan(seed: number): RightsPlan {
+export function chooseRightsPlan(seed: number): RightsPlan {
   const random = new SeededRandom(-seed);
   const rights = random.pick(RIGHTS);
-  const [first, ...others] = Array.from({ length: random.pick([2, 3]) }, () => chooseAttack(random, rights));
+  const attacks = Array.from({ length: 2 }, () => chooseAttack(random, rights));
   // Each seed also tries each row of the table.
-  const survey = {
-    ...(first as Attack),
-    steps: [...(first as Attack).steps, ...random.shuffle([...STEPS])],
-    roundCount: 2,
-  };
+  const first = chooseAttack(random, rights);
+  const survey = { ...first, steps: [...first.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
   return {
     nodes: random.pick([1, 1, 1, 3]),
-    role: rights.length === 0 && random.chance(0.3) ? 'replica' : 'client',
+    role: random.chance(0.1) ? 'replica' : 'client',
     rights,
-    disk: random.pick(['large', 'large', 'small', 'full']),
+    disk: random.pick(['large', 'large', 'small', 'filling', 'full']),
     hasRestart: random.chance(0.3),
-    attacks: [survey, ...others],
+    attacks: [survey, ...attacks],
   };
 }
 
@@ -96,20 +97,11 @@ export class RightsRun implements SimulatedRun {
 
   async run(): Promise<RunSummary> {
     const plan = this.#plan;
-    const open = defineService({ version: 1, topics: true });
-    const service =
-      plan.rights.length === 0
-        ? open.allow('*', ({ caller }) => caller !== HOSTILE_HOST)
-        : open.allow(
-            'topics',
-            ({ caller }, { action, topic }) =>
-              caller !== HOSTILE_HOST || (topic.startsWith('open') && plan.rights.includes(action as never)),
-          );
     let hostile!: HostileCaller;
     memory.reclaim();
     const { entryCount, virtualMs } = await simulateService(
       {
-        service,
+        service: topicService,
         seed: this.#seed,
         nodes: plan.nodes,
         stepMs: STEP_MS,
@@ -122,9 +114,10 @@ export class RightsRun implements SimulatedRun {
           'aeron.network.publication.max.messages.per.send': '16',
           'aeron.mtu.length': '8k',
         },
-        prepare: (cluster) => listKeys(cluster, { [OWNER]: 'client', [OPERATOR]: 'member', [HOSTILE_HOST]: plan.role }),
+        prepare: (cluster) => prepare(cluster, plan),
         log: (line) => void this.trace.push(line),
         memory,
+        allowsServiceErrors: true, // The script judges them.
       },
       async (simulation) => {
         this.world = simulation.cluster.world;
@@ -139,7 +132,7 @@ export class RightsRun implements SimulatedRun {
       messages: [...hostile.codes.values()].reduce((sum, count) => sum + count, 0),
       checkedLength: hostile.length,
       images: 0,
-      actions: new Map([...hostile.codes, ...Array.from(hostile.successes, (step) => [step, 1] as const)]),
+      actions: new Map([...hostile.codes, ...hostile.successes.map(({ name }) => [name, 1] as const)]),
       fingerprint: createHash('sha256').update(this.trace.join()).digest().readInt32LE(),
     };
   }

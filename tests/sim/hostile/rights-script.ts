@@ -2,33 +2,39 @@
 /** The course of the scenario `rights`, and its invariants. They use only answers, counters and the free disk space. */
 import type { ServiceSimulation, SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Definition, ServiceClient, Topic } from '@aeron/cluster/typed';
+import { isAeronError } from '@aeron/core/internal';
 import type { SeededRandom } from '@aeron/core/testing';
+import { type BuiltInName, EVENTS_TOPIC, type TopicRight } from '@aeron/services/internal';
 import type { topicService } from '@aeron/topics';
 import { commitPositionOf } from '../cluster-nodes/admission-stage.ts';
-import { startMachine } from '../cluster-nodes/caller-machines.ts';
+import { listKeys, startMachine } from '../cluster-nodes/caller-machines.ts';
 import { expectThat } from '../model/expect.ts';
-import { type Attack, HostileCaller, type Step } from './hostile-caller.ts';
+import { type Attack, HostileCaller } from './hostile-caller.ts';
 import { HOSTILE_HOST } from './hostile-scene.ts';
 
-export const OWNER = 'clients';
-export const OPERATOR = 'operator';
+const OWNER = 'clients';
+const OPERATOR = 'operator';
 export const STEP_MS = 8;
 const KIB = 1024;
 export const RESERVE_LENGTH = 8 * KIB * KIB;
-const FREE_LENGTHS = { large: 1000 * RESERVE_LENGTH, small: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
+/** The shares follow from the size of a small disk, so the hostile key alone must not bring it to its reserve. */
+const SMALL_DISK_LENGTH = 3 * RESERVE_LENGTH;
+/** Something else has filled these large disks. */
+const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGTH };
 /** ADR 221 allows one window of junk, and then 1 KiB a second. The owner's messages take another. */
 const JUNK_LENGTH = 160 * KIB;
 const JUNK_LENGTH_PER_MS = 2;
 const WAIT = { timeoutMs: 5000 };
-/** These tell a key without rights nothing about topics, and change none. */
-const FREE_STEPS: readonly Step[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
+/** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
+const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
+const READING_CALLS: readonly BuiltInName[] = ['aeron.topic', 'aeron.consumers', 'aeron.locate', 'aeron.read'];
 
 export interface RightsPlan {
   readonly nodes: number;
   readonly role: 'client' | 'replica';
-  /** What the hostile key may do with the topics whose names begin with `open`. The owner has made `open` itself. */
-  readonly rights: readonly ('create' | 'publish' | 'read' | 'consume')[];
-  readonly disk: keyof typeof FREE_LENGTHS;
+  /** The grant of the hostile key for `open*`. The topic `open` is the owner's. A replica can use only `read`. */
+  readonly rights: readonly TopicRight[];
+  readonly disk: 'large' | 'small' | keyof typeof FREE_LENGTHS;
   /** Whether a member restarts after the attacks. */
   readonly hasRestart: boolean;
   readonly attacks: readonly Attack[];
@@ -39,6 +45,13 @@ type Client = ServiceClient<S>;
 
 const times = (count: number, call: (index: number) => unknown) =>
   Promise.all(Array.from({ length: count }, (_, index) => call(index)));
+
+export function prepare(cluster: SimulatedCluster, { role, disk }: RightsPlan): void {
+  listKeys(cluster, { [OWNER]: 'client', [OPERATOR]: 'member', [HOSTILE_HOST]: role });
+  for (const node of disk === 'small' ? cluster.nodes : []) {
+    node.fillDisk(SMALL_DISK_LENGTH);
+  }
+}
 
 /** @throws InvariantViolation with all broken invariants, each under its name, so that no fault hides another. */
 export async function runScript(
@@ -56,8 +69,13 @@ export async function runScript(
   };
   const operator = await connect(await startMachine(cluster, OPERATOR, STEP_MS));
   const owner = await connect();
-  const { open, diary } = await furnish(cluster, owner);
-  const before = await protectedState(operator, plan);
+  const rights = plan.rights.filter((right) => plan.role === 'client' || right === 'read');
+  await operator.admin.grant(OWNER, ['create'], '*');
+  if (plan.rights.length > 0) {
+    await operator.admin.grant(HOSTILE_HOST, plan.rights, 'open*');
+  }
+  const diary = await furnish(cluster, owner);
+  const before = await protectedState(operator, rights);
   const session = await cluster.connect({
     ...(await startMachine(cluster, HOSTILE_HOST, STEP_MS)),
     ingressChannel: 'aeron:udp?term-length=256k|mtu=8k',
@@ -65,7 +83,9 @@ export async function runScript(
   });
   const hostile = new HostileCaller(cluster, session, random);
   for (const node of cluster.nodes) {
-    node.fillDisk(FREE_LENGTHS[plan.disk]);
+    if (plan.disk === 'filling' || plan.disk === 'full') {
+      node.fillDisk(FREE_LENGTHS[plan.disk]);
+    }
   }
 
   const [startMs, startPosition] = [cluster.nowMs, commitPositionOf(cluster)];
@@ -83,44 +103,41 @@ export async function runScript(
     await hostile.run(attack);
   }
   await session.close();
-  if (plan.rights.length === 0) {
-    const [length, durationMs] = [commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs];
-    const steps = [...hostile.successes].filter((step) => !FREE_STEPS.includes(step));
-    await judge('junk', () =>
-      expectThat(
-        length <= JUNK_LENGTH + JUNK_LENGTH_PER_MS * durationMs,
-        () => `a key without rights has filled the log: length=${length} durationMs=${durationMs}`,
-      ),
-    );
-    await judge('rights', () =>
-      expectThat(steps.length === 0, () => `a key without rights was served: calls=${steps}`),
-    );
+  if (rights.every((right) => right === 'read')) {
+    await judge('junk', () => expectLittleJunk(commitPositionOf(cluster) - startPosition, cluster.nowMs - startMs));
   }
+  await judge('served', () => expectRefusals(hostile, rights));
   await cluster.advance(1500); // The short deadlines end, which makes dead letters.
   isOver = true;
   await watched;
   await judge('delete', () => diary.delete(WAIT));
-  await judge('handler', () => expectThat(!hostile.codes.has('HANDLER_FAILED'), () => 'a built-in call has thrown'));
 
   if (plan.hasRestart) {
     random.pick(cluster.nodes).kill();
   }
   await cluster.recover();
-  await cluster.poll(() => open.publish('').then(Boolean, () => false));
-  await judge('rights', async () => {
-    const after = await protectedState(operator, plan, 1);
+  await cluster.poll(() =>
+    owner
+      .topic('probe')
+      .then((topic) => topic.publish(''))
+      .then(Boolean, () => false),
+  );
+  await judge('changed', async () => {
+    const after = await protectedState(operator, rights);
     expectThat(after === before, () => `the key has changed what it may not: before=${before} after=${after}`);
   });
   await judge('metrics', () => expectMetrics(cluster));
   await Promise.all([judge('worker', () => expectWork(cluster, owner)), judge('age', () => expectAge(cluster, owner))]);
   await judge('quiet', () => expectQuiet(cluster));
   await judge('snapshot', () => cluster.snapshot()); // The kit compares those of all members.
+  await judge('removal', () => expectRemoval(cluster, operator));
+  await judge('handler', () => expectNoFailures(cluster, hostile));
   expectThat(findings.length === 0, () => findings.join('; '));
   return hostile;
 }
 
-/** Makes the owner's topics. The consumer `billing` of `private` is a little behind. */
-async function furnish(cluster: SimulatedCluster, owner: Client) {
+/** Makes the owner's topics. The consumer `billing` of `private` is a little behind. @returns its `diary`. */
+async function furnish(cluster: SimulatedCluster, owner: Client): Promise<Topic> {
   const open = await owner.topic('open', { maxBytes: '1m' });
   const [closed, diary] = [await owner.topic('private'), await owner.topic('diary')];
   await times(40, () => open.publish(new Uint8Array(3000)));
@@ -128,17 +145,17 @@ async function furnish(cluster: SimulatedCluster, owner: Client) {
   await diary.publish('first');
   await work(cluster, closed, 2);
   await closed.publish('unread');
-  return { open, diary };
+  return diary;
 }
 
 /** All that the rights of the hostile key don't let it change, as a member sees it. */
-async function protectedState(operator: Client, { rights }: RightsPlan, ownCount = 0): Promise<string> {
-  const state: unknown[] = [(await operator.status()).memoryLimits];
+async function protectedState(operator: Client, rights: readonly TopicRight[]): Promise<string> {
+  const state: unknown[] = [(await operator.status()).memoryLimits, await operator.admin.grants()];
   const mayAdd = rights.includes('create') || rights.includes('consume');
   for (const { name, firstOffset, nextOffset, bytes, ...settings } of await operator.topics()) {
     if (name === 'open') {
-      state.push(settings, rights.includes('publish') || nextOffset - ownCount);
-    } else if (name !== 'diary' && !(mayAdd && name.startsWith('open'))) {
+      state.push(settings, rights.includes('publish') || nextOffset);
+    } else if (!['diary', 'probe'].includes(name) && !(mayAdd && name.startsWith('open'))) {
       state.push(name, firstOffset, nextOffset, bytes, settings);
     }
   }
@@ -147,6 +164,34 @@ async function protectedState(operator: Client, { rights }: RightsPlan, ownCount
     state.push(consumers.map((consumer) => ({ ...consumer, lagMs: 0 })));
   }
   return JSON.stringify(state);
+}
+
+function expectLittleJunk(length: number, durationMs: number): void {
+  const facts = `length=${length} durationMs=${durationMs}`;
+  expectThat(
+    length <= JUNK_LENGTH + JUNK_LENGTH_PER_MS * durationMs,
+    () => `a key that may change nothing has filled the log: ${facts}`,
+  );
+}
+
+/** Every key may read the events. All else needs the grant. */
+function expectRefusals({ successes }: HostileCaller, rights: readonly TopicRight[]): void {
+  for (const { name, topic } of successes) {
+    const granted = topic.startsWith('open') ? rights : [];
+    const isAllowed = READING_CALLS.includes(name)
+      ? topic === EVENTS_TOPIC || granted.includes('read') || (name === 'aeron.topic' && granted.length > 0)
+      : FREE_CALLS.includes(name) || granted.some((right) => right !== 'read');
+    expectThat(isAllowed, () => `the key was served without a right: call=${name} topic=${topic}`);
+  }
+}
+
+/** A member reports a forged announcement on purpose. Any other error of the service is a fault. */
+function expectNoFailures({ nodes }: SimulatedCluster, { codes }: HostileCaller): void {
+  const forged = /an announcement of a version is ignored: .* principal=hostile/;
+  const error = nodes
+    .flatMap(({ errors }) => errors)
+    .find((each) => isAeronError(each, 'CLUSTER_SERVICE') && !forged.test(each.message));
+  expectThat(error === undefined && !codes.has('HANDLER_FAILED'), () => `a built-in call has thrown: error=${error}`);
 }
 
 /** Below a quarter of the reserve, a leader reads no calls. */
@@ -159,7 +204,7 @@ function expectSpace({ id, host }: SimulatedNode): void {
 async function expectService(diary: Topic, { disk }: RightsPlan): Promise<void> {
   await diary
     .publish('note', WAIT)
-    .catch((error) => (error.code === 'DISK_FULL' && disk !== 'large') || Promise.reject(error));
+    .catch((error) => (error.code === 'DISK_FULL' && disk in FREE_LENGTHS) || Promise.reject(error));
   expectThat((await diary.last(WAIT)) !== undefined, () => 'the messages of the owner have gone');
 }
 
@@ -197,21 +242,43 @@ async function expectAge(cluster: SimulatedCluster, owner: Client): Promise<void
   expectThat((await aged.last()) === undefined, () => 'a message with maxAge=1s can be read after 1.5 s');
 }
 
+/** The labels and values of a member's counters. Its metrics are among them. */
+function metricsOf({ aeron }: SimulatedNode): string {
+  const lines: string[] = [];
+  const counters = aeron?.countersReader;
+  for (let id = counters?.nextAllocated(0) ?? -1; counters && id >= 0; id = counters.nextAllocated(id + 1)) {
+    lines.push(`${counters.getCounterLabel(id)} ${counters.getCounterValue(id)}`);
+  }
+  return lines.join('\n');
+}
+
 async function expectMetrics(cluster: SimulatedCluster): Promise<void> {
-  const isShown = ({ aeron }: SimulatedNode): boolean => {
-    const counters = aeron?.countersReader;
-    for (
-      let id = counters?.nextAllocated(0) ?? -1;
-      counters !== undefined && id >= 0;
-      id = counters.nextAllocated(id + 1)
-    ) {
-      if (counters.getCounterLabel(id).startsWith('consumer_lag_messages{topic="private",consumer="billing"')) {
-        return true;
-      }
-    }
-    return false;
-  };
-  await cluster.poll(async () => cluster.nodes.every(isShown), WAIT.timeoutMs);
+  const sample = 'consumer_lag_messages{topic="private",consumer="billing"} 1';
+  await cluster.poll(async () => cluster.nodes.every((node) => metricsOf(node).includes(sample)), WAIT.timeoutMs);
+}
+
+/** After `removeCaller`, no list and no metric shows anything of the hostile key, and the owner has lost nothing. */
+async function expectRemoval(cluster: SimulatedCluster, operator: Client): Promise<void> {
+  const { admin } = operator;
+  const owned = (await operator.topics()).filter(({ owner }) => owner !== HOSTILE_HOST).map(({ name }) => name);
+  await admin.removeCaller(HOSTILE_HOST);
+  const topics = await operator.topics();
+  const rows = [...topics, ...(await admin.callers()), ...(await admin.grants())];
+  const left = [
+    ...rows.filter((row) => JSON.stringify(row).includes(HOSTILE_HOST)),
+    ...(await (await operator.topic('open')).consumers()),
+  ];
+  expectThat(
+    left.length === 0,
+    () => `the key has left something: count=${left.length} first=${JSON.stringify(left[0])}`,
+  );
+  expectThat(
+    topics.length === owned.length,
+    () => `topics of others have gone: count=${topics.length} expected=${owned}`,
+  );
+  // The owner has no dead letters, and no consumer of `open`.
+  const remains = /topic="open([^"]|",consumer)|^used\{name="deadLetterDiskLength"\} [^0]/m;
+  await cluster.poll(async () => !cluster.nodes.some((node) => remains.test(metricsOf(node))), WAIT.timeoutMs);
 }
 
 /** Deadlines that the callers have left may still end. After that, nothing may enter the log. */

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+/** All topics of a service. Each change goes through here, so that shares, timers and waiting readers follow it. */
+import { hash as digest } from 'node:crypto';
+import { assert, mix } from '@aeron/core/internal';
+import { deadLetterTopicOf, type Rules, type TopicSettings } from '@aeron/services/internal';
+import { reject } from '../../machine/budgets.ts';
+import type { Moment } from '../../machine/cluster-time.ts';
+import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
+import { partOfShare, Shares, type Usage } from '../../machine/shares.ts';
+import { Grants } from './grants.ts';
+import { Holdings } from './holdings.ts';
+import { deleteByAge, deleteBySize, nextExpiryOf } from './retention.ts';
+import {
+  type Consumer,
+  DEFAULT_SETTINGS,
+  type DeadLetters,
+  idScopeOf,
+  type RootTopic,
+  settingsInForce,
+  type Topic,
+} from './topic.ts';
+import { BlockCache, type LogScalars, type SegmentRow, type TopicFiles, TopicLog } from './topic-log.ts';
+
+/** The `maxBytes` of the dead letters of a topic that has none. */
+const DEAD_LETTERS_LENGTH = 1024 ** 3;
+
+export interface TopicScalars {
+  readonly memberSecret: string;
+  resultHash: number;
+  lastTopicId: number;
+  /** The last epoch of a single consumer, or lease of a shared one. */
+  lastToken: number;
+  /** When the timer of the topics expires; null if it is not set. */
+  topicTimerMs: number | null;
+}
+
+export class Topics {
+  readonly all = new Map<string, Topic>();
+  readonly grants = new Grants();
+  readonly holdings = new Holdings();
+  readonly scalars: TopicScalars;
+  /** The topics that the present entry has changed. */
+  readonly changed = new Set<Topic>();
+  /** Counts the changes of grants and owners in this process. Waiting readers are checked again after each. */
+  rightsChangeCount = 0;
+  /** The earliest time for which the present entry needs the timer. */
+  wakeAtMs = Number.POSITIVE_INFINITY;
+  readonly #files: TopicFiles;
+  readonly #keys: IdempotencyKeys;
+  readonly #cache = new BlockCache();
+
+  constructor(files: TopicFiles, keys: IdempotencyKeys, scalars: TopicScalars) {
+    this.#files = files;
+    this.#keys = keys;
+    this.scalars = scalars;
+  }
+
+  /** @throws Rejection UNKNOWN_TOPIC. */
+  get(name: string): Topic {
+    return this.all.get(name) ?? reject('UNKNOWN_TOPIC', `there is no such topic: topic=${name}`);
+  }
+
+  create(given: Pick<RootTopic, 'kind' | 'name' | 'owner' | 'isOwnerMember' | 'settings'>, moment: Moment): RootTopic {
+    return this.add({ ...given, ...this.#emptyState(moment), hasOtherPublishers: false, deadLetters: new Map() });
+  }
+
+  createDeadLetters(root: RootTopic, consumerName: string, owner: string, moment: Moment): DeadLetters {
+    return this.add({
+      kind: 'deadLetters',
+      name: deadLetterTopicOf(root.name, consumerName),
+      owner,
+      settings: { ...DEFAULT_SETTINGS, maxBytes: root.settings.maxBytes ?? DEAD_LETTERS_LENGTH, keepUnread: true },
+      ...this.#emptyState(moment),
+      root,
+      consumerName,
+      sentBackOffset: 0,
+      doneOffset: 0,
+    });
+  }
+
+  /** Adds a topic that is new, or comes from a snapshot. */
+  add<Kind extends Topic>(topic: Kind): Kind {
+    assert(!this.all.has(topic.name), `a topic is added twice: topic=${topic.name}`);
+    this.all.set(topic.name, topic);
+    this.holdings.addTopic(topic);
+    if (topic.kind === 'deadLetters') {
+      topic.root.deadLetters.set(topic.consumerName, topic);
+    }
+    return topic;
+  }
+
+  openLog(scalars: LogScalars, segments?: readonly SegmentRow[]): TopicLog {
+    return new TopicLog(this.#files, this.#cache, scalars, segments);
+  }
+
+  configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
+    topic.settings = settings;
+    this.expire(topic, nowMs);
+    // Dead letters have the access and the age of their topic. The timer deletes them, because there can be many.
+    for (const dead of topic.kind === 'deadLetters' ? [] : topic.deadLetters.values()) {
+      this.#afterChange(dead, nowMs);
+    }
+  }
+
+  /** Deletes a topic with its consumers, its ids and its dead letters. */
+  delete(topic: Topic, nowMs: number): void {
+    for (const consumer of topic.consumers.values()) {
+      this.#removeConsumer(topic, consumer);
+    }
+    if (topic.kind === 'deadLetters') {
+      assert(topic.root.consumers.get(topic.consumerName)?.kind !== 'shared', 'a consumer would lose its dead letters');
+      topic.root.deadLetters.delete(topic.consumerName);
+    } else {
+      topic.deadLetters.forEach((dead) => void this.delete(dead, nowMs));
+    }
+    this.deleteBefore(topic, topic.log.nextOffset, nowMs);
+    this.#keys.delete(idScopeOf(topic));
+    this.holdings.removeTopic(topic);
+    this.all.delete(topic.name);
+  }
+
+  append(topic: Topic, records: Uint8Array, count: number, moment: Moment): void {
+    const checksum = topic.log.append(records, count, moment, settingsInForce(topic));
+    this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
+    this.holdings.recountTopic(topic, moment.nowMs); // the growth must not hide what retention deletes next
+    this.#afterChange(topic, moment.nowMs);
+  }
+
+  deleteBefore(topic: Topic, offset: number, nowMs: number): void {
+    topic.log.deleteBefore(offset);
+    this.onProgress(topic, nowMs);
+  }
+
+  /** Deletes the messages that are too old. */
+  expire(topic: Topic, nowMs: number): void {
+    deleteByAge(topic, nowMs);
+    topic.dueMs = null;
+    this.#afterChange(topic, nowMs);
+  }
+
+  /** A consumer of the topic has moved or gone, so retention may be able to delete more. */
+  onProgress(topic: Topic, nowMs: number): void {
+    topic.isHeldBack = false;
+    this.#afterChange(topic, nowMs);
+  }
+
+  addConsumer<Kind extends Consumer>(topic: Topic, consumer: Kind): Kind {
+    assert(!topic.consumers.has(consumer.name), `a consumer is added twice: consumer=${consumer.name}`);
+    topic.consumers.set(consumer.name, consumer);
+    this.holdings.addConsumer(topic, consumer);
+    return consumer;
+  }
+
+  dropConsumer(topic: Topic, consumer: Consumer, nowMs: number): void {
+    this.#removeConsumer(topic, consumer);
+    this.onProgress(topic, nowMs);
+  }
+
+  /** Makes the heir the owner of the topic, and of each of its consumers, that the caller has owned. */
+  passOn(topic: Topic, caller: string, heir: string): void {
+    for (const consumer of topic.consumers.values()) {
+      if (consumer.owner === caller) {
+        this.holdings.removeConsumer(topic, consumer);
+        consumer.owner = heir;
+        this.holdings.addConsumer(topic, consumer);
+      }
+    }
+    if (topic.owner === caller) {
+      this.holdings.removeTopic(topic);
+      topic.owner = heir;
+      if (topic.kind === 'messages') {
+        topic.isOwnerMember = false;
+      }
+      this.holdings.addTopic(topic);
+      this.#keys.passOn(topic.log.scalars.topicId, heir);
+    }
+  }
+
+  /** The readers of any topic may have lost their access. */
+  onRightsChange(): void {
+    this.rightsChangeCount++;
+    this.all.forEach((topic) => void this.changed.add(topic));
+  }
+
+  /** @param isForOthers whether a client other than the owner publishes. */
+  idUsageOf(topic: Topic, { limits }: Rules, isForOthers: boolean): Usage {
+    const usage = this.#keys.shares.usageOf(topic.owner, limits.keyMemoryLength);
+    return isForOthers ? partOfShare(usage, this.#keys.memoryLengthOf(idScopeOf(topic)), `topic=${topic.name}`) : usage;
+  }
+
+  wakeAt(dueMs: number | null): void {
+    this.wakeAtMs = Math.min(this.wakeAtMs, dueMs ?? this.wakeAtMs);
+  }
+
+  /** An epoch or a lease. It begins at the time, so that it also grows across a restore. */
+  nextToken(nowMs: number): number {
+    this.scalars.lastToken = Math.max(this.scalars.lastToken + 1, 1000 * nowMs);
+    return this.scalars.lastToken;
+  }
+
+  /** Frees the names of the instances that were connected through this session. */
+  onSessionClose(sessionId: number): void {
+    for (const topic of this.all.values()) {
+      for (const consumer of topic.consumers.values()) {
+        if (consumer.kind === 'single' && consumer.sessionId === sessionId) {
+          consumer.sessionId = null;
+          this.changed.add(topic);
+        }
+      }
+    }
+  }
+
+  #emptyState({ nowMs, logPosition }: Moment) {
+    const topicId = ++this.scalars.lastTopicId;
+    const text = `${this.scalars.memberSecret} ${topicId} ${nowMs} ${logPosition}`;
+    const log = this.openLog(TopicLog.emptyScalars(topicId, Number.parseInt(digest('sha256', text).slice(0, 8), 16)));
+    return { dueMs: null, isHeldBack: false, log, consumers: new Map(), consumerShares: new Shares() };
+  }
+
+  #removeConsumer(topic: Topic, consumer: Consumer): void {
+    topic.consumers.delete(consumer.name);
+    this.holdings.removeConsumer(topic, consumer);
+  }
+
+  #afterChange(topic: Topic, nowMs: number): void {
+    deleteBySize(topic);
+    this.holdings.recountTopic(topic, nowMs);
+    this.changed.add(topic);
+    const dueMs = nextExpiryOf(topic, nowMs);
+    if (dueMs !== null && (topic.dueMs === null || dueMs < topic.dueMs)) {
+      topic.dueMs = dueMs;
+      this.wakeAt(dueMs);
+    }
+    if (topic.kind === 'deadLetters') {
+      this.wakeAt(this.holdings.dueMs);
+    }
+  }
+}

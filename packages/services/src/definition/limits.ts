@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same commands. An
+ * operator's value wins, then one that the code declares, then a share of the first leader's heap or disk. See ADR 229.
+ */
+import { isCount } from '../wire/fields.ts';
+import type { Rules } from './rules.ts';
+import type { DiskLimits, MemoryLimits } from './shape.ts';
+
+/**
+ * The default of each limit is at most this share of the heap. The rest is for the garbage collector, for the old rows
+ * that a snapshot is still writing, and for keys and answers, of which all callers together may hold twice the limit.
+ * Those two are outside the heap, but its size stands for the memory that the process was given.
+ */
+const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
+  tableMemoryLength: 1 / 4,
+  keyMemoryLength: 1 / 8,
+  answerMemoryLength: 1 / 32,
+};
+/** Limits that add up to more than this share of a member's heap can exhaust it. */
+const SAFE_HEAP_SHARE = 3 / 4;
+/** Less would leave no room for a single client. */
+const MIN_LIMIT_LENGTH = 64 * 1024;
+
+const MEMORY_LIMIT_NAMES = Object.keys(HEAP_SHARES) as readonly (keyof MemoryLimits)[];
+const DISK_LIMIT_NAMES = ['topicDiskLength', 'deadLetterDiskLength'] as const;
+const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
+
+/** The replicated facts from which the limits follow. The sizes are those of the leader when the first version began. */
+export interface LimitFacts {
+  readonly heapLength: number;
+  readonly diskLength: number;
+  readonly reserveLength: number;
+  readonly operatorLimits: Readonly<Partial<MemoryLimits & DiskLimits>>;
+}
+
+export interface RulesInForce extends Rules {
+  /** `topicDiskLength` in a cluster whose callers have no names. They share with nobody, so it has no default. */
+  readonly anonymousDiskLength: number;
+}
+
+export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce {
+  const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
+    facts.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
+  const limits = { ...rules.limits };
+  for (const name of MEMORY_LIMIT_NAMES) {
+    limits[name] = chosen(name) ?? Math.min(limits[name], Math.floor(facts.heapLength * HEAP_SHARES[name]));
+  }
+  for (const name of DISK_LIMIT_NAMES) {
+    limits[name] = chosen(name) ?? Math.floor(defaultDiskLimits(facts)[name]);
+  }
+  return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
+}
+
+/**
+ * All callers together may hold twice a limit. So topics leave a third of the disk to the log, and dead letters take at
+ * most half of the reserve. A reserve that is too large for its disk counts as three quarters of it.
+ */
+function defaultDiskLimits({ diskLength, reserveLength }: LimitFacts): DiskLimits {
+  const keptLength = Math.min(reserveLength, (3 / 4) * diskLength);
+  return { topicDiskLength: (diskLength - keptLength) / 3, deadLetterDiskLength: keptLength / 4 };
+}
+
+export function diskLimitsOf({ limits: { topicDiskLength, deadLetterDiskLength } }: Rules): DiskLimits {
+  return { topicDiskLength, deadLetterDiskLength };
+}
+
+export function memoryLimitsOf({ limits }: Rules): MemoryLimits {
+  const { tableMemoryLength, keyMemoryLength, answerMemoryLength } = limits;
+  return { tableMemoryLength, keyMemoryLength, answerMemoryLength };
+}
+
+/** @returns what is wrong with the request of an operator. A length of null takes back the operator's value. */
+export function limitProblem(name: string, length: number | null): string | undefined {
+  if (!LIMIT_NAMES.some((each) => each === name)) {
+    return `an operator can't set this limit: name=${name} known=${LIMIT_NAMES}`;
+  }
+  return length === null || (isCount(length) && length >= MIN_LIMIT_LENGTH)
+    ? undefined
+    : `a limit must be a whole number of at least ${MIN_LIMIT_LENGTH} bytes: ${name}=${length}`;
+}
+
+/** The option of Node for the least heap that holds these limits, and that heap in bytes. */
+export function neededHeap(limits: MemoryLimits): { readonly length: number; readonly option: string } {
+  const length = MEMORY_LIMIT_NAMES.reduce((sum, name) => sum + limits[name], 0) / SAFE_HEAP_SHARE;
+  return { length, option: `--max-old-space-size=${Math.ceil(length / 1024 ** 2)}` };
+}
+
+/** @returns the warning for a member whose heap is too small for these limits. */
+export function heapProblem(rules: Rules, heapLength: number): string | undefined {
+  const limits = memoryLimitsOf(rules);
+  const { length, option } = neededHeap(limits);
+  if (length <= heapLength) {
+    return undefined;
+  }
+  const facts = MEMORY_LIMIT_NAMES.map((name) => `${name}=${limits[name]}`).join(' ');
+  const advice = `Start it with ${option} and enough memory for that, or lower the limits with cluster-tool set-limit`;
+  return `this member can run out of heap before the service reaches its limits: heapLength=${heapLength} ${facts}. ${advice}`;
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+/** For other packages of this project. Not a stable API. */
+
+export { createClient, type ServiceCalls, type StandbyCalls, setLimit } from './client/service-client.ts';
+export {
+  diskLimitsOf,
+  heapProblem,
+  type LimitFacts,
+  limitProblem,
+  memoryLimitsOf,
+  neededHeap,
+  type RulesInForce,
+  withLimitsInForce,
+} from './definition/limits.ts';
+export {
+  type Handler,
+  type HandlerKind,
+  NO_RULES,
+  outlineDifferences,
+  outlineOf,
+  type Permission,
+  type Rules,
+  versionsOf,
+} from './definition/rules.ts';
+export type { Definition } from './definition/service-definition.ts';
+export {
+  type Bounds,
+  type IndexSpec,
+  type Schema,
+  type ServiceLimits,
+  type Shape,
+  type TableKey,
+  type TableSpecs,
+  validate,
+} from './definition/shape.ts';
+export type { CallTransport, Envelope, RequestLimits } from './session/call-transport.ts';
+export { Calls, DEFAULT_TIMEOUT_MS } from './session/calls.ts';
+export {
+  BUILT_IN_CALLS,
+  type BuiltInCommand,
+  type BuiltInName,
+  type BuiltInQuery,
+  type CallInput,
+  type CallResult,
+  type CallRow,
+  isBuiltInCommand,
+  isBuiltInQuery,
+  type NeededRight,
+  needsFreeDisk,
+  resultCodecOf,
+} from './wire/built-in-calls.ts';
+export { CALL_ERRORS, CallError, type CallErrorCode, failure, LONGEST_MESSAGE, messageOf } from './wire/call-error.ts';
+export { ANSWER_HEADER_LENGTH, decode, decodeAll, encode, encodeOutcome, NIL, PackedWriter } from './wire/encoding.ts';
+export {
+  ACTIVATE,
+  type Activate,
+  ANNOUNCE,
+  type Announce,
+  type Announcement,
+  agedOutcomeFields,
+  announcementFields,
+  answerFields,
+  COMMAND,
+  type Command,
+  decodeAnnouncement,
+  decodeFirstVersion,
+  decodeOutcome,
+  decodeRequest,
+  endingWith,
+  type Failure,
+  type FirstVersion,
+  firstVersionFields,
+  type HandlerCall,
+  HELLO,
+  type Hello,
+  idOf,
+  isList,
+  MAX_LIST_COUNT,
+  MAX_LIST_LENGTH,
+  MAX_MESSAGE_LENGTH,
+  MAX_VALUE_LENGTH,
+  NOT_LOGGED,
+  type Outcome,
+  outcomeFields,
+  PROTOCOL_VERSION,
+  QUERY,
+  REQUEST_NAMES,
+  type Request,
+  requestFields,
+  SET_LIMIT,
+  type ServiceStatus,
+  type SetLimit,
+  STATUS,
+} from './wire/envelope.ts';
+export { fieldProblemOf, isName } from './wire/fields.ts';
+export { FrozenCopier } from './wire/frozen-copier.ts';
+export { POOL_NAMES, POOLS, type Pool } from './wire/pools.ts';
+export {
+  bufferOf,
+  countRecords,
+  decodeRecord,
+  encodeRecord,
+  keyHashOf,
+  MAX_KEY_LENGTH,
+  MAX_RECORD_LENGTH,
+  NO_HEADERS,
+  NO_KEY,
+  OWN_HEADER_PREFIX,
+  rawIdOf,
+  recordEndOf,
+  withOwnHeaders,
+} from './wire/records.ts';
+export { READ_RESULT, RUN_LENGTH, TAKEN_LENGTH } from './wire/results.ts';
+export {
+  arrayHeaderLength,
+  kindAt,
+  kindOf,
+  listCount,
+  MAX_LIST_HEADER_LENGTH,
+  NO_KIND,
+  putListHeader,
+  skipPackedValues,
+} from './wire/scanning.ts';
+export {
+  type CallerInfo,
+  type ConsumerInfo,
+  checkpointText,
+  deadLetterTopicOf,
+  EVENTS_TOPIC,
+  EVERY_CALLER,
+  type Grant,
+  grantKeyOf,
+  MAX_DURATION_MS,
+  type OpenedTopic,
+  type Place,
+  parseTopicName,
+  type ReadResult,
+  type RetryPolicy,
+  type Run,
+  type Settlement,
+  type Start,
+  type Taken,
+  type TakeResult,
+  TOPIC_ACTIONS,
+  TOPIC_RIGHTS,
+  type TopicInfo,
+  type TopicName,
+  type TopicRight,
+  type TopicSettings,
+} from './wire/topic-values.ts';
+export { currentTracer, hasContext, parentOf, SPAN } from './wire/tracing.ts';

@@ -1,0 +1,343 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Opens topics. A handle checks the options, and leaves the work to producer, loops and workers. */
+
+import { isSchema, type Schema } from '../definition/shape.ts';
+import { type CallOptions, invalid } from '../session/calls.ts';
+import { CallError } from '../wire/call-error.ts';
+import { isName } from '../wire/fields.ts';
+import {
+  type ConsumerInfo,
+  deadLetterTopicOf,
+  EVENTS_TOPIC,
+  MAX_ACCESS_COUNT,
+  MAX_FILTER_COUNT,
+  MIN_AGE_MS,
+  MIN_TOPIC_LENGTH,
+  type OpenedTopic,
+  PLAIN_NAME,
+  TOPIC_ACTIONS,
+  TOPIC_NAME,
+  TOPIC_NAME_RULE,
+  type TopicAccess,
+  type TopicInfo,
+  type TopicSettings,
+} from '../wire/topic-values.ts';
+import { decodeEvent, type MessageFacts, recordOf, valueDecoder } from './messages.ts';
+import { Producer, type Published } from './producer.ts';
+import { type ConsumePlan, consume, decodeRuns, type ReadPlan, read, type Source } from './reading.ts';
+import {
+  boundedBytes,
+  boundedMs,
+  countOf,
+  hasCode,
+  type Position,
+  refuseUnknown,
+  requireName,
+  startOf,
+  type TopicLink,
+} from './topic-link.ts';
+import type {
+  ConsumeOptions,
+  PublishOptions,
+  ReadOptions,
+  TopicOptions,
+  TopicSettingsOptions,
+  WorkHandler,
+  WorkOptions,
+} from './topic-types.ts';
+import { Worker } from './worker.ts';
+
+const MAX_CONCURRENCY = 10_000;
+const SETTING_NAMES = ['maxAge', 'maxBytes', 'keepUnread', 'duplicateWindow', 'access'];
+const CALL_NAMES = ['signal', 'timeoutMs'];
+const PUBLISH_NAMES = ['key', 'id', 'headers', ...CALL_NAMES];
+const WORK_NAMES = ['from', 'concurrency', 'deadline', 'maxDeliveries', 'backoff', 'maxBackoff', 'onError', 'signal'];
+const NO_OPTIONS = {};
+
+const each = (messages: MessageFacts[]): MessageFacts[] => messages;
+const together = (messages: MessageFacts[]): MessageFacts[][] => (messages.length === 0 ? [] : [messages]);
+
+/** All that can be done with any topic. The public types say which part a user gets, and the service refuses the rest. */
+class TopicHandle {
+  readonly name: string;
+  readonly #source: Source;
+  readonly #link: TopicLink;
+  readonly #contents: Schema | undefined | Map<string, unknown>;
+  readonly #producerOf: (topic: string) => Producer;
+
+  /** @param contents the schema of the values, or the declared events. */
+  constructor(
+    link: TopicLink,
+    name: string,
+    contents: Schema | undefined | Map<string, unknown>,
+    producerOf: (topic: string) => Producer,
+  ) {
+    this.name = name;
+    this.#link = link;
+    this.#contents = contents;
+    this.#producerOf = producerOf;
+    this.#source = { link, topic: name, decode: contents instanceof Map ? decodeEvent : valueDecoder(name, contents) };
+  }
+
+  publish(value: unknown, options: PublishOptions = NO_OPTIONS): Promise<Published> {
+    try {
+      if (options !== NO_OPTIONS) {
+        refuseUnknown('publish', options, PUBLISH_NAMES);
+      }
+      this.#link.requireLeader('publish');
+      const record = recordOf(isSchema(this.#contents) ? this.#contents : undefined, value, options);
+      return this.#producerOf(this.name).publish(record, options);
+    } catch (error) {
+      return this.#link.host.turns.pass(Promise.reject(error));
+    }
+  }
+
+  read(options: ReadOptions<string> = {}) {
+    return read(this.#source, this.#readPlan(options), each);
+  }
+
+  readBatches(options: ReadOptions<string> = {}) {
+    return read(this.#source, this.#readPlan(options), together);
+  }
+
+  consume(consumer: string, options: ConsumeOptions<string> = {}) {
+    return consume(this.#source, consumer, this.#consumePlan(consumer, options), each);
+  }
+
+  consumeBatches(consumer: string, options: ConsumeOptions<string> = {}) {
+    return consume(this.#source, consumer, this.#consumePlan(consumer, options), together);
+  }
+
+  async work(consumer: string, first: WorkOptions | WorkHandler<never>, second?: WorkHandler<never>): Promise<void> {
+    const [options, handle] = typeof first === 'function' ? [{}, first] : [first, second];
+    if (typeof handle !== 'function') {
+      throw invalid(`work needs a function that handles a message: type=${typeof handle}`);
+    }
+    refuseUnknown('work', options, WORK_NAMES);
+    requireName('consumer', consumer);
+    const { concurrency = 10, deadline = '30s', maxDeliveries = 5, backoff = '1s', maxBackoff = '5m' } = options;
+    const worker = new Worker(this.#source, {
+      consumer,
+      from: newConsumerStart(this.#link, options.from),
+      concurrency: countOf('concurrency', concurrency, MAX_CONCURRENCY),
+      deadlineMs: boundedMs('deadline', deadline, 100),
+      maxDeliveries: countOf('maxDeliveries', maxDeliveries),
+      backoffMs: boundedMs('backoff', backoff, 0),
+      maxBackoffMs: boundedMs('maxBackoff', maxBackoff, 0),
+      onError: options.onError,
+      signal: options.signal,
+      handle,
+    });
+    await worker.run();
+  }
+
+  async last(options?: CallOptions): Promise<MessageFacts | undefined> {
+    const input = {
+      topic: this.name,
+      from: 'last',
+      maxLength: 0,
+      only: null,
+      reader: null,
+      consumer: null,
+      epoch: 0,
+    } as const;
+    const messages: MessageFacts[] = [];
+    const result = await this.#link.query('aeron.read', input, options);
+    decodeRuns(this.#source, result, result.next.offset, messages);
+    return messages[0];
+  }
+
+  async info(options?: CallOptions): Promise<TopicInfo> {
+    return (await this.#link.query('aeron.topic', { topic: this.name }, options)).info;
+  }
+
+  consumers(options?: CallOptions): Promise<ConsumerInfo[]> {
+    return this.#link.pages(
+      (place) => this.#link.query('aeron.consumers', { topic: this.name, ...place }, options),
+      ({ name }) => name,
+    );
+  }
+
+  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerInfo> {
+    return this.#link.command(
+      'aeron.reset',
+      { ...this.#named(consumer), from: startOf(this.#link, 'to', to) },
+      options,
+    );
+  }
+
+  async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {
+    return this.#link.command('aeron.dropConsumer', this.#named(consumer), options);
+  }
+
+  async redeliver(consumer: string, options?: CallOptions): Promise<number> {
+    return this.#link.command('aeron.redeliver', this.#named(consumer), options);
+  }
+
+  deadLetters(consumer: string): TopicHandle {
+    const name = deadLetterTopicOf(this.name, this.#named(consumer).consumer);
+    return new TopicHandle(this.#link, name, this.#contents, this.#producerOf);
+  }
+
+  async configure(settings: TopicSettingsOptions, options?: CallOptions): Promise<TopicInfo> {
+    refuseUnknown('configure', settings, SETTING_NAMES);
+    return this.#link.command('aeron.configure', { topic: this.name, settings: settingsOf(settings) }, options);
+  }
+
+  delete(options?: CallOptions): Promise<void> {
+    return this.#link.command('aeron.delete', { topic: this.name }, options);
+  }
+
+  #named(consumer: string): { readonly topic: string; readonly consumer: string } {
+    requireName('consumer', consumer);
+    return { topic: this.name, consumer };
+  }
+
+  #readPlan(options: ReadOptions<string>): ReadPlan {
+    refuseUnknown('read', options, ['from', 'end', 'only', 'signal']);
+    const { from = 'start', end, only, signal } = options;
+    return {
+      from: startOf(this.#link, 'from', from),
+      end: end === undefined ? undefined : startOf(this.#link, 'end', end),
+      only: this.#filterOf(only),
+      signal,
+    };
+  }
+
+  #consumePlan(consumer: string, options: ConsumeOptions<string>): ConsumePlan {
+    refuseUnknown('consume', options, ['from', 'checkpoint', 'only', 'signal']);
+    requireName('consumer', consumer);
+    const { from, checkpoint, only, signal } = options;
+    if (checkpoint !== undefined && typeof checkpoint !== 'function') {
+      throw invalid(
+        `checkpoint must be a function, because it is read anew at each takeover: type=${typeof checkpoint}`,
+      );
+    }
+    return { from: newConsumerStart(this.#link, from), checkpoint, only: this.#filterOf(only), signal };
+  }
+
+  #filterOf(only: readonly string[] | undefined): readonly string[] | null {
+    const events = this.#contents instanceof Map ? this.#contents : new Map();
+    if (only === undefined) {
+      return null;
+    }
+    if (!Array.isArray(only) || only.length > MAX_FILTER_COUNT || !only.every((name) => events.has(name))) {
+      const known = [...events.keys()].join();
+      throw invalid(`expected a list of at most ${MAX_FILTER_COUNT} names of events: only=${only} known=${known}`);
+    }
+    return only;
+  }
+}
+
+/** A checkpoint that was read at the start of a program is out of date when its instance takes over. */
+function newConsumerStart(link: TopicLink, from: Position = 'start') {
+  const start = startOf(link, 'from', from);
+  if (typeof start === 'object' && 'fingerprint' in start) {
+    const advice = 'To go on at a checkpoint that you store, pass consume the option checkpoint: () => yourCheckpoint';
+    throw invalid(`from says only where a new consumer begins: from=${from}. ${advice}`);
+  }
+  return start;
+}
+
+function settingsOf({
+  maxAge,
+  maxBytes,
+  keepUnread,
+  duplicateWindow,
+  access,
+}: TopicSettingsOptions): Partial<TopicSettings> {
+  if (keepUnread !== undefined && typeof keepUnread !== 'boolean') {
+    throw invalid(`expected true or false: keepUnread=${keepUnread}`);
+  }
+  return {
+    ...(maxAge !== undefined && { maxAgeMs: maxAge === null ? null : boundedMs('maxAge', maxAge, MIN_AGE_MS) }),
+    ...(maxBytes !== undefined && {
+      maxBytes: maxBytes === null ? null : boundedBytes('maxBytes', maxBytes, MIN_TOPIC_LENGTH),
+    }),
+    ...(keepUnread !== undefined && { keepUnread }),
+    ...(duplicateWindow !== undefined && { duplicateWindowMs: boundedMs('duplicateWindow', duplicateWindow, 1) }),
+    ...(access !== undefined && { access: accessOf(access) }),
+  };
+}
+
+function accessOf(access: TopicAccess): TopicAccess {
+  refuseUnknown('access', access, TOPIC_ACTIONS);
+  const lists = Object.entries(access).filter(([, callers]) => callers !== undefined);
+  for (const [action, callers] of lists) {
+    if (callers !== null && !(Array.isArray(callers) && callers.length <= MAX_ACCESS_COUNT && callers.every(isName))) {
+      throw invalid(
+        `expected a list of at most ${MAX_ACCESS_COUNT} names of keys, or null: access.${action}=${callers}`,
+      );
+    }
+  }
+  return Object.fromEntries(lists.map(([action, callers]) => [action, callers ? [...callers].sort() : null]));
+}
+
+/** A program that only uses a topic must not change what is deleted, or who gets in, by a typing error. */
+function requireSameSettings(info: TopicInfo, { access = {}, ...wanted }: Partial<TopicSettings>): void {
+  const pairs = [
+    ...Object.entries(wanted).map(([name, value]) => [name, value, info[name as keyof TopicInfo]]),
+    ...Object.entries(access).map(([action, callers]) => [
+      `access.${action}`,
+      callers,
+      info.access[action as keyof TopicAccess] ?? null,
+    ]),
+  ];
+  const [name, given, found] = pairs.find(([, a, b]) => JSON.stringify(a) !== JSON.stringify(b)) ?? [];
+  if (name !== undefined) {
+    const facts = `topic=${info.name} ${name}=${JSON.stringify(found)} given=${JSON.stringify(given)}`;
+    const advice = 'Leave the setting out, or change it with configure() or aeron-topics configure';
+    throw invalid(`the topic exists with other settings: ${facts}. ${advice}`);
+  }
+}
+
+/** A program must not send its messages to a stranger who has merely been the first to use the name. */
+function requireOwner({ info, ownership }: OpenedTopic, { owner, create, access }: TopicOptions): void {
+  const expectsOwn = access !== undefined || (create && ownership === 'contested');
+  if (owner === undefined ? expectsOwn && ownership !== 'trusted' : owner !== info.owner) {
+    const facts = `topic=${info.name} owner=${info.owner}${owner === undefined ? '' : ` expectedOwner=${owner}`}`;
+    const advice = 'Its owner can read all its messages. If you trust that caller, pass its name as the option owner';
+    throw new CallError('FORBIDDEN', `another caller owns the topic: ${facts}. ${advice}`, { outcome: 'not-applied' });
+  }
+}
+
+/** The members of a client that have to do with topics. */
+export function topicMembers(link: TopicLink, events: ReadonlyMap<string, unknown>) {
+  // All handles of a topic share a producer, because the order is that of the client's calls.
+  const producers = new Map<string, Producer>();
+  const producerOf = (name: string): Producer => {
+    const producer = producers.get(name) ?? new Producer(link, name);
+    producers.set(name, producer);
+    return producer;
+  };
+  const topic = async (name: string, options: TopicOptions<Schema | undefined> = {}): Promise<TopicHandle> => {
+    refuseUnknown('topic', options, ['schema', 'create', 'owner', ...SETTING_NAMES, ...CALL_NAMES]);
+    const { schema, owner, create = !link.isStandby && owner === undefined, signal, timeoutMs } = options;
+    if (!TOPIC_NAME.accepts(name)) {
+      throw invalid(`the name of a topic must have ${TOPIC_NAME_RULE}: name=${name}`);
+    }
+    if (schema !== undefined && !isSchema(schema)) {
+      throw invalid(`expected a Standard Schema, such as one of Valibot or Zod: topic=${name} type=${typeof schema}`);
+    }
+    const settings = settingsOf(options);
+    const opened = await link.query('aeron.topic', { topic: name }, { signal, timeoutMs }).catch((error) => {
+      // Only the cluster creates the topics for events and dead letters.
+      if (!(create && PLAIN_NAME.accepts(name) && hasCode(error, 'UNKNOWN_TOPIC'))) {
+        throw error;
+      }
+      return link.command('aeron.create', { topic: name, settings }, { signal, timeoutMs });
+    });
+    requireOwner(opened, { owner, create, access: options.access });
+    requireSameSettings(opened.info, settings);
+    return new TopicHandle(link, name, schema, producerOf);
+  };
+  return {
+    events: new TopicHandle(link, EVENTS_TOPIC, new Map(events), producerOf),
+    topic,
+    topics: (options?: CallOptions) =>
+      link.pages(
+        (place) => link.query('aeron.topics', place, options),
+        ({ name }) => name,
+      ),
+  };
+}
