@@ -46,6 +46,13 @@ type Client = ServiceClient<S>;
 const times = (count: number, call: (index: number) => unknown) =>
   Promise.all(Array.from({ length: count }, (_, index) => call(index)));
 
+async function comesTrue(cluster: SimulatedCluster, condition: () => boolean): Promise<boolean> {
+  for (const endMs = cluster.nowMs + WAIT.timeoutMs; !condition() && cluster.nowMs < endMs; ) {
+    await cluster.advance(100);
+  }
+  return condition();
+}
+
 export function prepare(cluster: SimulatedCluster, { role, disk }: RightsPlan): void {
   listKeys(cluster, { [OWNER]: 'client', [OPERATOR]: 'member', [HOSTILE_HOST]: role });
   for (const node of disk === 'small' ? cluster.nodes : []) {
@@ -218,12 +225,7 @@ async function work(cluster: SimulatedCluster, topic: Topic, goodCount: number):
       count++;
     })
     .catch((error) => (error === stop.signal.reason ? undefined : error));
-  const isDone = await cluster
-    .until(() => count >= goodCount, WAIT.timeoutMs)
-    .then(
-      () => true,
-      () => false,
-    );
+  const isDone = await comesTrue(cluster, () => count >= goodCount);
   stop.abort();
   const error = await ended;
   expectThat(isDone, () => `the worker lacks good messages: count=${count} expected=${goodCount} error=${error}`);
@@ -254,7 +256,8 @@ function metricsOf({ aeron }: SimulatedNode): string {
 
 async function expectMetrics(cluster: SimulatedCluster): Promise<void> {
   const sample = 'consumer_lag_messages{topic="private",consumer="billing"} 1';
-  await cluster.poll(async () => cluster.nodes.every((node) => metricsOf(node).includes(sample)), WAIT.timeoutMs);
+  const isShown = await comesTrue(cluster, () => cluster.nodes.every((node) => metricsOf(node).includes(sample)));
+  expectThat(isShown, () => `the metrics lack the consumer of the owner: sample=${sample}`);
 }
 
 /** After `removeCaller`, no list and no metric shows anything of the hostile key, and the owner has lost nothing. */
@@ -277,8 +280,10 @@ async function expectRemoval(cluster: SimulatedCluster, operator: Client): Promi
     () => `topics of others have gone: count=${topics.length} expected=${owned}`,
   );
   // The owner has no dead letters, and no consumer of `open`.
-  const remains = /topic="open([^"]|",consumer)|^used\{name="deadLetterDiskLength"\} [^0]/m;
-  await cluster.poll(async () => !cluster.nodes.some((node) => remains.test(metricsOf(node))), WAIT.timeoutMs);
+  const pattern = /^.*topic="open([^"]|",consumer).*|^used\{name="deadLetterDiskLength"\} [^0].*/gm;
+  const remains = () => cluster.nodes.flatMap((node) => metricsOf(node).match(pattern) ?? []);
+  const isClean = await comesTrue(cluster, () => remains().length === 0);
+  expectThat(isClean, () => `the key has left metrics: count=${remains().length} first=${remains()[0]}`);
 }
 
 /** Deadlines that the callers have left may still end. After that, nothing may enter the log. */
