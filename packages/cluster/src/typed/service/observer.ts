@@ -68,6 +68,8 @@ export class Observer {
   readonly #tallies = new Map<string, Tally>();
   readonly #warned = new Set<string>();
   #counters = new Map<string, Promise<Counter | undefined>>();
+  /** The counters that the driver has not confirmed yet. */
+  #addingCount = 0;
   #timer: unknown;
   #lagTimer: unknown;
   readonly #onLagTimer = (): void => {
@@ -160,13 +162,6 @@ export class Observer {
   }
 
   #publish(): void {
-    const { aeron, context } = this.#cluster;
-    const onFailure = (error: Error): undefined => {
-      if (!aeron.isClosed) {
-        context.onError(error);
-      }
-    };
-    const earlier = this.#counters;
     this.#timer = undefined;
     this.#checkHeap();
     let samples: Map<string, number>;
@@ -175,18 +170,45 @@ export class Observer {
     } catch (error) {
       // A lag is read from a file. If that is damaged, the container knows it, and restarts the member.
       if (!(error instanceof AgentTerminationError)) {
-        onFailure(error as Error);
+        this.#onFailure(error as Error);
       }
       return;
     }
-    this.#counters = new Map();
+    // Callers decide which samples there are. If the counters changed faster than the driver works, its queue would
+    // grow, and the commands of a snapshot would time out in it.
+    if (this.#addingCount === 0) {
+      this.#matchCounters(samples);
+    } else {
+      this.onChange();
+    }
     for (const [label, value] of samples) {
-      const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(onFailure);
+      void this.#counters.get(label)?.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
+    }
+  }
+
+  /** Adds and closes counters, so that each sample has one. */
+  #matchCounters(samples: ReadonlyMap<string, number>): void {
+    const earlier = this.#counters;
+    this.#counters = new Map();
+    for (const label of samples.keys()) {
+      this.#counters.set(label, earlier.get(label) ?? this.#addCounter(label));
       earlier.delete(label);
-      this.#counters.set(label, added);
-      void added.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
     }
     earlier.forEach((added) => void added.then((counter) => counter?.close()));
+  }
+
+  #addCounter(label: string): Promise<Counter | undefined> {
+    this.#addingCount++;
+    return this.#cluster.aeron
+      .addCounter(SERVICE_METRIC_TYPE_ID, { label })
+      .catch((error) => this.#onFailure(error))
+      .finally(() => this.#addingCount--);
+  }
+
+  #onFailure(error: Error): undefined {
+    if (!this.#cluster.aeron.isClosed) {
+      this.#cluster.context.onError(error);
+    }
   }
 
   #checkHeap(): void {
