@@ -12,6 +12,8 @@ import {
   COMMAND,
   HELLO,
   isList,
+  MAX_LIST_HEADER_LENGTH,
+  MAX_LIST_LENGTH,
   type Outcome,
   PROTOCOL_VERSION,
   QUERY,
@@ -29,10 +31,11 @@ const WAVE_COUNT = 40;
 /** Some queries wait, and some copies get no answer. So it goes on after this much silence. */
 const PATIENCE_MS = 400;
 const PADDING = new Uint8Array(12_000);
-const MAX_LIST_LENGTH = 28_000;
+/** Junk that shares a list with a valid command. */
+const STOWAWAY = [new Uint8Array(3000)];
 /** An attack ends at these limits, which keep a seed short. The bytes are those of both directions. */
 const MAX_ATTACK_MS = 8000;
-const MAX_ATTACK_LENGTH = 8 * 1024 ** 2;
+const MAX_ATTACK_LENGTH = 12 * 1024 ** 2;
 
 const HELLO_FIELDS = { protocolVersion: PROTOCOL_VERSION, secret: SECRET };
 
@@ -72,7 +75,9 @@ export class HostileCaller {
   readonly #cluster: SimulatedCluster;
   readonly #client: ClusterClient;
   readonly #random: SeededRandom;
-  readonly #pending = new Map<number, (outcome: Outcome) => void>();
+  /** The ids that it waits for. A later answer still reaches its handler. */
+  readonly #pending = new Set<number>();
+  readonly #handlers = new Map<number, (outcome: Outcome) => void>();
   #callerId = 0;
   #nextId = 1;
   #round = 0;
@@ -133,7 +138,8 @@ export class HostileCaller {
   /** Makes a request, and lets the round learn from its answer. */
   #prepare(name: BuiltInName, requestOf: RequestMaker, known: Known): readonly unknown[] {
     const id = this.#nextId++;
-    this.#pending.set(id, (outcome) => {
+    this.#pending.add(id);
+    this.#handlers.set(id, (outcome) => {
       if (outcome.code === null) {
         this.successes.push({ name, topic: known.topic });
         this.#callerId = name === 'hello' ? Number(outcome.result) : this.#callerId;
@@ -154,8 +160,7 @@ export class HostileCaller {
     const isPadded = mutations.includes('padding');
     const padded = requests.map((each) => (isPadded ? [...each, PADDING] : each));
     const all = mutations.includes('copies') ? [...padded, ...padded, ...padded] : padded;
-    // A stowaway is junk that shares a list with a valid command.
-    const listed = mutations.includes('stowaways') ? all.flatMap((each) => [each, [PADDING]]) : all;
+    const listed = mutations.includes('stowaways') ? all.flatMap((each) => [each, STOWAWAY]) : all;
     const messages = (kind === 'command' && mutations.includes('lists') ? listsOf(listed) : all).map((each) =>
       encode(each),
     );
@@ -177,14 +182,19 @@ export class HostileCaller {
     for (const { id, outcome } of (isList(message) ? message : [message]).flatMap((each) => decodeAnswer(each) ?? [])) {
       const code = outcome.code ?? 'ok';
       this.codes.set(code, (this.codes.get(code) ?? 0) + 1);
-      this.#pending.get(id)?.(outcome);
+      this.#handlers.get(id)?.(outcome);
       this.#pending.delete(id);
     }
   }
 }
 
 function listsOf(commands: readonly unknown[]): unknown[] {
-  const count = Math.max(1, Math.floor(MAX_LIST_LENGTH / Math.max(...commands.map((each) => encode(each).length))));
+  const count = Math.floor(
+    (MAX_LIST_LENGTH - MAX_LIST_HEADER_LENGTH) / Math.max(...commands.map((each) => encode(each).length)),
+  );
+  if (count === 0) {
+    return [...commands];
+  }
   return Array.from({ length: Math.ceil(commands.length / count) }, (_, i) =>
     commands.slice(i * count, (i + 1) * count),
   );

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom } from '@aeron/core/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
-import type { BuiltInName, TopicRight } from '@aeron/services/internal';
+import { BUILT_IN_CALLS, type BuiltInName, type TopicRight } from '@aeron/services/internal';
 import { topicService } from '@aeron/topics';
 import type { SimulatedRun } from '../scenarios.ts';
 import type { RunSummary } from '../simulation.ts';
@@ -43,43 +43,44 @@ const TOPICS = [
   'missing-#',
   '$events',
 ];
+const SLIP_RATE = 0.3;
 /** A process runs one seed at a time. */
 const memory = new MemoryPool();
 
-function chooseAttack(random: SeededRandom, rights: RightsPlan['rights']): Attack {
+/** @param slipRate how often it goes beyond its rights, or mutates its calls. */
+function chooseAttack(random: SeededRandom, rights: RightsPlan['rights'], slipRate: number): Attack {
   const usable = rights.includes('create') ? ['open-#', 'open-#', 'open-own'] : ['open'];
-  const may = (right: TopicRight): boolean => random.chance(rights.includes(right) ? 0.9 : 0.2);
+  const may = (right: TopicRight): boolean => rights.includes(right) || random.chance(slipRate);
   const opening: BuiltInName[] = [
     ...(may('create') ? (['aeron.create'] as const) : []),
     ...(may('publish') ? (['aeron.publish'] as const) : []),
     ...(may('consume') ? random.pick(OPENINGS) : []),
   ];
+  const others = CALL_NAMES.filter((name) => slipRate > 0 || 'topic' in BUILT_IN_CALLS[name].fields);
   return {
-    steps: [
-      ...opening,
-      ...random.shuffle([...CALL_NAMES]).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0)),
-    ],
+    steps: [...opening, ...random.shuffle(others).slice(0, random.nextInt(3) + (opening.length === 0 ? 1 : 0))],
     roundCount: random.pick([120, 320, 640]),
-    topic: random.pick(rights.length > 0 && random.chance(0.8) ? usable : TOPICS),
-    consumer: random.chance(0.85) ? 'c#' : 'billing',
-    mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.6 : 0.25)),
+    topic: random.pick(rights.length === 0 || random.chance(slipRate) ? TOPICS : usable),
+    consumer: random.chance(slipRate) ? 'billing' : 'c#',
+    mutations: MUTATIONS.filter((mutation) => random.chance(mutation === 'lists' ? 0.6 : slipRate)),
   };
 }
 
 export function chooseRightsPlan(seed: number): RightsPlan {
   const random = new SeededRandom(-seed);
   const rights = random.pick(RIGHTS);
-  const attacks = Array.from({ length: 2 }, () => chooseAttack(random, rights));
+  // The leader slows a key down after junk. So the first attack is careful, or no seed would fill a pool.
+  const careful = chooseAttack(random, rights, rights.length === 0 ? SLIP_RATE : 0);
   // Each seed also tries each row of the table.
-  const first = chooseAttack(random, rights);
-  const survey = { ...first, steps: [...first.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
+  const base = chooseAttack(random, rights, SLIP_RATE);
+  const survey = { ...base, steps: [...base.steps, ...random.shuffle([...CALL_NAMES])], roundCount: 2 };
   return {
     nodes: random.pick([1, 1, 1, 3]),
     role: random.chance(0.1) ? 'replica' : 'client',
     rights,
     disk: random.pick(['large', 'large', 'small', 'filling', 'full']),
     hasRestart: random.chance(0.3),
-    attacks: [survey, ...attacks],
+    attacks: [careful, survey, chooseAttack(random, rights, SLIP_RATE)],
   };
 }
 

@@ -25,6 +25,8 @@ const FREE_LENGTHS = { filling: 1.5 * RESERVE_LENGTH, full: 0.75 * RESERVE_LENGT
 const JUNK_LENGTH = 160 * KIB;
 const JUNK_LENGTH_PER_MS = 2;
 const WAIT = { timeoutMs: 5000 };
+/** A key can have 500 counters. A driver closes one in each duty cycle, which takes several steps if it lags. */
+const CLOSING_MS = 500 * 4 * STEP_MS;
 /** Both lists are written by hand, so that a wrong right in the table does not excuse itself. */
 const FREE_CALLS: readonly BuiltInName[] = ['hello', 'status', 'aeron.topics', 'aeron.stop'];
 const READING_CALLS: readonly BuiltInName[] = ['aeron.topic', 'aeron.consumers', 'aeron.locate', 'aeron.read'];
@@ -46,8 +48,12 @@ type Client = ServiceClient<S>;
 const times = (count: number, call: (index: number) => unknown) =>
   Promise.all(Array.from({ length: count }, (_, index) => call(index)));
 
-async function comesTrue(cluster: SimulatedCluster, condition: () => boolean): Promise<boolean> {
-  for (const endMs = cluster.nowMs + WAIT.timeoutMs; !condition() && cluster.nowMs < endMs; ) {
+async function comesTrue(
+  cluster: SimulatedCluster,
+  condition: () => boolean,
+  limitMs = WAIT.timeoutMs,
+): Promise<boolean> {
+  for (const endMs = cluster.nowMs + limitMs; !condition() && cluster.nowMs < endMs; ) {
     await cluster.advance(100);
   }
   return condition();
@@ -136,7 +142,7 @@ export async function runScript(
   await judge('metrics', () => expectMetrics(cluster));
   await Promise.all([judge('worker', () => expectWork(cluster, owner)), judge('age', () => expectAge(cluster, owner))]);
   await judge('quiet', () => expectQuiet(cluster));
-  await judge('snapshot', () => cluster.snapshot()); // The kit compares those of all members.
+  await judge('snapshot', () => expectSnapshots(cluster));
   await judge('removal', () => expectRemoval(cluster, operator));
   await judge('handler', () => expectNoFailures(cluster, hostile));
   expectThat(findings.length === 0, () => findings.join('; '));
@@ -199,6 +205,15 @@ function expectNoFailures({ nodes }: SimulatedCluster, { codes }: HostileCaller)
     .flatMap(({ errors }) => errors)
     .find((each) => isAeronError(each, 'CLUSTER_SERVICE') && !forged.test(each.message));
   expectThat(error === undefined && !codes.has('HANDLER_FAILED'), () => `a built-in call has thrown: error=${error}`);
+}
+
+/** Without snapshots, the log is never deleted. The kit compares those of all members. */
+async function expectSnapshots(cluster: SimulatedCluster): Promise<void> {
+  await cluster.snapshot();
+  const error = cluster.nodes
+    .flatMap(({ errors }) => errors)
+    .find(({ message }) => /snapshot has failed/.test(message));
+  expectThat(error === undefined, () => String(error));
 }
 
 /** Below a quarter of the reserve, a leader reads no calls. */
@@ -282,7 +297,7 @@ async function expectRemoval(cluster: SimulatedCluster, operator: Client): Promi
   // The owner has no dead letters, and no consumer of `open`.
   const pattern = /^.*topic="open([^"]|",consumer).*|^used\{name="deadLetterDiskLength"\} [^0].*/gm;
   const remains = () => cluster.nodes.flatMap((node) => metricsOf(node).match(pattern) ?? []);
-  const isClean = await comesTrue(cluster, () => remains().length === 0);
+  const isClean = await comesTrue(cluster, () => remains().length === 0, CLOSING_MS);
   expectThat(isClean, () => `the key has left metrics: count=${remains().length} first=${remains()[0]}`);
 }
 
