@@ -8,6 +8,7 @@ import { Producer } from '@aeron/services/topics/producer';
 import { TopicLink } from '@aeron/services/topics/topic-link';
 import { NO_KEY } from '@aeron/services/wire/records';
 import type { ReadResult } from '@aeron/services/wire/topic-values';
+import { replace } from '../../../support/replace-method.ts';
 import { SHORT_PLAN } from './short-plan.ts';
 import { TopicsRun } from './topics-run.ts';
 
@@ -16,19 +17,6 @@ const MAX_SEED = 5;
 jest.setTimeout(600_000);
 
 afterEach(() => jest.restoreAllMocks());
-
-/** Puts a function in place of a method. It gets the original method, bound to the object. */
-function replace<Target extends object>(
-  prototype: Target,
-  name: keyof Target & string,
-  // biome-ignore lint/suspicious/noExplicitAny: each method has other parameters
-  sabotage: (this: Target, original: (...args: any[]) => any, ...args: any[]) => unknown,
-): void {
-  const original = prototype[name] as (...args: unknown[]) => unknown;
-  jest.spyOn(prototype as Record<string, typeof original>, name).mockImplementation(function (this: Target, ...args) {
-    return sabotage.call(this, original.bind(this), ...args);
-  });
-}
 
 async function expectFinding(finding: RegExp): Promise<void> {
   let failures = '';

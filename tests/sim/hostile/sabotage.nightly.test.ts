@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The scenario `rights` must notice a missing defence. Each test takes one away, and searches the ordinary seeds. */
+import { Shares } from '@aeron/cluster/machine/shares';
+import { Guard } from '@aeron/cluster/topics/service/guard';
+import { Holdings } from '@aeron/cluster/topics/store/holdings';
+import { Topics } from '@aeron/cluster/topics/store/topics';
+import { Screening } from '@aeron/cluster/typed/service/screening';
+import { replace } from '../../support/replace-method.ts';
+import { chooseRightsPlan, RightsRun } from './rights-run.ts';
+import { RESERVE_LENGTH, type RightsPlan } from './rights-script.ts';
+
+const MAX_RUN_COUNT = 25;
+
+jest.setTimeout(600_000);
+
+afterEach(() => jest.restoreAllMocks());
+
+/** @param suits saves the time of the seeds that can't meet the fault. */
+async function expectFinding(invariant: string, suits: (plan: RightsPlan) => boolean): Promise<void> {
+  let failures = '';
+  for (let seed = 1, count = 0; count < MAX_RUN_COUNT && !failures.includes(`[${invariant}]`); seed++) {
+    const plan = chooseRightsPlan(seed);
+    if (plan.nodes === 1 && plan.role === 'client' && suits(plan)) {
+      count++;
+      await new RightsRun(seed).run().catch((error) => {
+        failures += `${error.message}\n`;
+      });
+    }
+  }
+  expect(failures).toContain(`[${invariant}]`);
+}
+
+const hasNoRights = ({ rights }: RightsPlan): boolean => rights.length === 0;
+const takes = ({ rights, attacks }: RightsPlan): boolean =>
+  rights.includes('consume') && attacks[0]?.steps.includes('aeron.take') === true;
+const hoards = (plan: RightsPlan): boolean => takes(plan) && plan.rights.includes('create') && plan.disk === 'large';
+
+it('notices junk that is not screened', () => {
+  replace(Screening.prototype, 'isJunk', () => false);
+  return expectFinding('junk', hasNoRights);
+});
+
+it.each([
+  ['aeron.consumers', 'served'],
+  ['aeron.configure', 'changed'],
+  ['aeron.grant', 'changed'],
+])('notices that %s needs no right', (call, invariant) => {
+  replace(Guard.prototype, 'requireRight', (require, name, subject) => name === call || require(name, subject));
+  return expectFinding(invariant, hasNoRights);
+});
+
+it('notices dead letters without a limit', () => {
+  replace(Shares.prototype, 'isFull', (isFull, owner, limit) => limit !== RESERVE_LENGTH / 4 && isFull(owner, limit));
+  return expectFinding('disk', (plan) => takes(plan) && plan.disk === 'full' && !plan.rights.includes('create'));
+});
+
+it('notices held messages that count for the share of another key', () => {
+  replace(Holdings.prototype, 'mayHoldMore', (may, { deliveries }) => may({ deliveries, owner: 'hostile' }));
+  return expectFinding('worker', hoards);
+});
+
+it('notices retention that is planned again although it can delete nothing', () => {
+  replace(Topics.prototype, 'expire', (expire, topic, nowMs) => {
+    expire(topic, nowMs);
+    topic.dueMs = topic.isHeldBack ? nowMs + 100 : topic.dueMs;
+  });
+  return expectFinding('quiet', hoards);
+});
+
+it('notices consumers that still count after their removal', () => {
+  replace(Holdings.prototype, 'removeConsumer', () => undefined);
+  return expectFinding('removal', takes);
+});
