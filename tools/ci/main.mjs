@@ -36,6 +36,7 @@ const CI_STEPS = [
   ),
   background('simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --seeds 8 --workers 2'),
   background('simulated-operator', 'npm run sim -- --built --scenario cluster-operator --seeds 3'),
+  background('simulated-rights', 'npm run sim -- --scenario rights --first 19 --seeds 9'),
 
   step('unit', `${SLOW_TESTS} unit`, 4),
   step('system', `${SLOW_TESTS} system --maxWorkers=3`, 10),
@@ -66,10 +67,11 @@ const NIGHTLY_STEPS = [
   ['sweep', 'npm run bench -- --sweep'],
   ['simulated-nodes', 'npm run sim -- --built --scenario cluster-nodes --first random --minutes 27 --workers 2'],
   ['simulated-operator', 'npm run sim -- --built --scenario cluster-operator --first random --minutes 15 --workers 2'],
+  ['simulated-rights', 'npm run sim -- --scenario rights --first random --minutes 10 --workers 2'],
   ['simulated-topics', 'npm run sim -- --built --scenario topics --first random --minutes 20 --workers 2'],
   [
     'simulation',
-    'npm run sim -- --except cluster-nodes,cluster-operator,topics --first random --minutes 6 --workers 2',
+    'npm run sim -- --except cluster-nodes,cluster-operator,rights,topics --first random --minutes 6 --workers 2',
   ],
   ['typed-services', 'npm run script -- tests/sim/typed/main.ts 40'],
   ['sbe', 'npm run script -- tests/interop/sbe/main.ts --schemas 500 --first random'],
