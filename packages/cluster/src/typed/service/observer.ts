@@ -54,6 +54,7 @@ const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** A lag in seconds grows while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
+const COUNTER_BATCH_COUNT = 32;
 /** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
 const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
@@ -67,9 +68,9 @@ export class Observer {
   readonly #requests: Requests;
   readonly #tallies = new Map<string, Tally>();
   readonly #warned = new Set<string>();
-  #counters = new Map<string, Promise<Counter | undefined>>();
-  /** The counters that the driver has not confirmed yet. */
-  #addingCount = 0;
+  /** Undefined stands for a counter that the driver has refused. */
+  readonly #counters = new Map<string, Counter | undefined>();
+  #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
   readonly #onLagTimer = (): void => {
@@ -174,35 +175,46 @@ export class Observer {
       }
       return;
     }
-    // Callers decide which samples there are. If the counters changed faster than the driver works, its queue would
-    // grow, and the commands of a snapshot would time out in it.
-    if (this.#addingCount === 0) {
-      this.#matchCounters(samples);
-    } else {
-      this.onChange();
-    }
     for (const [label, value] of samples) {
-      void this.#counters.get(label)?.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
+      this.#set(label, value);
+    }
+    if (this.#isMatching) {
+      this.onChange();
+    } else {
+      this.#isMatching = true;
+      void this.#matchCounters(samples)
+        .catch((error) => this.#onFailure(error))
+        .finally(() => (this.#isMatching = false));
     }
   }
 
-  /** Adds and closes counters, so that each sample has one. */
-  #matchCounters(samples: ReadonlyMap<string, number>): void {
-    const earlier = this.#counters;
-    this.#counters = new Map();
-    for (const label of samples.keys()) {
-      this.#counters.set(label, earlier.get(label) ?? this.#addCounter(label));
-      earlier.delete(label);
+  /**
+   * Adds and closes counters, so that each sample has one. Callers decide which samples there are. So it waits for the
+   * driver after each batch, or the commands of a snapshot could time out behind those of the counters.
+   */
+  async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
+    const { aeron } = this.#cluster;
+    const stale = [...this.#counters].filter(([label]) => !samples.has(label));
+    const missing = [...samples].filter(([label]) => !this.#counters.has(label));
+    while (stale.length + missing.length > 0) {
+      for (const [label, counter] of stale.splice(0, COUNTER_BATCH_COUNT)) {
+        this.#counters.delete(label);
+        counter?.close();
+      }
+      const added = missing.splice(0, COUNTER_BATCH_COUNT).map(async ([label, value]) => {
+        const counter = aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label });
+        this.#counters.set(label, await counter.catch((error) => this.#onFailure(error)));
+        this.#set(label, value);
+      });
+      await Promise.all(added);
     }
-    earlier.forEach((added) => void added.then((counter) => counter?.close()));
   }
 
-  #addCounter(label: string): Promise<Counter | undefined> {
-    this.#addingCount++;
-    return this.#cluster.aeron
-      .addCounter(SERVICE_METRIC_TYPE_ID, { label })
-      .catch((error) => this.#onFailure(error))
-      .finally(() => this.#addingCount--);
+  #set(label: string, value: number): void {
+    const counter = this.#counters.get(label);
+    if (counter?.isClosed === false) {
+      counter.set(Math.round(value));
+    }
   }
 
   #onFailure(error: Error): undefined {
