@@ -54,6 +54,7 @@ const BUCKET_ENDS_S = [0.0001, 0.001, 0.01, 0.1, 1, Number.POSITIVE_INFINITY];
 /** A lag in seconds grows while nothing happens. */
 const LAG_INTERVAL_MS = 1000;
 const INTERVAL_MS = 250;
+const COUNTER_BATCH_COUNT = 32;
 /** A warning comes at the first share of a limit. It can come again after the usage was below the second. */
 const WARNING_SHARE = 0.8;
 const RELIEF_SHARE = 0.5;
@@ -67,7 +68,9 @@ export class Observer {
   readonly #requests: Requests;
   readonly #tallies = new Map<string, Tally>();
   readonly #warned = new Set<string>();
-  #counters = new Map<string, Promise<Counter | undefined>>();
+  /** Undefined stands for a counter that the driver has refused. */
+  readonly #counters = new Map<string, Counter | undefined>();
+  #isMatching = false;
   #timer: unknown;
   #lagTimer: unknown;
   readonly #onLagTimer = (): void => {
@@ -160,13 +163,6 @@ export class Observer {
   }
 
   #publish(): void {
-    const { aeron, context } = this.#cluster;
-    const onFailure = (error: Error): undefined => {
-      if (!aeron.isClosed) {
-        context.onError(error);
-      }
-    };
-    const earlier = this.#counters;
     this.#timer = undefined;
     this.#checkHeap();
     let samples: Map<string, number>;
@@ -175,18 +171,56 @@ export class Observer {
     } catch (error) {
       // A lag is read from a file. If that is damaged, the container knows it, and restarts the member.
       if (!(error instanceof AgentTerminationError)) {
-        onFailure(error as Error);
+        this.#onFailure(error as Error);
       }
       return;
     }
-    this.#counters = new Map();
     for (const [label, value] of samples) {
-      const added = earlier.get(label) ?? aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label }).catch(onFailure);
-      earlier.delete(label);
-      this.#counters.set(label, added);
-      void added.then((counter) => counter?.isClosed === false && counter.set(Math.round(value)));
+      this.#set(label, value);
     }
-    earlier.forEach((added) => void added.then((counter) => counter?.close()));
+    if (this.#isMatching) {
+      this.onChange();
+    } else {
+      this.#isMatching = true;
+      void this.#matchCounters(samples)
+        .catch((error) => this.#onFailure(error))
+        .finally(() => (this.#isMatching = false));
+    }
+  }
+
+  /**
+   * Adds and closes counters, so that each sample has one. Callers decide which samples there are. So it waits for the
+   * driver after each batch, or the commands of a snapshot could time out behind those of the counters.
+   */
+  async #matchCounters(samples: ReadonlyMap<string, number>): Promise<void> {
+    const { aeron } = this.#cluster;
+    const stale = [...this.#counters].filter(([label]) => !samples.has(label));
+    const missing = [...samples].filter(([label]) => !this.#counters.has(label));
+    while (stale.length + missing.length > 0) {
+      for (const [label, counter] of stale.splice(0, COUNTER_BATCH_COUNT)) {
+        this.#counters.delete(label);
+        counter?.close();
+      }
+      const added = missing.splice(0, COUNTER_BATCH_COUNT).map(async ([label, value]) => {
+        const counter = aeron.addCounter(SERVICE_METRIC_TYPE_ID, { label });
+        this.#counters.set(label, await counter.catch((error) => this.#onFailure(error)));
+        this.#set(label, value);
+      });
+      await Promise.all(added);
+    }
+  }
+
+  #set(label: string, value: number): void {
+    const counter = this.#counters.get(label);
+    if (counter?.isClosed === false) {
+      counter.set(Math.round(value));
+    }
+  }
+
+  #onFailure(error: Error): undefined {
+    if (!this.#cluster.aeron.isClosed) {
+      this.#cluster.context.onError(error);
+    }
   }
 
   #checkHeap(): void {
