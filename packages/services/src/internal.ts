@@ -4,13 +4,13 @@
 export { createClient, type ServiceCalls, type StandbyCalls, setLimit } from './client/service-client.ts';
 export {
   diskLimitsOf,
-  fittedToDisk,
   heapProblem,
   type LimitFacts,
   limitProblem,
   memoryLimitsOf,
   neededHeap,
   type RulesInForce,
+  snapshotBounds,
   withLimitsInForce,
 } from './definition/limits.ts';
 export {

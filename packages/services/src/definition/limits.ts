@@ -20,6 +20,9 @@ const HEAP_SHARES: Readonly<Record<keyof MemoryLimits, number>> = {
 /** Limits that add up to more than this share of a member's heap can exhaust it. */
 const SAFE_HEAP_SHARE = 3 / 4;
 const SNAPSHOT_DISK_SHARE = 1 / 32;
+const SNAPSHOT_RESERVE_SHARE = 1 / 8;
+/** However small the reserve is, a few of the longest answers fit. */
+const MIN_RESERVE_BOUND = 2 * 1024 ** 2;
 /** Less would leave no room for a single client. */
 const MIN_LIMIT_LENGTH = 64 * 1024;
 
@@ -44,9 +47,10 @@ export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce
   const chosen = (name: (typeof LIMIT_NAMES)[number]): number | undefined =>
     facts.operatorLimits[name] ?? (rules.declaredLimits.has(name) ? rules.limits[name] : undefined);
   const limits = { ...rules.limits };
+  const onDisk = snapshotBounds(facts);
   for (const name of MEMORY_LIMIT_NAMES) {
-    const fitted = Math.min(limits[name], Math.floor(facts.heapLength * HEAP_SHARES[name]));
-    limits[name] = chosen(name) ?? (name === 'tableMemoryLength' ? fitted : fittedToDisk(fitted, facts.diskLength));
+    limits[name] =
+      chosen(name) ?? Math.floor(Math.min(limits[name], facts.heapLength * HEAP_SHARES[name], onDisk[name]));
   }
   for (const name of DISK_LIMIT_NAMES) {
     limits[name] = chosen(name) ?? Math.floor(defaultDiskLimits(facts)[name]);
@@ -54,9 +58,19 @@ export function withLimitsInForce(rules: Rules, facts: LimitFacts): RulesInForce
   return { ...rules, limits, anonymousDiskLength: chosen('topicDiskLength') ?? Number.MAX_SAFE_INTEGER };
 }
 
-/** Each snapshot has the keys, the answers and the held messages of all callers. They must not fill a small disk. */
-export function fittedToDisk(memoryLength: number, diskLength: number): number {
-  return Math.min(memoryLength, Math.floor(diskLength * SNAPSHOT_DISK_SHARE));
+/**
+ * Each snapshot has the keys, the answers and the held messages of all callers, so they must fit a small disk. Answers
+ * and held messages still grow at a full disk, so they must also fit the reserve. The service itself bounds its tables.
+ */
+export function snapshotBounds({ diskLength, reserveLength }: Pick<LimitFacts, 'diskLength' | 'reserveLength'>) {
+  const ofDisk = Math.floor(diskLength * SNAPSHOT_DISK_SHARE);
+  const ofBoth = Math.min(ofDisk, Math.max(MIN_RESERVE_BOUND, Math.floor(reserveLength * SNAPSHOT_RESERVE_SHARE)));
+  return {
+    tableMemoryLength: Number.POSITIVE_INFINITY,
+    keyMemoryLength: ofDisk,
+    answerMemoryLength: ofBoth,
+    heldMemoryLength: ofBoth,
+  };
 }
 
 /**

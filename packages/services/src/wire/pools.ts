@@ -35,7 +35,7 @@ export const POOLS = {
   answerMemoryLength: {
     what: 'bytes of stored answers',
     owner: 'the caller',
-    limit: '64 MiB, and at most 1/32 of the heap and of the disk',
+    limit: '64 MiB, and at most 1/32 of the heap and of the disk; less with a storage reserve below 512 MiB',
     atLimit: 'the longest silent clients are forgotten',
     needsFreeDisk: false,
   },
@@ -65,7 +65,7 @@ export const POOLS = {
   heldMemoryLength: {
     what: 'bytes of memory for messages that are with a worker, or wait for a retry or for their key',
     owner: 'the owner of the consumer',
-    limit: '64 MiB, and at most 1/32 of the disk',
+    limit: '64 MiB, and at most 1/32 of the disk; less with a storage reserve below 512 MiB',
     atLimit: 'each shared consumer of this caller gets new messages only while fewer than 22 of its own are not done',
     needsFreeDisk: false,
   },

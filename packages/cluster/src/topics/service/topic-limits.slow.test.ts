@@ -32,7 +32,11 @@ const range = (count: number): number[] => [...Array(count).keys()];
 const recordOf = (length: number, id?: string): Buffer =>
   encodeRecord({ key: undefined, id, headers: {}, value: new Uint8Array(length), isPacked: false });
 
-function start({ rules }: Definition = server.allow('topics', () => true), diskLength = DISK_LENGTH) {
+function start(
+  { rules }: Definition = server.allow('topics', () => true),
+  diskLength = DISK_LENGTH,
+  reserveLength = RESERVE_LENGTH,
+) {
   const answers: unknown[][] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
@@ -57,7 +61,7 @@ function start({ rules }: Definition = server.allow('topics', () => true), diskL
     run: (_, execute) => execute(),
     runTopicQuery: (_, answer) => answer(),
   });
-  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, RESERVE_LENGTH]);
+  requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength]);
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
@@ -346,7 +350,7 @@ describe('dead letters', () => {
 });
 
 it('the messages that the workers of one caller hold leave room for those of another', () => {
-  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40);
+  const { callerOf, requests, ask, answers } = start(undefined, 2 ** 40, 640 * MIB);
   const [eve, ann] = [callerOf('eve'), callerOf('ann')];
   eve.codeOf('aeron.create', { topic: 't', settings: {} });
   eve.codeOf('aeron.publish', { topic: 't', records: Buffer.concat(Array(10_000).fill(recordOf(0))) });
@@ -569,4 +573,9 @@ it('the loops of a caller that sees no event cost the entry of another little', 
 it('what callers can put into a snapshot fits a small disk', () => {
   const { keyMemoryLength, answerMemoryLength, heldMemoryLength } = start().requests.usage();
   expect(keyMemoryLength.limit + answerMemoryLength.limit + heldMemoryLength.limit).toBeLessThan(DISK_LENGTH / 10);
+});
+
+it('what grows at a full disk fits a small reserve', () => {
+  const { answerMemoryLength, heldMemoryLength } = start(undefined, 2 ** 40).requests.usage();
+  expect([answerMemoryLength.limit, heldMemoryLength.limit]).toEqual([RESERVE_LENGTH / 8, RESERVE_LENGTH / 8]);
 });

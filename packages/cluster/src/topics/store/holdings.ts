@@ -2,7 +2,7 @@
 /** What each owner holds of the pools that topics use. See ADR 254. */
 
 import { assert } from '@aeron/core/internal';
-import { type CallerInfo, fittedToDisk, type LimitFacts, type RulesInForce } from '@aeron/services/internal';
+import { type CallerInfo, type LimitFacts, type RulesInForce, snapshotBounds } from '@aeron/services/internal';
 import { Shares, type Usage } from '../../machine/shares.ts';
 import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './topic.ts';
 
@@ -40,15 +40,15 @@ export class Holdings {
   hasFreedMemory = false;
   /** The bytes with which each topic and each consumer is counted. */
   readonly #counted = new Map<Topic | Consumer, number>();
-  readonly #facts: Pick<LimitFacts, 'diskLength'>;
+  readonly #facts: Pick<LimitFacts, 'diskLength' | 'reserveLength'>;
 
-  constructor(facts: Pick<LimitFacts, 'diskLength'>) {
+  constructor(facts: Pick<LimitFacts, 'diskLength' | 'reserveLength'>) {
     this.#facts = facts;
   }
 
   /** The limit of the pool `heldMemoryLength`. */
   get heldLimit(): number {
-    return fittedToDisk(HELD_MEMORY_LENGTH, this.#facts.diskLength);
+    return Math.min(HELD_MEMORY_LENGTH, snapshotBounds(this.#facts).heldMemoryLength);
   }
 
   addTopic(topic: Topic): void {
@@ -131,8 +131,11 @@ export class Holdings {
 
   /** Whether a shared consumer may look at a further message. */
   mayHoldMore({ deliveries, owner }: SharedConsumer): boolean {
-    const isFull = this.heldMemory.isFull(owner, this.heldLimit);
-    return deliveries.memoryLength < (isFull ? SURE_MEMORY_LENGTH : CONSUMER_MEMORY_LENGTH);
+    const { memoryLength } = deliveries;
+    return (
+      memoryLength < SURE_MEMORY_LENGTH ||
+      (memoryLength < CONSUMER_MEMORY_LENGTH && !this.heldMemory.isFull(owner, this.heldLimit))
+    );
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {

@@ -5,7 +5,7 @@ import { AeronError } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';
 import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Shares } from '../../machine/shares.ts';
-import { Deliveries } from './deliveries.ts';
+import { Deliveries, type DeliveryRow } from './deliveries.ts';
 import type { DeletedLetters } from './holdings.ts';
 import { type Consumer, deadLettersOf, rootOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
@@ -96,7 +96,7 @@ function consumerRowOf(consumer: Consumer) {
     policy,
     dueMs,
     deadOffset,
-    deliveries: deliveries.rows(),
+    deliveries: deliveries.rows().map(deliveryFields),
   };
 }
 
@@ -105,8 +105,18 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
     topics.addConsumer(topic, row);
   } else {
     const dead = deadLettersOf(topic, row.name) ?? lacks(deadLetterTopicOf(topic.name, row.name));
-    topics.addConsumer(topic, { ...row, dead, deliveries: new Deliveries(row.deliveries) });
+    topics.addConsumer(topic, { ...row, dead, deliveries: new Deliveries(row.deliveries.map(decodeDelivery)) });
   }
+}
+
+/** There can be a delivery for each of many messages, and names would make it three times as long. */
+function deliveryFields({ isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind }: DeliveryRow) {
+  return [isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind] as const;
+}
+
+function decodeDelivery(fields: ReturnType<typeof deliveryFields>): DeliveryRow {
+  const [isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind] = fields;
+  return { isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind };
 }
 
 function loaded(topics: Topics, name: string): Topic {

@@ -29,6 +29,7 @@ const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 export interface TopicScalars {
   readonly memberSecret: string;
   readonly diskLength: number;
+  readonly reserveLength: number;
   resultHash: number;
   lastTopicId: number;
   /** The last epoch of a single consumer, or lease of a shared one. */
