@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One project per kind of test. Without --selectProjects, jest runs unit, sim and system. tools/jest/tiers.cjs says when a file runs.
+// One project per kind of test. Without --selectProjects, jest runs unit, sim and system. tools/jest/tiers.cjs says
+// when a file runs.
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -11,7 +12,8 @@ const transform = {
     { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' }, sourceMaps: true },
   ],
 };
-// In jest's sandbox, which a few files need, each use of a global calls into C++. Modules get those of the hot paths as local variables instead.
+// In jest's sandbox, which a few files need, each use of a global calls into C++. Modules get those of the hot paths as
+// local variables instead.
 const sandboxInjectedGlobals = [
   'Array',
   'Atomics',

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sending and receiving over the loopback by each transport of Linux, in one thread by turns: the time for one datagram, sent by
- * `send` or in a run, and received. dgram needs turns of the event loop between the two, so it is measured as a whole.
+ * Sending and receiving over the loopback by each transport of Linux, in one thread by turns: the time for one
+ * datagram, sent by `send` or in a run, and received. dgram needs turns of the event loop between the two, so it is
+ * measured as a whole.
  */
 import { setImmediate as turn } from 'node:timers/promises';
 import type { DatagramSocket, Datagrams, SocketAddress } from '../../packages/core/src/internal.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What hooks of the event log cost: a call site without one, with one in a process that has no event log, with one that is off
- * in a process that has, and one that is on. The work beside the hook is that of a small frame's send path: it reads a header.
+ * What hooks of the event log cost: a call site without one, with one in a process that has no event log, with one that
+ * is off in a process that has, and one that is on. The work beside the hook is that of a small frame's send path: it
+ * reads a header.
  */
 import { driverEvents, EventMemory, EventSource, maskOf, NO_EVENTS } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core/internal';

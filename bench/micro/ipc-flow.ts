@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One pass of the conductor over one IPC publication: with nothing to do, and with the limit moved and the log cleaned. */
+/**
+ * One pass of the conductor over one IPC publication: with nothing to do, and with the limit moved and the log cleaned.
+ */
 import { computeLogLength, initialiseLog } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { IpcFlow } from '../../packages/driver/src/conductor/ipc-flow.ts';

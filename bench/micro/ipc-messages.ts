@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a message costs from offer to handler through the client's own classes, apart from waiting: batches are sent and read by
- * turns in one thread, the terms cleaned in between as the driver does.
+ * What a message costs from offer to handler through the client's own classes, apart from waiting: batches are sent and
+ * read by turns in one thread, the terms cleaned in between as the driver does.
  *
  *     npx --no-install tsx bench/micro/ipc-messages.ts [CASE]
  */

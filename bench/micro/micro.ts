@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures single operations: best of several rounds by CPU time, so that a busy machine disturbs little, and heap growth over
- * all calls, which shows allocation. Run each file on its own, for the compiler specialises on what a process has seen:
+ * Measures single operations: best of several rounds by CPU time, so that a busy machine disturbs little, and heap
+ * growth over all calls, which shows allocation. Run each file on its own, for the compiler specialises on what a
+ * process has seen:
  *
  *     npx --no-install tsx bench/micro/log-append.ts
  */

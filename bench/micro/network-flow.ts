@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One pass of the conductor over one network publication, and over one image: with nothing to do, and with the stream moving. */
+/**
+ * One pass of the conductor over one network publication, and over one image: with nothing to do, and with the stream
+ * moving.
+ */
 import { computeLogLength, initialiseLog } from '@aeron/codecs/internal';
 import { AtomicBuffer, AtomicCounter } from '@aeron/core/internal';
 import { ImageFlow } from '../../packages/driver/src/conductor/image-flow.ts';

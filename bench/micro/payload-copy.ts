@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copying a message into a term, by length and by what the message lies in. Behind packages/codecs/src/logbuffer/payload-copy.ts. */
+/**
+ * Copying a message into a term, by length and by what the message lies in. Behind
+ * packages/codecs/src/logbuffer/payload-copy.ts.
+ */
 import { AtomicBuffer } from '@aeron/core/internal';
 import { copyPayload, type PayloadSource } from '../../packages/codecs/src/logbuffer/payload-copy.ts';
 import { measure } from './micro.ts';

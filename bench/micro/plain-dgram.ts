@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The cost of a datagram on the loopback through node:dgram alone, without code of this project. The transport `dgram` can't be faster.
- * One thread sends so many at a time, then lets the event loop take them in.
+ * The cost of a datagram on the loopback through node:dgram alone, without code of this project. The transport `dgram`
+ * can't be faster. One thread sends so many at a time, then lets the event loop take them in.
  *
  *     npx --no-install tsx bench/micro/plain-dgram.ts
  */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The ways to get the bytes of a string of 32 characters. `offer(string)` needs one of them in addition to an offer of bytes.
+ * The ways to get the bytes of a string of 32 characters. `offer(string)` needs one of them in addition to an offer of
+ * bytes.
  *
  *     npx --no-install tsx bench/micro/text-encoding.ts
  */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares archives side by side. They run at the same time on one driver, and one client measures them in short turns. So each ratio
- * comes from two measurements that met the same machine.
+ * Compares archives side by side. They run at the same time on one driver, and one client measures them in short turns.
+ * So each ratio comes from two measurements that met the same machine.
  *
  *     node bench/dist/archives.js [--before CHECKOUT] [--directory PARENT] [--only NAME,…] [--java-driver] LENGTH…
  *
- * CHECKOUT is a built clone of another commit, whose archive is measured too. PARENT is the folder for the recordings, by default in shared
- * memory. Each archive needs up to 2 GB there.
+ * CHECKOUT is a built clone of another commit, whose archive is measured too. PARENT is the folder for the recordings,
+ * by default in shared memory. Each archive needs up to 2 GB there.
  */
 import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -64,7 +64,8 @@ const MEASUREMENTS: readonly Measurement[] = [
     name: 'record',
     rounds: 31,
     async measure(probe) {
-      // Purge first, so that the recording reuses the freed memory. On a virtual machine, other free memory is much slower at first.
+      // Purge first, so that the recording reuses the freed memory. On a virtual machine, other free memory is much
+      // slower at first.
       await probe.purge(SEGMENT_LENGTH);
       return { recordNs: await probe.record(probe.countOf(SEGMENT_LENGTH)) };
     },

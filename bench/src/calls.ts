@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares the forms of publishing and reading between two processes. All clients take turns on one driver of this checkout.
+ * Compares the forms of publishing and reading between two processes. All clients take turns on one driver of this
+ * checkout.
  *
  *     node bench/dist/calls.js [--before CHECKOUT] [--java] [--c PROGRAM] [--rounds N] KIND,READING,LENGTH[,MTU]…
  *
- * KIND and READING: see programs/publishing.ts and programs/subscriber.ts. CHECKOUT is another commit, built; this checkout's programs
- * are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against the reference's C client.
+ * KIND and READING: see programs/publishing.ts and programs/subscriber.ts. CHECKOUT is another commit, built; this
+ * checkout's programs are copied into its bench/dist. PROGRAM is bench/c/rate.c, compiled against the reference's C
+ * client.
  */
 import { parseArgs } from 'node:util';
 import { type Contender, otherCheckout, ours, pairs, referenceContender } from './contenders/contender.ts';

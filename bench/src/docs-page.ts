@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and charts. A test compares the tables. */
+/**
+ * Writes the figures of the docs and of bench/targets.md from the files in bench/results: tables between markers, and
+ * charts. A test compares the tables.
+ */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OverloadResults } from './overload.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counts the function calls of our packages in this thread, by V8's precise coverage. The counts do not depend on the machine. */
+/**
+ * Counts the function calls of our packages in this thread, by V8's precise coverage. The counts do not depend on the
+ * machine.
+ */
 import { type Profiler, Session } from 'node:inspector';
 
 /** Calls by `name file:offset`. */

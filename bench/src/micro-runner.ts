@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs each micro-benchmark in its own process, because the compiler optimises for the types that a process has used. */
+/**
+ * Runs each micro-benchmark in its own process, because the compiler optimises for the types that a process has used.
+ */
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Measures one workload after the other, alternating between this implementation and the reference, so that disturbances affect both. */
+/**
+ * Measures one workload after the other, alternating between this implementation and the reference, so that
+ * disturbances affect both.
+ */
 import { execFileSync } from 'node:child_process';
 import { freemem } from 'node:os';
 import { type Contender, OURS, ours, withOurProgram } from './contenders/contender.ts';
@@ -71,8 +74,9 @@ export async function runAll({ workloads, scale, reference, withPeers }: RunPlan
 }
 
 /**
- * Writes and frees memory, so that all contenders start alike. A virtual machine gives unused pages back to its host, and
- * the next write to them is about four times as slow. Without this, only the contender that runs first would pay for that.
+ * Writes and frees memory, so that all contenders start alike. A virtual machine gives unused pages back to its host,
+ * and the next write to them is about four times as slow. Without this, only the contender that runs first would pay
+ * for that.
  */
 function touchMemory(length: number): void {
   if (length > 0) {

@@ -26,7 +26,10 @@ export async function takeTurns(players: readonly Player[], roundCount: number):
   return results;
 }
 
-/** A row for each cost. A cell has the median cost, then how many times as good as the first player: median and quartiles. */
+/**
+ * A row for each cost. A cell has the median cost, then how many times as good as the first player: median and
+ * quartiles.
+ */
 export function describeTurns(results: readonly Turns[]): Record<string, Record<string, string>> {
   const baseline = results[0]?.rounds ?? [];
   const cell = (rounds: readonly Values[], cost: string): string => {

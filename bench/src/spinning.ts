@@ -5,8 +5,8 @@
  *
  *     node bench/dist/spinning.js --before CHECKOUT [--starts 8] [NAME…]
  *
- * CHECKOUT is a built clone of another commit. Name this checkout to see the noise. Processes differ from start to start,
- * so each start gives one ratio: the median of its pairs.
+ * CHECKOUT is a built clone of another commit. Name this checkout to see the noise. Processes differ from start to
+ * start, so each start gives one ratio: the median of its pairs.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

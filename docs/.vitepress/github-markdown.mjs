@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The pages are written for GitHub. This plugin of markdown-it makes their links, diagrams and inline code work on the site.
+// The pages are written for GitHub. This plugin of markdown-it makes their links, diagrams and inline code work on the
+// site.
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Prints the messages of a stream that can arrive over several channels, until it is interrupted. A publisher can use one or all
- * of them: each message is printed once.
+ * Prints the messages of a stream that can arrive over several channels, until it is interrupted. A publisher can use
+ * one or all of them: each message is printed once.
  *
  * @source aeron-samples/basic_mds_subscriber
  */

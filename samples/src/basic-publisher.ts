@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes a greeting every second and prints the result. Also start basic-subscriber, and a media driver (`npx --no-install aeronmd`).
+ * Publishes a greeting every second and prints the result. Also start basic-subscriber, and a media driver
+ * (`npx --no-install aeronmd`).
  *
  * @source aeron-samples/BasicPublisher
  */

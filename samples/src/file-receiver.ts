@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Receives files into a directory until it is interrupted. Also start file-sender. The reference's sample always launches a media
- * driver. This one does so with -Daeron.sample.embeddedMediaDriver=true.
+ * Receives files into a directory until it is interrupted. Also start file-sender. The reference's sample always
+ * launches a media driver. This one does so with -Daeron.sample.embeddedMediaDriver=true.
  *
  * @source aeron-samples/FileReceiver
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends a file to another process through a media driver, over shared memory and then over UDP, and verifies that it arrived. Then an
- * archive records it, and replays it to a subscriber that comes late.
- * `npm start -- FILE` sends another file than the running Node executable.
+ * Sends a file to another process through a media driver, over shared memory and then over UDP, and verifies that it
+ * arrived. Then an archive records it, and replays it to a subscriber that comes late. `npm start -- FILE` sends
+ * another file than the running Node executable.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -108,7 +108,10 @@ async function runOnce(job: Job, stopping: AbortController): Promise<boolean> {
   }
 }
 
-/** SIGINT and SIGTERM stop the transfer cleanly, so that no files remain in shared memory. The second signal exits at once. */
+/**
+ * SIGINT and SIGTERM stop the transfer cleanly, so that no files remain in shared memory. The second signal exits at
+ * once.
+ */
 function abortWhenInterrupted(stopping: AbortController): void {
   const interrupt = (): void => stopping.abort(new Interruption());
   process.once('SIGINT', interrupt);

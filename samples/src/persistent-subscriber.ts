@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Prints a recording from its start, then the live stream, without a gap, until it is interrupted. Start recorded-basic-publisher with
- * `-c aeron:ipc` first.
+ * Prints a recording from its start, then the live stream, without a gap, until it is interrupted. Start
+ * recorded-basic-publisher with `-c aeron:ipc` first.
  *
  * @source aeron-samples/PersistentSubscriber
  */

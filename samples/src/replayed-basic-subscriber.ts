@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Prints the messages of a recording, and those that follow until it is interrupted. Start recorded-basic-publisher first.
+ * Prints the messages of a recording, and those that follow until it is interrupted. Start recorded-basic-publisher
+ * first.
  *
  * @source aeron-samples/ReplayedBasicSubscriber
  */

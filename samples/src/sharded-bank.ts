@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The programs of a bank on several clusters: a member, the relays and a client. See docs/guides/cluster-sharding.md. */
+/**
+ * The programs of a bank on several clusters: a member, the relays and a client. See docs/guides/cluster-sharding.md.
+ */
 import { connect, serve } from '@aeron/cluster/typed';
 import { program } from 'commander';
 import { defineShard, relay, type Shard, shardOf } from './shards/bank.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The ledger sample, with an upgrade to version 2. Callers repeat each call with its key until they have a result: one
- * through a typed client, the others over HTTP at any member. The events must have each confirmed call once, and no other.
+ * through a typed client, the others over HTTP at any member. The events must have each confirmed call once, and no
+ * other.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

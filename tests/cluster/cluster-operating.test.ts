@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Leadership transfer, retention and disk replacement with real processes, under load. `LEADERSHIP_TRANSFERS=30` repeats the transfer and
- * prints the pauses.
+ * Leadership transfer, retention and disk replacement with real processes, under load. `LEADERSHIP_TRANSFERS=30`
+ * repeats the transfer and prints the pauses.
  */
 import { ClusterTool } from '@aeron/cluster';
 import { ClusterNodes } from '../support/cluster-nodes.ts';

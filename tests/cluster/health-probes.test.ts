@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The health endpoints of the built programs: they answer from a thread of their own, and notice what is stuck. See ADR 225. */
+/**
+ * The health endpoints of the built programs: they answer from a thread of their own, and notice what is stuck. See
+ * ADR 225.
+ */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

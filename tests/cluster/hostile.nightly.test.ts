@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, sim/cluster-nodes/budgets proves the limits. This test measures what is left for an honest client, with default settings.
+// In CI, sim/cluster-nodes/budgets proves the limits. This test measures what is left for an honest client, with
+// default settings.
 
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/members and system/docs-cluster.
+// In CI, the same is proven by browser/ledger, cluster/typed-service, sim/typed/upgrades, sim/cluster-nodes/members and
+// system/docs-cluster.
 /** The ledger sample, as its guide runs it. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The short form of members.nightly.test.ts. It has no limit for the wait of a call, because the machine may be busy. */
+/**
+ * The short form of members.nightly.test.ts. It has no limit for the wait of a call, because the machine may be busy.
+ */
 import { LONG_LEADER_TIMEOUTS, useTimeouts } from '../support/timeouts.ts';
 import { LIMIT_MS, MemberChanges } from './support/member-changes.ts';
 

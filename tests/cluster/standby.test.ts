@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls of the guide's "Read at a standby", on real processes. tests/sim/typed/standby.slow.test.ts has the faults. */
+/**
+ * The calls of the guide's "Read at a standby", on real processes. tests/sim/typed/standby.slow.test.ts has the faults.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

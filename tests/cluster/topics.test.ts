@@ -117,7 +117,8 @@ it('shows lag and dead letters in the tool, the metrics and the view, and sends 
     return lines.every((line) => line.test(text));
   };
   await until(hasLines, () => text, LIMIT_MS / 2);
-  // The first belongs to aeron-archive, the second to the cron job of the guide. The third appears with the first failed call.
+  // The first belongs to aeron-archive, the second to the cron job of the guide. The third appears with the first
+  // failed call.
   const elsewhere = ['aeron_archive_up', 'aeron_backup_success_timestamp_seconds', 'aeron_service_errors_total'];
   const isMissing = (name: string): boolean => !elsewhere.includes(name) && !new RegExp(`^${name}[ {]`, 'm').test(text);
   await until(

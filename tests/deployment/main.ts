@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the recipes of docs/guides/deploying.md with Next.js, NestJS, pnpm and Yarn: `npm run script -- tests/deployment/main.ts [name …]`.
- * A name chooses the trials that begin with it. Needs Linux. The projects stay in a folder of the system's temporary directory if something fails.
+ * Runs the recipes of docs/guides/deploying.md with Next.js, NestJS, pnpm and Yarn:
+ * `npm run script -- tests/deployment/main.ts [name …]`. A name chooses the trials that begin with it. Needs Linux. The
+ * projects stay in a folder of the system's temporary directory if something fails.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -252,7 +253,11 @@ async function post(url: string, body = ''): Promise<string> {
   return await response.text();
 }
 
-/** Sends SIGTERM while callers keep the server busy. A call may find the server gone, but none may get an error. @returns the answered calls. */
+/**
+ * Sends SIGTERM while callers keep the server busy. A call may find the server gone, but none may get an error.
+ *
+ * @returns the answered calls.
+ */
 async function callUntilTerminated(server: Child, call: (id: number) => Promise<unknown>): Promise<number[]> {
   const answered: number[] = [];
   let nextId = 0;

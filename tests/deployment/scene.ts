@@ -68,7 +68,11 @@ export class Scene {
     return { folder, addresses: [await freeAddress(), await freeAddress()] };
   }
 
-  /** Waits until all these messages have reached the server or the subscriber. @returns all that did, in their order. */
+  /**
+   * Waits until all these messages have reached the server or the subscriber.
+   *
+   * @returns all that did, in their order.
+   */
   async arrived(verb: 'stored' | 'received', texts: readonly string[]): Promise<string[]> {
     let missing = texts;
     return await until(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Directories that the reference's archive has written (archive-directories.golden.json, which names its version and is written by
- * java/ArchiveDirectories.java), as our archive reads them, and the same files as it writes them.
+ * Directories that the reference's archive has written (archive-directories.golden.json, which names its version and is
+ * written by java/ArchiveDirectories.java), as our archive reads them, and the same files as it writes them.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

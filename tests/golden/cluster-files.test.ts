@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Files that the reference's cluster has written (cluster-files.golden.json, which names its version and is written by java/ClusterFiles.java), as ours reads
- * them, and the same files as it writes them.
+ * Files that the reference's cluster has written (cluster-files.golden.json, which names its version and is written by
+ * java/ClusterFiles.java), as ours reads them, and the same files as it writes them.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

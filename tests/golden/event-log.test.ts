@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Records of log events from the rings of the reference's drivers, with the lines that its readers print of them
- * (event-log.golden.json, which names the versions): of each event at least one, in both forms. Here each event is logged again by our
- * hooks, and must give the same line and the same bytes. Our ring buffer has only the newer form, so the older one is converted.
+ * (event-log.golden.json, which names the versions): of each event at least one, in both forms. Here each event is
+ * logged again by our hooks, and must give the same line and the same bytes. Our ring buffer has only the newer form,
+ * so the older one is converted.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One message of each layout, as the reference encodes it (layouts.golden.json, which names its version and is written by
- * java/LayoutBytes.java), against the bytes that the same values give here; and read back from the reference's bytes.
+ * One message of each layout, as the reference encodes it (layouts.golden.json, which names its version and is written
+ * by java/LayoutBytes.java), against the bytes that the same values give here; and read back from the reference's
+ * bytes.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

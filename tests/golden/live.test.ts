@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares shared memory with the reference, byte for byte: after some operations of its running driver and client, and after the same
- * operations here. java/LiveBytes.java writes live.golden.json, which names the version.
+ * Compares shared memory with the reference, byte for byte: after some operations of its running driver and client, and
+ * after the same operations here. java/LiveBytes.java writes live.golden.json, which names the version.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

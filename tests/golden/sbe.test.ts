@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Every SBE message of archive and cluster against bytes that the reference encoded, both ways, and against those of old releases. */
+/**
+ * Every SBE message of archive and cluster against bytes that the reference encoded, both ways, and against those of
+ * old releases.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as archive from '@aeron/codecs/archive';

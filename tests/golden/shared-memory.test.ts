@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Compares shared memory and files with the reference, byte for byte: after some operations of its classes, and after the same operations here.
- * java/SharedMemoryBytes.java writes shared-memory.golden.json, which names the version.
+ * Compares shared memory and files with the reference, byte for byte: after some operations of its classes, and after
+ * the same operations here. java/SharedMemoryBytes.java writes shared-memory.golden.json, which names the version.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must refuse them with the same code and a
- * similar text. Refused channels are in errors.test.ts. docs/interop.md lists where ours differs.
+ * Invalid commands that no client API allows, written into the ring byte by byte. Both drivers must refuse them with
+ * the same code and a similar text. Refused channels are in errors.test.ts. docs/interop.md lists where ours differs.
  */
 import { CommandId, EventId } from '@aeron/codecs/internal';
 import { freePort } from '../support/ports.ts';
@@ -40,7 +40,10 @@ interface Refused {
   readonly code: number | undefined | readonly [reference: number | undefined, ours: number | undefined];
   /** Part of the error text. */
   readonly words: RegExp;
-  /** Whether the reference's driver has not read the correlation id by then, and answers to 0. Ours always answers to it. */
+  /**
+   * Whether the reference's driver has not read the correlation id by then, and answers to 0. Ours always answers to
+   * it.
+   */
   readonly isAnonymous?: boolean;
 }
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Adding and removing resources without waiting, and all ways to add destinations, with clients and drivers of both implementations. */
+/**
+ * Adding and removing resources without waiting, and all ways to add destinations, with clients and drivers of both
+ * implementations.
+ */
 
 import { freePort } from '../support/ports.ts';
 import { type ClientKind, eventually, type InteropClient } from './support/clients.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our event log and that of the reference up to 1.52: the text lines for the events of both sides, and what drivers of both
- * implementations log for the same actions. Our records are converted to its form, so that its reader can print them.
+ * Our event log and that of the reference up to 1.52: the text lines for the events of both sides, and what drivers of
+ * both implementations log for the same actions. Our records are converted to its form, so that its reader can print
+ * them.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -114,7 +115,8 @@ async function loseClient(aeronDirectoryName: string): Promise<void> {
   });
   for (const request of [
     { operation: 'connect' },
-    { operation: 'addPublication', channel: 'aeron:ipc', streamId: 7 }, // the driver learns about a client with its first command
+    // The driver learns about a client with its first command.
+    { operation: 'addPublication', channel: 'aeron:ipc', streamId: 7 },
   ]) {
     const answered = new Promise((resolve) => child.stdout.once('data', resolve));
     child.stdin.write(`${JSON.stringify({ id: 0, ...request })}\n`);
@@ -181,8 +183,8 @@ function startOurs(file: string, settings: Readonly<Record<string, string>>): Ch
 }
 
 /**
- * What is the same in each run: the words of a line, and the numbers that the program chose. Flags of frames say more today, errors
- * are in each side's own words, and name resolvers have each side's own names.
+ * What is the same in each run: the words of a line, and the numbers that the program chose. Flags of frames say more
+ * today, errors are in each side's own words, and name resolvers have each side's own names.
  */
 function shapeOf(line: string): string {
   return inItsWords(line)

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by tests/golden, which compares our bytes with these files; they change only with the reference's version.
-/** Captures the golden bytes again from the newest release of the reference, and compares them with the stored files. */
+// In CI, the same is proven by tests/golden, which compares our bytes with these files; they change only with the
+// reference's version.
+/**
+ * Captures the golden bytes again from the newest release of the reference, and compares them with the stored files.
+ */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A run of the interop tests leaves nothing behind, also after a failure or a signal. Simple programs take the place of drivers. */
+/**
+ * A run of the interop tests leaves nothing behind, also after a failure or a signal. Simple programs take the place of
+ * drivers.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

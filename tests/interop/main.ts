@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `npm run test:interop`: compiles the programs that use the reference, then runs the interop tests against them. With `--all-versions`, all
- * tests run against each version of the reference. Other arguments go to jest.
+ * `npm run test:interop`: compiles the programs that use the reference, then runs the interop tests against them. With
+ * `--all-versions`, all tests run against each version of the reference. Other arguments go to jest.
  * AERON_REFERENCE_VERSION chooses another release than the newest.
  */
 import { spawnSync } from 'node:child_process';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The main paths in each threading mode of the driver, with clients of both implementations. ipc.test.ts covers SHARED completely. */
+/**
+ * The main paths in each threading mode of the driver, with clients of both implementations. ipc.test.ts covers SHARED
+ * completely.
+ */
 
 import { freePort } from '../support/ports.ts';
 import { variants } from '../support/variants.ts';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A publication with manual control and an unreachable destination. An unreachable address blocks the other destinations until it is
- * removed. An unknown host name is skipped until it can be resolved. Drivers of both implementations do the same.
+ * A publication with manual control and an unreachable destination. An unreachable address blocks the other
+ * destinations until it is removed. An unknown host name is skipped until it can be resolved. Drivers of both
+ * implementations do the same.
  */
 
 import { freePort } from '../support/ports.ts';

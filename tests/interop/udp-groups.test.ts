@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One publication with receivers on drivers of both implementations at the same time: multicast and multi-destination cast with each
- * kind of flow control. All clients are ours.
+ * One publication with receivers on drivers of both implementations at the same time: multicast and multi-destination
+ * cast with each kind of flow control. All clients are ours.
  */
 
 import { freePort } from '../support/ports.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parameters of UDP channels, each tested by its effect on the other side, between drivers of both implementations in both directions.
- * All clients are ours.
+ * Parameters of UDP channels, each tested by its effect on the other side, between drivers of both implementations in
+ * both directions. All clients are ours.
  */
 
 import { freePort } from '../support/ports.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One subscription with sources on drivers of both implementations at the same time: multi-destination subscriptions, one session from
- * two drivers, and servers that respond to clients of both kinds. All clients are ours.
+ * One subscription with sources on drivers of both implementations at the same time: multi-destination subscriptions,
+ * one session from two drivers, and servers that respond to clients of both kinds. All clients are ours.
  */
 
 import { freePort } from '../support/ports.ts';

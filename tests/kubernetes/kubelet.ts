@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Takes the place of scheduler, kubelet, container engine and DNS. It runs the command of each pod with its user,
- * variables, volumes, probes and network policy, in a network namespace with a new address. This clone stands for the files of the image.
+ * variables, volumes, probes and network policy, in a network namespace with a new address. This clone stands for the
+ * files of the image.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

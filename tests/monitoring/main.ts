@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the shipped alert rules and the queries of the dashboard with promtool. Each alert must fire for its fault, and only then. */
+/**
+ * Checks the shipped alert rules and the queries of the dashboard with promtool. Each alert must fire for its fault,
+ * and only then.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests the container files without a container engine. The commands of the Dockerfile run in plain folders. The services of the compose
- * files run as processes of this machine, with what those commands have installed.
+ * Tests the container files without a container engine. The commands of the Dockerfile run in plain folders. The
+ * services of the compose files run as processes of this machine, with what those commands have installed.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

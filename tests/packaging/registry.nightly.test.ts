@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by packaging/release and install-alone, and system/docs-* for the examples.
-/** Publishes the packages to a real registry on this machine. Then a user installs each one by its name, and follows its README. */
+/**
+ * Publishes the packages to a real registry on this machine. Then a user installs each one by its name, and follows its
+ * README.
+ */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rehearses a release: Lerna versions a copy of the repository, and publishes it to a registry in this test that only records the
- * requests.
+ * Rehearses a release: Lerna versions a copy of the repository, and publishes it to a registry in this test that only
+ * records the requests.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,8 @@ class RecordingRegistry {
       if (request.method === 'PUT') {
         this.published.push(JSON.parse(Buffer.concat(chunks).toString('utf8')) as PublishDocument);
       }
-      // Each request gets its own connection. Node closes an idle one after 5 s, and lerna fails if it reuses it just then.
+      // Each request gets its own connection. Node closes an idle one after 5 s, and lerna fails if it reuses it just
+      // then.
       const headers = { 'content-type': 'application/json', connection: 'close' };
       response.writeHead(request.method === 'PUT' ? 201 : 404, headers);
       response.end('{}');
@@ -80,7 +81,8 @@ describe('a release', () => {
     git('add', '--all', ...MANIFESTS, 'packages');
     git('commit', '--quiet', '--allow-empty', '-m', 'feat: what is being tested');
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
-    writeFileSync(join(copy, '.git', 'info', 'exclude'), 'node_modules\n'); // .gitignore names the folder, but this is a link
+    // .gitignore names the folder, but this is a link.
+    writeFileSync(join(copy, '.git', 'info', 'exclude'), 'node_modules\n');
     const address = await registry.listen();
     writeFileSync(join(copy, '.npmrc'), `registry=http://${address}/\n//${address}/:_authToken=none\n`);
     git('update-index', '--assume-unchanged', '.npmrc');

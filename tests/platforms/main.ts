@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the packed packages on other platforms: `npm run script -- tests/platforms/main.ts [name …]`. Needs Linux and root. The projects stay in a
- * folder of the system's temporary directory if something fails.
+ * Runs the packed packages on other platforms: `npm run script -- tests/platforms/main.ts [name …]`. Needs Linux and
+ * root. The projects stay in a folder of the system's temporary directory if something fails.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -142,7 +142,9 @@ function bundleConformance(project: string): void {
   });
 }
 
-/** The kernel can't start the Node of another processor, so the processes that a program starts need the emulator, too. */
+/**
+ * The kernel can't start the Node of another processor, so the processes that a program starts need the emulator, too.
+ */
 function emulation(platform: Platform, project: string): NodeJS.ProcessEnv {
   if (platform.target?.cpu !== 'arm64') {
     return {};
@@ -160,7 +162,10 @@ function must(cwd: string, command: readonly string[], variables: NodeJS.Process
   }
 }
 
-/** @returns what went wrong, with the output. That goes through a file, because Node under Wine can't write to a pipe of Linux. */
+/**
+ * @returns what went wrong, with the output. That goes through a file, because Node under Wine can't write to a pipe of
+ * Linux.
+ */
 function run(
   cwd: string,
   [program = '', ...args]: readonly string[],

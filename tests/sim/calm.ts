@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The liveness phase: no more faults, and every node runs. After a while the state must match the model exactly: every message read,
- * every stream linked, every counter and log file explained.
+ * The liveness phase: no more faults, and every node runs. After a while the state must match the model exactly: every
+ * message read, every stream linked, every counter and log file explained.
  */
 import { SYSTEM_COUNTERS, SystemCounterId } from '@aeron/codecs';
 import { CounterState } from '@aeron/core';

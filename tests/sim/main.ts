@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run sim`: simulates whole systems seed by seed, or fuzzes. Prints its progress, how much it ran, and how to repeat a failure. */
+/**
+ * `npm run sim`: simulates whole systems seed by seed, or fuzzes. Prints its progress, how much it ran, and how to
+ * repeat a failure.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What happened in a run: the last events for people, and a fingerprint of all of them, which is the same for the same seed. */
+/**
+ * What happened in a run: the last events for people, and a fingerprint of all of them, which is the same for the same
+ * seed.
+ */
 import type { SimulatedWorld } from '@aeron/core/testing';
 
 const TRACE_LENGTH = Number(process.env['TRACE'] ?? 60);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs consecutive seeds of a scenario, a fixed number or for as long as a time budget lasts, and adds up what happened. */
+/**
+ * Runs consecutive seeds of a scenario, a fixed number or for as long as a time budget lasts, and adds up what
+ * happened.
+ */
 import { type SeedOutcome, trySeed } from './run-seed.ts';
 
 export interface SeedRange {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs seeds in another process. A seed that ends or blocks that process has failed, and the next one gets a new process. */
+/**
+ * Runs seeds in another process. A seed that ends or blocks that process has failed, and the next one gets a new
+ * process.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { type SeedOutcome, trySeed } from './run-seed.ts';
 

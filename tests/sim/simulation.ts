@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One run: a world, its drivers and clients, stepped in an order that the seed decides, in one thread and in virtual time.
+ * One run: a world, its drivers and clients, stepped in an order that the seed decides, in one thread and in virtual
+ * time.
  *
  *     safety     actions at random, faults among them; invariants are looked at after each step
  *     liveness   no more faults, everybody is served: all must come to rest in exactly the state that the model expects

@@ -11,7 +11,9 @@ const HOST = 'crash.invalid';
 const AGENTS = ['sender', 'receiver', 'native resources', 'conductor'] as const;
 type AgentName = (typeof AGENTS)[number];
 
-/** Suppliers that run in the thread of the agent and crash it. The receiver calls its supplier once before the crash. */
+/**
+ * Suppliers that run in the thread of the agent and crash it. The receiver calls its supplier once before the crash.
+ */
 const SUPPLIERS: Readonly<Record<AgentName, string>> = {
   sender: 'flowControl: () => crash()',
   receiver: 'receiveEndpointLoss: () => (++calls < 2 ? {} : crash())',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The one class that starts real clusters for tests. It owns their ports, directories and processes. A `Launcher` says what
- * runs for a node. By default that is the program aeron-cluster with all its parts.
+ * The one class that starts real clusters for tests. It owns their ports, directories and processes. A `Launcher` says
+ * what runs for a node. By default that is the program aeron-cluster with all its parts.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -268,7 +268,11 @@ export class ClusterNodes implements AsyncDisposable {
     return this.until(() => this.settledLeader(), 'a leader that all members follow');
   }
 
-  /** Waits for a condition. @throws Error with the reports of all nodes if it takes too long, or if a node ends unexpectedly. */
+  /**
+   * Waits for a condition.
+   *
+   * @throws Error with the reports of all nodes if it takes too long, or if a node ends unexpectedly.
+   */
   until<T>(condition: Parameters<typeof until<T>>[0], description: string, limitMs = LIMIT_MS): Promise<T> {
     const checked = () => {
       const ended = this.memberIds.find((id) => this.#nodes.get(id)?.child?.isRunning === false);

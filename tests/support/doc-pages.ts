@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs every code block in README and guides, and checks that it does what the page says. markdown.ts explains how blocks are
- * marked. tests/readme tests the commands that README.md runs in a fresh clone.
+ * Runs every code block in README and guides, and checks that it does what the page says. markdown.ts explains how
+ * blocks are marked. tests/readme tests the commands that README.md runs in a fresh clone.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -42,7 +42,10 @@ function blocksOf(page: string): readonly Block[] {
   );
 }
 
-/** A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must share one. */
+/**
+ * A page belongs to the first topic that matches its path. Topics run side by side, so pages with the same ports must
+ * share one.
+ */
 const TOPICS = {
   archive: /archive|cluster-backup|event-logging/,
   cluster: /cluster|topics/,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Two network namespaces with a link between them. For the network, each is a separate machine. Needs Linux, root and iproute2.
+ * Two network namespaces with a link between them. For the network, each is a separate machine. Needs Linux, root and
+ * iproute2.
  *
  *     aeron-PID-a  10.77.0.1/24  near ═══════ far  10.77.0.2/24  aeron-PID-b
  */
@@ -79,7 +80,10 @@ export class Namespaces {
   }
 }
 
-/** @param discipline required queueing discipline. @returns why namespaces are not available here; undefined if they are. */
+/**
+ * @param discipline required queueing discipline.
+ * @returns why namespaces are not available here; undefined if they are.
+ */
 export function namespacesProblem(...discipline: string[]): string | undefined {
   if (process.platform !== 'linux') {
     return 'only Linux has network namespaces';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs our media driver and archive in one process. Arguments: their directories, then settings as `name=value`. Prints the id of the archive
-// when it is ready, and shuts down when its standard input closes.
+// Runs our media driver and archive in one process. Arguments: their directories, then settings as `name=value`. Prints
+// the id of the archive when it is ready, and shuts down when its standard input closes.
 import { Archive } from '@aeron/archive';
 import { MediaDriver } from '@aeron/driver';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows a page as a reader would: writes its files, runs its programs and commands, keeps the terminals running, and compares the
- * output.
+ * Follows a page as a reader would: writes its files, runs its programs and commands, keeps the terminals running, and
+ * compares the output.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';

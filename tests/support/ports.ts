@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * UDP ports for the channels of tests. They are below the range from which the operating system assigns ports, so that no other socket
- * gets the port between the check here and its use.
+ * UDP ports for the channels of tests. They are below the range from which the operating system assigns ports, so that
+ * no other socket gets the port between the check here and its use.
  */
 import { createSocket } from 'node:dgram';
 

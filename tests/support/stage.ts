@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that a system test starts and creates: drivers and clients as processes that use the built packages, and directories in
- * shared memory. `close` ends and deletes all of it, also after a failure.
+ * Everything that a system test starts and creates: drivers and clients as processes that use the built packages, and
+ * directories in shared memory. `close` ends and deletes all of it, also after a failure.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';

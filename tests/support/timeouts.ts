@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The liveness timeouts of all tests that run in real time (ADR 214). A pause of a busy machine must not end a client, a
- * stream or a term, so the long timeouts apply unless a test asks for others. tools/tidy refuses such a timeout in any
- * other file of these tests.
+ * The liveness timeouts of all tests that run in real time (ADR 214). A pause of a busy machine must not end a client,
+ * a stream or a term, so the long timeouts apply unless a test asks for others. tools/tidy refuses such a timeout in
+ * any other file of these tests.
  */
 
 type Properties = Readonly<Record<string, string>>;
 
 export const LONG_TIMEOUT_MS = 120_000;
 
-/** tools/jest/long-timeouts.ts makes them the defaults of each test file. Processes of the reference get them as properties. */
+/**
+ * tools/jest/long-timeouts.ts makes them the defaults of each test file. Processes of the reference get them as
+ * properties.
+ */
 export const LONG_TIMEOUTS: Properties = {
   'aeron.driver.timeout': String(LONG_TIMEOUT_MS),
   'aeron.client.liveness.timeout': '600s',
@@ -25,8 +28,8 @@ export const LONG_TIMEOUTS: Properties = {
 };
 
 /**
- * For a cluster whose leader does not fail. They are no defaults, because a heartbeat timeout that is set switches off the
- * timeout that adapts itself (ADR 100).
+ * For a cluster whose leader does not fail. They are no defaults, because a heartbeat timeout that is set switches off
+ * the timeout that adapts itself (ADR 100).
  */
 export const LONG_LEADER_TIMEOUTS: Properties = {
   'aeron.cluster.leader.heartbeat.timeout': '30s',
@@ -60,7 +63,10 @@ export const SHORT_TIMEOUTS = {
   session: { 'aeron.cluster.session.timeout': '5s' },
 } as const satisfies Record<string, Properties>;
 
-/** Makes these the defaults of this test file and of the processes that it starts. tools/jest/environment.cjs removes them after the file. */
+/**
+ * Makes these the defaults of this test file and of the processes that it starts. tools/jest/environment.cjs removes
+ * them after the file.
+ */
 export function useTimeouts(...rows: readonly Properties[]): void {
   Object.assign(process.env, ...rows.map(environmentOf));
 }
@@ -72,7 +78,10 @@ export function useShippedTimeouts(): void {
   }
 }
 
-/** Settings as environment variables. The option `properties` can't replace a long timeout, because the environment overrides it. */
+/**
+ * Settings as environment variables. The option `properties` can't replace a long timeout, because the environment
+ * overrides it.
+ */
 export function environmentOf(properties: Properties): Properties {
   const variables = Object.entries(properties).map(([name, value]) => [name.toUpperCase().replaceAll('.', '_'), value]);
   return Object.fromEntries(variables);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Drivers on a network are killed (kill -9) and replaced, or suspended for a long time. The others must go on, and the streams must
- * recover.
+ * Drivers on a network are killed (kill -9) and replaced, or suspended for a long time. The others must go on, and the
+ * streams must recover.
  */
 
 import { freePort } from './ports.ts';
@@ -11,7 +11,8 @@ import { type Peer, Scene } from './udp-scene.ts';
 
 jest.setTimeout(120_000);
 
-const REPLACEMENT = { 'aeron.dir.delete.on.start': 'true' }; // otherwise it would wait until the heartbeat of the killed driver has expired
+// Otherwise it would wait until the heartbeat of the killed driver has expired.
+const REPLACEMENT = { 'aeron.dir.delete.on.start': 'true' };
 const TIMEOUTS = {
   ...SHORT_TIMEOUTS.sender,
   ...SHORT_TIMEOUTS.receiver,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * UDP between drivers and clients in separate processes, over real loopback sockets: every kind of channel, threading mode and
- * transport, also with losses. All flows of a cell run at the same time.
+ * UDP between drivers and clients in separate processes, over real loopback sockets: every kind of channel, threading
+ * mode and transport, also with losses. All flows of a cell run at the same time.
  */
 
 import { stopDriver } from './stage.ts';
@@ -40,7 +40,10 @@ interface Cell extends SceneOptions {
   readonly flows: readonly string[];
 }
 
-/** The transport with which a threading mode runs all flows. The other transports run one flow for each kind of endpoint. */
+/**
+ * The transport with which a threading mode runs all flows. The other transports run one flow for each kind of
+ * endpoint.
+ */
 const THOROUGH: Readonly<Record<(typeof THREADING_MODES)[number], string>> =
   process.platform === 'linux'
     ? { SHARED: 'batch', SHARED_NETWORK: 'batch', DEDICATED: 'offload', INVOKER: 'dgram' }

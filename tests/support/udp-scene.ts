@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Three drivers on the loopback network, each a process with its own directory and address, and a client process for each. The flows of
- * udp-flows.ts use them.
+ * Three drivers on the loopback network, each a process with its own directory and address, and a client process for
+ * each. The flows of udp-flows.ts use them.
  */
 import type { Child } from './child.ts';
 import { freePort } from './ports.ts';

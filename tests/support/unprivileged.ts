@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Child processes to which file permissions apply. They do not apply to root, and containers often run tests as root. */
+/**
+ * Child processes to which file permissions apply. They do not apply to root, and containers often run tests as root.
+ */
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ChildOptions } from './child.ts';

@@ -3,13 +3,16 @@
 
 const LIMIT_MS = 60_000;
 const LONGEST_PAUSE_MS = 20;
-/** A costly check, such as one that reads all counters, is followed by a pause of this many times its duration. So it takes a tenth of a core. */
+/**
+ * A costly check, such as one that reads all counters, is followed by a pause of this many times its duration. So it
+ * takes a tenth of a core.
+ */
 const REST_FACTOR = 9;
 const LONGEST_REST_MS = 100;
 
 /**
- * Pauses between two attempts, for a tenth of the time that was waited so far. So a short wait ends quickly, and a long one leaves the
- * processor to the processes that it waits for.
+ * Pauses between two attempts, for a tenth of the time that was waited so far. So a short wait ends quickly, and a long
+ * one leaves the processor to the processes that it waits for.
  *
  * @param sinceMs `Date.now()` at the start of the wait, or at its last progress.
  * @param shortestMs the least pause.

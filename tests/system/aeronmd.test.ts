@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests the driver as it is published: the program aeronmd, and the worker thread of an embedded driver, on real files. */
+/**
+ * Tests the driver as it is published: the program aeronmd, and the worker thread of an embedded driver, on real files.
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What operators do to the disk of an archive, on real file systems: it fills up, becomes read-only, or loses a file. */
+/**
+ * What operators do to the disk of an archive, on real file systems: it fills up, becomes read-only, or loses a file.
+ */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Event logging of an archive beside a media driver that logs nothing: what is logged, what never is, and switching it from outside. */
+/**
+ * Event logging of an archive beside a media driver that logs nothing: what is logged, what never is, and switching it
+ * from outside.
+ */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

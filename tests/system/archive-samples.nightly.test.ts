@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// In CI, the same is proven by system/docs-archive, and interop/archive/merge, replication and security, for the features that they show.
+// In CI, the same is proven by system/docs-archive, and interop/archive/merge, replication and security, for the
+// features that they show.
 /** Runs the samples of the archive as users do: each in its own process, with one media driver and one archive. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

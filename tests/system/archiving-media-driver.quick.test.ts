@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A media driver and an archive that were launched together: in the hands of the application, and when one of them ends. */
+/**
+ * A media driver and an archive that were launched together: in the hands of the application, and when one of them
+ * ends.
+ */
 import { existsSync } from 'node:fs';
 import { Archive, ArchiveClient, ArchivingMediaDriver } from '@aeron/archive';
 import { onStage, type Stage } from '../support/stage.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * CnC files that are missing, truncated, damaged, of another version, or left by a dead driver. Clients and drivers must refuse each
- * with a typed error that names file and value, and never crash.
+ * CnC files that are missing, truncated, damaged, of another version, or left by a dead driver. Clients and drivers
+ * must refuse each with a typed error that names file and value, and never crash.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,10 @@ jest.setTimeout(120_000);
 const WAIT_MS = 60;
 const VERSION_OFFSET = 0;
 const ANYWHERE = [-1, 0x7fffffff, -0x80000000];
-/** Name in error messages, offset in the file, and impossible values. Only the driver uses the error log, so any length is valid. */
+/**
+ * Name in error messages, offset in the file, and impossible values. Only the driver uses the error log, so any length
+ * is valid.
+ */
 const FIELDS = [
   { name: 'toDriverBufferLength', offset: 4, impossible: [...ANYWHERE, 0, 1, 12345] },
   { name: 'toClientsBufferLength', offset: 8, impossible: [...ANYWHERE, 0, 1, 12345] },

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks that each counter of a driver has the owner that the table of counters, and so docs/reference/COUNTERS.md, states. */
+/**
+ * Checks that each counter of a driver has the owner that the table of counters, and so docs/reference/COUNTERS.md,
+ * states.
+ */
 
 import { DRIVER_COUNTERS } from '@aeron/codecs';
 import { DriverView } from '../support/driver-view.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Event logging of real drivers: in each threading mode, to rolling files, and with changes at run time. Also checks that no secret is
- * logged.
+ * Event logging of real drivers: in each threading mode, to rolling files, and with changes at run time. Also checks
+ * that no secret is logged.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -72,7 +72,9 @@ function countsOf(lines: readonly string[]): Record<string, number> {
 }
 
 describe('the log of a driver', () => {
-  /** Events that no driver logs. Programs log texts, as the tests below do. For host names see docs/reference/EVENTS.md. */
+  /**
+   * Events that no driver logs. Programs log texts, as the tests below do. For host names see docs/reference/EVENTS.md.
+   */
   const NEVER = ['TEXT_DATA', 'NAME_RESOLUTION_HOST_NAME'];
   const EXPECTED = Object.keys(driverEvents.rows).filter((name) => !NEVER.includes(name));
 

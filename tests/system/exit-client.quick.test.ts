@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Programs that end without closing their client. The driver's liveness timeout is longer than these tests may take, so a subscriber
- * can only disappear because its client has said so, or because the driver has noticed the end of its thread.
+ * Programs that end without closing their client. The driver's liveness timeout is longer than these tests may take, so
+ * a subscriber can only disappear because its client has said so, or because the driver has noticed the end of its
+ * thread.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -37,7 +37,8 @@ describe.each(
   });
 });
 
-// A process that exits ends its threads wherever they are, and koffi aborts the process if that happens while it binds a function.
+// A process that exits ends its threads wherever they are, and koffi aborts the process if that happens while it binds
+// a function.
 it.each(['SHARED', 'DEDICATED'])(
   'the threads of a driver bind all native calls before they are ready: %s',
   async (mode) => {

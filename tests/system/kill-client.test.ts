@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kills (kill -9) or suspends clients at the worst moments. All other clients must go on: no committed message is lost or reordered,
- * nothing is blocked for longer than the timeouts allow, and all resources of the dead client are released.
+ * Kills (kill -9) or suspends clients at the worst moments. All other clients must go on: no committed message is lost
+ * or reordered, nothing is blocked for longer than the timeouts allow, and all resources of the dead client are
+ * released.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -33,7 +34,9 @@ async function publish(client: RemoteClient, handle: number, publisher: number, 
   await client.call('publish', { handle, publisher, first, count, maxLength: SHORT });
 }
 
-/** Checks that all resources of the killed client are released, and that the others close without having got an error. */
+/**
+ * Checks that all resources of the killed client are released, and that the others close without having got an error.
+ */
 async function expectOrderlyEnd(stage: Stage, directory: string, survivors: readonly RemoteClient[]): Promise<void> {
   for (const survivor of survivors) {
     expect(await survivor.call('status')).toMatchObject({ isClosed: false, errors: [] });
@@ -145,7 +148,8 @@ async function publishUntilKilled(
   const client = await stage.startClient(directory);
   const handle = await client.publication(STREAM);
   const progressFile = join(stage.folder, `progress-${publisher}`);
-  client.call('publish', { handle, publisher, count: 1e9, progressFile, maxLength: LONG }).catch(() => undefined); // it never ends
+  // It never ends.
+  client.call('publish', { handle, publisher, count: 1e9, progressFile, maxLength: LONG }).catch(() => undefined);
   await until(() => existsSync(progressFile) && progressOf(progressFile) >= messages, 'the publisher in full flight');
   await client.child.kill();
   return progressOf(progressFile);

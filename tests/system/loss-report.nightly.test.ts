@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by the unit test of driver/reports/loss-report, and interop/tools for loss-stat.
 /**
- * A full loss report. Losses of an image whose entry does not fit are never reported, as in the reference. The image itself is not
- * affected, and shorter entries are still added.
+ * A full loss report. Losses of an image whose entry does not fit are never reported, as in the reference. The image
+ * itself is not affected, and shorter entries are still added.
  */
 import type { StreamLoss } from '@aeron/codecs/internal';
 import type { DriverView } from '../support/driver-view.ts';
@@ -16,7 +16,10 @@ import { until } from '../support/until.ts';
 jest.setTimeout(120_000);
 
 const REPORT_LENGTH = 1024 * 1024;
-/** An entry contains the subscriber's channel. With this length, there is space for two short entries besides the long ones. */
+/**
+ * An entry contains the subscriber's channel. With this length, there is space for two short entries besides the long
+ * ones.
+ */
 const LONG_CHANNEL_LENGTH = 3960;
 const LONG_ENTRY_LENGTH = 4032;
 const LONG_ENTRIES = Math.floor(REPORT_LENGTH / LONG_ENTRY_LENGTH);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** However a program or a worker thread ends, its shared memory, ports and locks are gone at once, or with the next start. */
+/**
+ * However a program or a worker thread ends, its shared memory, ports and locks are gone at once, or with the next
+ * start.
+ */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { onStage, type Stage } from '../support/stage.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.nightly.test.ts has the default timeouts. */
+/**
+ * A breakpoint or a long callback does not end a program whose driver is in its own process. pauses.nightly.test.ts has
+ * the default timeouts.
+ */
 
 import { onStage } from '../support/stage.ts';
 import { describeOnLinux, expectToSurvivePauses } from '../support/starts.ts';

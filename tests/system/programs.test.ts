@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What all programs agree on (docs/reference/PROGRAMS.md). They come from the package.json files, so a new one needs a row here. */
+/**
+ * What all programs agree on (docs/reference/PROGRAMS.md). They come from the package.json files, so a new one needs a
+ * row here.
+ */
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -157,7 +160,9 @@ it.each(Object.entries(ROWS))(
   },
 );
 
-/** Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night. */
+/**
+ * Each case starts a process. The others have tests of their own in CI, such as tools.test.ts, and all run at night.
+ */
 const IN_CI = ['aeron-archive', 'aeron-key', 'aeron-sbe', 'archive-tool', 'cluster-tool'];
 
 describe.each(variants(Object.entries(ROWS), ([name]) => IN_CI.includes(name)))(

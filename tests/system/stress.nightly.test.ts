@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // In CI, the same is proven by system/burst, and interop/client-operations with two publishers and two subscribers.
 /**
- * Many processes use one stream at the same time: publishers with a shared log and with their own logs, subscribers that use every way
- * to read, messages of all lengths, and hundreds of changes between terms of 64 KiB. Each subscriber checks every byte and the order of
- * each publisher.
+ * Many processes use one stream at the same time: publishers with a shared log and with their own logs, subscribers
+ * that use every way to read, messages of all lengths, and hundreds of changes between terms of 64 KiB. Each subscriber
+ * checks every byte and the order of each publisher.
  */
 import type { RemoteClient } from '../support/remote-client.ts';
 import { onStage, type Stage, stopDriver } from '../support/stage.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A socket sends floods of frames and forged frames to a driver process. The driver counts each frame correctly, limits what it stores
- * and sends in response, and keeps serving an unrelated stream.
+ * A socket sends floods of frames and forged frames to a driver process. The driver counts each frame correctly, limits
+ * what it stores and sends in response, and keeps serving an unrelated stream.
  */
 
 import { readFileSync } from 'node:fs';
@@ -37,9 +37,14 @@ const SESSION_LIMIT = 10;
 const MAX_PENDING_SETUPS = 1024;
 const PENDING_SETUP_TIMEOUT_MS = 1000;
 const FLOOD = 3000;
-/** A NAK for this many bytes covers each frame of the publication: the driver resends no frame that the NAK covers only in part. */
+/**
+ * A NAK for this many bytes covers each frame of the publication: the driver resends no frame that the NAK covers only
+ * in part.
+ */
 const FRAME_MAX = 256;
-/** Frames sent between two checks that the driver has read them: they must fit into the receive buffer of its socket. */
+/**
+ * Frames sent between two checks that the driver has read them: they must fit into the receive buffer of its socket.
+ */
 const BURST = 20;
 /** The floods make the driver store a few pages for images and some table entries. */
 const MEMORY_GROWTH_MAX = 96 * 1024 * 1024;
@@ -99,7 +104,8 @@ class Attack {
   /**
    * Sends the frames that `make` returns for 0 to `count - 1`, no faster than the driver reads them.
    *
-   * @param counter counts these frames, which shows that the driver has read them; without one, the sender pauses after each burst.
+   * @param counter counts these frames, which shows that the driver has read them; without one, the sender pauses after
+   * each burst.
    */
   async send(port: number, count: number, make: (index: number) => Buffer, counter?: CounterName): Promise<void> {
     const before = counter === undefined ? 0 : this.view.system(counter);

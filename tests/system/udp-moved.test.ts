@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The receiver of a publication moves to an address to which the socket of the publication can't be connected, and comes back. */
+/**
+ * The receiver of a publication moves to an address to which the socket of the publication can't be connected, and
+ * comes back.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/ports.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Two drivers in separate network namespaces. Tests disconnect and reconnect the link between them, use unreachable addresses, and a
- * link that loses datagrams. Tests are skipped, with the reason, where namespaces are not available.
+ * Two drivers in separate network namespaces. Tests disconnect and reconnect the link between them, use unreachable
+ * addresses, and a link that loses datagrams. Tests are skipped, with the reason, where namespaces are not available.
  */
 
 import { Aeron } from '@aeron/client';
@@ -119,7 +119,8 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
         (await runTool('error-stat', near.directory)).stdout.includes(`failed to send datagram to ${NO_WAY}:40123`),
       'the line in the error log',
     );
-    await near.client.call('removeDestination', unreachable); // until then flow control waits for it, as in the reference
+    // Until then flow control waits for it, as in the reference.
+    await near.client.call('removeDestination', unreachable);
     await flow.carry([publication], [subscription]);
     expect(scene.stage.view(far.directory).system('ERRORS')).toBe(0);
   });
@@ -133,8 +134,8 @@ whereThereAreSome(`drivers in network namespaces${problem === undefined ? '' : `
     const publication = await flow.publication(scene.near, channel);
     await flow.connected([publication], [subscription]);
     const view = scene.stage.view(scene.near.directory);
-    // It drops all but three datagrams of what comes at once, so that frames arrive one by one while the conductor looks for them;
-    // but a driver that has to wait for its turn may send no more than that at first.
+    // It drops all but three datagrams of what comes at once, so that frames arrive one by one while the conductor
+    // looks for them; but a driver that has to wait for its turn may send no more than that at first.
     await until(async () => {
       await flow.carry([publication], [subscription], 300);
       return view.system('RETRANSMITS_SENT') > 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A multicast publication with more gaps than slots for retransmissions. A NAK without a free slot is counted and dropped, and the
- * receiver's next NAK is handled later.
+ * A multicast publication with more gaps than slots for retransmissions. A NAK without a free slot is counted and
+ * dropped, and the receiver's next NAK is handled later.
  */
 import { freePort } from '../support/ports.ts';
 import { nakFrame, RawPeer } from '../support/raw-peer.ts';

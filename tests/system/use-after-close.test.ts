@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Uses closed objects while another part of the program still holds views of their memory, before and after it was unmapped, with each
- * mapping provider. Runs in a separate process, to detect crashes.
+ * Uses closed objects while another part of the program still holds views of their memory, before and after it was
+ * unmapped, with each mapping provider. Runs in a separate process, to detect crashes.
  */
 
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One client writes random data wherever it may write. The driver must survive, and other clients must exchange their messages as
- * before.
+ * One client writes random data wherever it may write. The driver must survive, and other clients must exchange their
+ * messages as before.
  */
 
 import { onStage, stopDriver } from '../support/stage.ts';

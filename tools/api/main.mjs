@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes a report of each entry for users into `api`: `npm run api`. With `--check` it writes nothing, and fails if a report would change.
+// Writes a report of each entry for users into `api`: `npm run api`. With `--check` it writes nothing, and fails if a
+// report would change.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

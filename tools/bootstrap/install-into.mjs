@@ -11,7 +11,10 @@ import { readPackages } from './packages.cjs';
 const USUAL_PACKAGE = 'topics';
 /** The project's manifest refers to the tarballs, so they stay in this folder of it. */
 const VENDOR = 'vendor/aeron';
-/** These would ask the public registry for the sister packages, and install whatever has their names there. `override` prevents that. */
+/**
+ * These would ask the public registry for the sister packages, and install whatever has their names there. `override`
+ * prevents that.
+ */
 const OTHER_MANAGERS = [
   { name: 'pnpm', lockFile: 'pnpm-lock.yaml', override: overrideInPnpm },
   { name: 'yarn', lockFile: 'yarn.lock', override: overrideInYarn },

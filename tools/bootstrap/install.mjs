@@ -26,8 +26,9 @@ export function ensureInstalled(root, level = 'everything') {
   }
   console.log('Installing dependencies …');
   const { command, first, shell } = npmCommand();
-  // `npm ci` requires lock entries for the packages of all platforms, which some registry mirrors lack. `install --no-save` also installs the
-  // locked versions, and does not change the lock file. Only mmap-io needs its install script; see `compileMmapIo`.
+  // `npm ci` requires lock entries for the packages of all platforms, which some registry mirrors lack.
+  // `install --no-save` also installs the locked versions, and does not change the lock file. Only mmap-io needs its
+  // install script; see `compileMmapIo`.
   const options = ['--no-save', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
   const workspaces = LEVELS[level].map((folder) => `--workspace=${folder}`);
   const { status } = spawnSync(command, [...first, 'install', ...options, ...workspaces], {

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the list of packages from `packages/*`, so that a new package needs only a new folder. This is CommonJS, because scripts, tools and
-// tests load it.
+// Reads the list of packages from `packages/*`, so that a new package needs only a new folder. This is CommonJS,
+// because scripts, tools and tests load it.
 const { existsSync, readdirSync, readFileSync } = require('node:fs');
 const { join } = require('node:path');
 
 const SCOPE = '@aeron/';
 
-/** All packages, each after its dependencies. `imports` holds the names of its sister packages, `entryPoints` its entry points. */
+/**
+ * All packages, each after its dependencies. `imports` holds the names of its sister packages, `entryPoints` its entry
+ * points.
+ */
 function readPackages(root) {
   const found = readdirSync(join(root, 'packages'))
     .sort()

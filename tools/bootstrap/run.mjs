@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs every npm script. In a fresh clone it first installs and builds what is missing. It is plain JavaScript without dependencies, because
-// nothing is installed yet.
+// Runs every npm script. In a fresh clone it first installs and builds what is missing. It is plain JavaScript without
+// dependencies, because nothing is installed yet.
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -72,7 +72,11 @@ async function test() {
   return jest(applyTier(args.length === 0 ? ['--tier=quick'] : args));
 }
 
-/** Passes `--tier=…` to tools/jest/tiers.cjs through the environment, because jest refuses unknown options. @returns the other arguments. */
+/**
+ * Passes `--tier=…` to tools/jest/tiers.cjs through the environment, because jest refuses unknown options.
+ *
+ * @returns the other arguments.
+ */
 function applyTier(all) {
   const option = all.find((argument) => argument.startsWith('--tier='));
   if (option !== undefined) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The "prepack" script of each package. `npm start` and `npm test` build without declarations, and such a build must not be packed.
+// The "prepack" script of each package. `npm start` and `npm test` build without declarations, and such a build must
+// not be packed.
 import { existsSync, readFileSync } from 'node:fs';
 
 const { name, exports } = JSON.parse(readFileSync('package.json', 'utf8'));

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The CommonJS files repeat the ES modules, so they are made compact (ADR 173). Top-level functions, classes and methods keep their
- * names, which stack traces show.
+ * The CommonJS files repeat the ES modules, so they are made compact (ADR 173). Top-level functions, classes and
+ * methods keep their names, which stack traces show.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { transform } from 'esbuild';
 
 /** Node prints the whole line of an uncaught error. */
 const LINE_LENGTH = 160;
-/** What tsup makes of `import(name)`. Unlike `import`, `require` takes no file URL, and that is how settings name the user's modules. */
+/**
+ * What tsup makes of `import(name)`. Unlike `import`, `require` takes no file URL, and that is how settings name the
+ * user's modules.
+ */
 const DYNAMIC_IMPORT = /(?<=_interopRequireWildcard\(require\()(?:\s|\/\*.*?\*\/)*(\w+)\s*(?=\)\))/g;
 const asPath = (_argument: string, name: string): string =>
   `/^file:/.test(${name}) ? require("node:url").fileURLToPath(${name}) : ${name}`;

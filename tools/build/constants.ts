@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Restores the constants of a module after bundling. esbuild turns each top-level `const` into `var`, and V8 reads an imported or exported name
- * again at each use. For a `const` that is neither, V8 compiles its value into the code instead, and calls a function in it without a check.
+ * Restores the constants of a module after bundling. esbuild turns each top-level `const` into `var`, and V8 reads an
+ * imported or exported name again at each use. For a `const` that is neither, V8 compiles its value into the code
+ * instead, and calls a function in it without a check.
  *
  *     import { align } from './a.js';    import { align as align$ } from './a.js'; const align = align$;
  *     var HEADER_LENGTH = 32;            const HEADER_LENGTH=32;
@@ -89,7 +90,10 @@ function boundNames(name: Syntax.BindingName): string[] {
   return name.elements.flatMap((element) => (ts.isBindingElement(element) ? boundNames(element.name) : []));
 }
 
-/** All names that are assigned to after their declaration, in any scope. It may contain too many names, but never too few. */
+/**
+ * All names that are assigned to after their declaration, in any scope. It may contain too many names, but never too
+ * few.
+ */
 function assignedNames(module: Syntax.SourceFile): Set<string> {
   const names = new Set<string>();
   const addTargets = (node: Syntax.Node): void => {

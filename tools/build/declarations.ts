@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The script `declarations` of each package, which runs in its folder. It adds the type declarations to `dist`, documents the settings in
- * them (setting-comments.ts), and leaves one copy for both module formats (ADR 173).
+ * The script `declarations` of each package, which runs in its folder. It adds the type declarations to `dist`,
+ * documents the settings in them (setting-comments.ts), and leaves one copy for both module formats (ADR 173).
  */
 
 import { execFileSync } from 'node:child_process';
@@ -30,7 +30,10 @@ for (const [name] of entries) {
   writeFileSync(join('dist', `${name}.d.ts`), `export * from './${name}.cjs';\n`);
 }
 
-/** The native compiler does this ten times as fast as the one that tsup would use. `npm run check` checks the types: the built sister packages lack their internal members. */
+/**
+ * The native compiler does this ten times as fast as the one that tsup would use. `npm run check` checks the types: the
+ * built sister packages lack their internal members.
+ */
 function emitForEachFile(): void {
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });

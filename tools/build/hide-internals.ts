@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Takes the members that only our own packages use out of a declaration file, so that no editor offers them (ADR 249).
- * The compiler's `stripInternal` would leave a class without its constructor, and so with a public one that takes nothing.
+ * The compiler's `stripInternal` would leave a class without its constructor, and so with a public one that takes
+ * nothing.
  */
 import ts from 'typescript';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies the documentation of each setting from its table into the type declarations. The types of options are mapped from the tables,
- * so an editor then shows it for each option.
+ * Copies the documentation of each setting from its table into the type declarations. The types of options are mapped
+ * from the tables, so an editor then shows it for each option.
  */
 import type { SettingRows } from '@aeron/core/internal';
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells file tracers which files a package loads at run time: native modules, and the scripts of threads with all that those import.
- * A bundler must not see these files as imports, and a tracer must find them all the same. So they are named in a function that never runs (ADR 247).
+ * Tells file tracers which files a package loads at run time: native modules, and the scripts of threads with all that
+ * those import. A bundler must not see these files as imports, and a tracer must find them all the same. So they are
+ * named in a function that never runs (ADR 247).
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -16,7 +17,10 @@ interface NativeModule {
   readonly patterns: readonly string[];
 }
 
-/** The packages with the binaries of koffi; `loadKoffi` says why koffi itself is left out. On Linux they compute the name of their binary. */
+/**
+ * The packages with the binaries of koffi; `loadKoffi` says why koffi itself is left out. On Linux they compute the
+ * name of their binary.
+ */
 const KOFFI_BINARIES = ['x64', 'arm64'].flatMap((cpu) => [
   ...['linux', 'darwin', 'win32'].map((system) => `@koromix/koffi-${system}-${cpu}`),
   ...['linux', 'musl'].map((libc) => `@koromix/koffi-linux-${cpu}/${libc}_${cpu}/koffi.node`),
@@ -28,14 +32,17 @@ const NATIVE_MODULES: Readonly<Record<string, NativeModule>> = {
   '@node-rs/crc32': { requests: ['@node-rs/crc32'], patterns: ['@node-rs/crc32/*', '@node-rs/crc32-*'] },
 };
 
-/** Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares. */
+/**
+ * Where a dependency can lie, seen from `dist`: inside the package, beside it, or among the packages that pnpm shares.
+ */
 const DEPENDENCY_FOLDERS = ['../node_modules', '../../..', '../../../../../node_modules'];
 
 const NAME = 'traced-files';
 const IMPORTS = ['fs', 'module', 'path', 'url'];
 /**
- * With webpack, Next.js drops what only the chunks in its folder `chunks` need. So a small module gets a chunk outside of that folder.
- * The import takes effect only in a build that uses webpack's layers, as Next.js does. In other builds, webpack removes it.
+ * With webpack, Next.js drops what only the chunks in its folder `chunks` need. So a small module gets a chunk outside
+ * of that folder. The import takes effect only in a build that uses webpack's layers, as Next.js does. In other builds,
+ * webpack removes it.
  */
 const WEBPACK_FILE = 'traced-by-webpack.js';
 const WEBPACK_IMPORT = `  if (__webpack_layer__) import(/* webpackChunkName: "../aeron-${NAME}" */ './${WEBPACK_FILE}');`;
@@ -55,7 +62,11 @@ export function loadsFiles(path: string, code: string): boolean {
   return basename(dirname(path)) === 'dist' && ASKS_FOR_URL.test(code);
 }
 
-/** Writes the list of the package in the working directory, and makes the `loaders` refer to it. @param threads names of entries. */
+/**
+ * Writes the list of the package in the working directory, and makes the `loaders` refer to it.
+ *
+ * @param threads names of entries.
+ */
 export function writeTracedFiles(format: 'esm' | 'cjs', threads: readonly string[], loaders: readonly string[]): void {
   const natives = dependenciesOf('.').filter((name) => name in NATIVE_MODULES);
   if (threads.length + natives.length === 0) {

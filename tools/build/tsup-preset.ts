@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The build options of all packages: ESM and CommonJS with shared chunks. A package's `devDependencies` are bundled. */
+/**
+ * The build options of all packages: ESM and CommonJS with shared chunks. A package's `devDependencies` are bundled.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -10,7 +12,11 @@ import { compactCommonJs } from './compact-commonjs.ts';
 import { withConstants } from './constants.ts';
 import { loadsFiles, writeTracedFiles } from './traced-files.ts';
 
-/** The options for a folder of programs that nobody imports, such as the samples. @param entry output name → source file. */
+/**
+ * The options for a folder of programs that nobody imports, such as the samples.
+ *
+ * @param entry output name → source file.
+ */
 export function programBuild(entry: Record<string, string>): Options {
   return {
     entry,
@@ -26,22 +32,28 @@ export function programBuild(entry: Record<string, string>): Options {
   };
 }
 
-/** The options for a package. Its declarations are a step of their own: declarations.ts. @param entry output name → source file. */
+/**
+ * The options for a package. Its declarations are a step of their own: declarations.ts.
+ *
+ * @param entry output name → source file.
+ */
 export function packageBuild(entry: Record<string, string>): Options {
   const programs = programBuild(entry);
   return {
     ...programs,
     format: ['esm', 'cjs'],
-    // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between them.
+    // Without shared chunks, each entry would have its own copy of every class, and `instanceof` would fail between
+    // them.
     splitting: true,
-    // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each part.
+    // Source maps were half of the installed size. The code keeps its names, and a comment names the source of each
+    // part.
     sourcemap: false,
     esbuildOptions(options, context) {
       programs.esbuildOptions?.(options, context);
       if (context.format === 'cjs') {
         options.entryPoints = withoutPrograms(entry);
-        // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in hot
-        // code; esbuild lowers them to plain conditions before it.
+        // The step that turns shared chunks into CommonJS would rewrite these to calls with closures, which is slow in
+        // hot code; esbuild lowers them to plain conditions before it.
         options.supported = { ...options.supported, 'optional-chain': false, 'nullish-coalescing': false };
         // The shims of tsup would give programs the URL of a shared chunk, and make code for browsers import Node.
         options.define = { ...options.define, 'import.meta.url': 'ownModuleUrl' };
@@ -61,7 +73,10 @@ const constants: NonNullable<Options['plugins']>[number] = {
   },
 };
 
-/** esbuild leaves the docstrings of class members in the code. They are removed, because editors read them from the declarations. */
+/**
+ * esbuild leaves the docstrings of class members in the code. They are removed, because editors read them from the
+ * declarations.
+ */
 const DOCSTRING_OF_MEMBER = /^ +\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n/gm;
 
 const docstrings: NonNullable<Options['plugins']>[number] = {
@@ -71,7 +86,8 @@ const docstrings: NonNullable<Options['plugins']>[number] = {
       return undefined;
     }
     const shorter = code.replace(DOCSTRING_OF_MEMBER, '');
-    // The pattern could also match inside a template literal. So the shorter code is used only if both minify to the same.
+    // The pattern could also match inside a template literal. So the shorter code is used only if both minify to the
+    // same.
     const [before, after] = await Promise.all(
       [code, shorter].map((each) => transform(each, { minifyWhitespace: true })),
     );
@@ -105,7 +121,10 @@ const licences: NonNullable<Options['esbuildPlugins']>[number] = {
   },
 };
 
-/** Programs and the scripts of threads always run as ES modules, and nobody imports them. So they need no CommonJS and no declarations. */
+/**
+ * Programs and the scripts of threads always run as ES modules, and nobody imports them. So they need no CommonJS and
+ * no declarations.
+ */
 export function withoutPrograms(entry: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(entry).filter(([name]) => !/^bin\/|-thread$/.test(name)));
 }

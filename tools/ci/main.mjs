@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs all steps of CI or of the nightly run, or those named on the command line. Each step is a command that also works alone. */
+/**
+ * Runs all steps of CI or of the nightly run, or those named on the command line. Each step is a command that also
+ * works alone.
+ */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -16,8 +19,9 @@ const SLOW_MACHINE_FACTOR = 3;
 const NIGHTLY_STEP_MINUTES = 30;
 
 /**
- * The last argument of `step` is the minutes that it may take on two cores. The first four steps give a first verdict, and leave everything installed and
- * built. Then the steps that only compute run in the background, while the tests with real processes and real timeouts wait (ADR 153).
+ * The last argument of `step` is the minutes that it may take on two cores. The first four steps give a first verdict,
+ * and leave everything installed and built. Then the steps that only compute run in the background, while the tests
+ * with real processes and real timeouts wait (ADR 153).
  */
 const CI_STEPS = [
   step('start', 'npm start', 3),
@@ -112,7 +116,9 @@ function inParts(count, name, command) {
   ]);
 }
 
-/** `--shard=2/3` takes every third step. A job of GitHub may last six hours, which is too little for the nightly run. */
+/**
+ * `--shard=2/3` takes every third step. A job of GitHub may last six hours, which is too little for the nightly run.
+ */
 function shardOf(steps, shard) {
   const [number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? [];
   if (!(number >= 1 && number <= count)) {

@@ -16,11 +16,11 @@ const TAIL_LENGTH = 64 * 1024;
 const FAILED_TEST = /^failed: .*$/gm;
 
 /**
- * Prints the output of each step, its result and its duration, then all durations, and as the last line the sum of the tests. A step
- * that runs no tests counts as one.
+ * Prints the output of each step, its result and its duration, then all durations, and as the last line the sum of the
+ * tests. A step that runs no tests counts as one.
  *
- * Steps run one after the other. Background steps form a second queue, which starts when its first step is reached. They get the processor
- * time that the others leave, and their output is printed when they end.
+ * Steps run one after the other. Background steps form a second queue, which starts when its first step is reached.
+ * They get the processor time that the others leave, and their output is printed when they end.
  *
  * @param steps `{ name, command, limitMs, isBackground }`
  * @returns whether everything passed.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Draws a layout as a box diagram: four bytes a row, byte offsets on the left, so that a reader can check a hex dump by eye. */
+/**
+ * Draws a layout as a box diagram: four bytes a row, byte offsets on the left, so that a reader can check a hex dump by
+ * eye.
+ */
 import type { FixedField, MessageLayout, TailField } from './model.ts';
 import { PRIMITIVE_LENGTH } from './model.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Emits the flyweight class of a layout. Offsets are written as literals and every class is flat, without a superclass, so that
- * each accessor is a distinct small function that inlines and a receiver always has one shape.
+ * Emits the flyweight class of a layout. Offsets are written as literals and every class is flat, without a superclass,
+ * so that each accessor is a distinct small function that inlines and a receiver always has one shape.
  */
 
 import { capitalized } from '../../packages/sbe/src/model/names.ts';
@@ -151,7 +151,8 @@ function tailPrefixAt(layout: MessageLayout, index: number, helpers: Helpers): s
   if (previous === undefined) {
     return at(layout.blockLength);
   }
-  // The block and each prefix before it are multiples of 4 long (checked by the emitter), so padding the data alone will do.
+  // The block and each prefix before it are multiples of 4 long (checked by the emitter), so padding the data alone
+  // will do.
   helpers.add('align4');
   return `this.${previous.name}Offset + align4(this.${previous.name}Length)`;
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits one source file per layout: offset constants, flyweight, dissector, and the layout as a table row. Pure: text out. */
+/**
+ * Emits one source file per layout: offset constants, flyweight, dissector, and the layout as a table row. Pure: text
+ * out.
+ */
 
 import { capitalized, upperSnake } from '../../packages/sbe/src/model/names.ts';
 import { diagram } from './diagram.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Property tests of all generated flyweights, derived from the tables: random values are read back unchanged, and nothing outside of a
- * message is read.
+ * Property tests of all generated flyweights, derived from the tables: random values are read back unchanged, and
+ * nothing outside of a message is read.
  */
 
 import fc from 'fast-check';
@@ -60,7 +60,9 @@ function valuesOf(layout: MessageLayout): fc.Arbitrary<Values> {
   }) as fc.Arbitrary<Values>;
 }
 
-/** A message with these values at `offset` of a buffer that is filled with other bytes, and the length of the message. */
+/**
+ * A message with these values at `offset` of a buffer that is filled with other bytes, and the length of the message.
+ */
 function encode(layout: MessageLayout, given: Values, offset: number) {
   const values = withLengthField(layout, given);
   const buffer = AtomicBuffer.allocate(offset + layout.blockLength + layout.tail.length * 80 + 80);

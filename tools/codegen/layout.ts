@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Front end for layout tables: `layout('Nak', frameHeader, { sessionId: i32, … }, { doc, source })`. Rows are laid out in order
- * without implied padding; a stated offset (`i32.at(8)`) is compared with the computed one. Used when code is generated and
- * by tests, never at run time.
+ * Front end for layout tables: `layout('Nak', frameHeader, { sessionId: i32, … }, { doc, source })`. Rows are laid out
+ * in order without implied padding; a stated offset (`i32.at(8)`) is compared with the computed one. Used when code is
+ * generated and by tests, never at run time.
  */
 
 import { upperSnake } from '../../packages/sbe/src/model/names.ts';

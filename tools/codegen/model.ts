@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The description of a message layout. The front ends (layout tables and SBE schemas) create it, and the emitter reads it. It is plain
- * data with all offsets resolved.
+ * The description of a message layout. The front ends (layout tables and SBE schemas) create it, and the emitter reads
+ * it. It is plain data with all offsets resolved.
  */
 
 /** Fixed-size integers. In the API, `i64` is a number (exact to 2^53) and `opaque64` a bigint. */

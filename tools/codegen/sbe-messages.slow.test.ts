@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Property tests of all generated SBE messages, derived from the tables: random values are read back unchanged, and nothing outside of a
- * message is read.
+ * Property tests of all generated SBE messages, derived from the tables: random values are read back unchanged, and
+ * nothing outside of a message is read.
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Front end for SBE messages as table rows: `message(archive, 6, 'ReplayRequest', { recordingId: i64.at(16), … }, { doc })`. Rows
- * are laid out in order, without implied padding. A stated offset (`i64.at(16)`) is compared with the computed one; `gap()`
- * skips bytes. Used when code is generated and by tests, never at run time.
+ * Front end for SBE messages as table rows: `message(archive, 6, 'ReplayRequest', { recordingId: i64.at(16), … }, { doc
+ * })`. Rows are laid out in order, without implied padding. A stated offset (`i64.at(16)`) is compared with the
+ * computed one; `gap()` skips bytes. Used when code is generated and by tests, never at run time.
  */
 import {
   type Block,

@@ -13,7 +13,10 @@ const BEYOND_NUMBERS = INT64.filter((value) => !Number.isSafeInteger(Number(valu
 const MAX_DATA_LENGTH = 70;
 const MAX_ELEMENTS = 4;
 
-/** Values for all fields, groups and data of a block. `definitions` are the enumerations and composites that its fields use. */
+/**
+ * Values for all fields, groups and data of a block. `definitions` are the enumerations and composites that its fields
+ * use.
+ */
 export function valuesOf(block: Block, definitions: readonly Definition[]): fc.Arbitrary<Values> {
   const elements = (group: Group): fc.Arbitrary<unknown> =>
     fc.array(valuesOf(group, definitions), {

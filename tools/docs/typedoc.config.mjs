@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Options for the API reference in docs/api. The command fails if a public export has no docstring, or a link is broken.
+// Options for the API reference in docs/api. The command fails if a public export has no docstring, or a link is
+// broken.
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OptionDefaults } from 'typedoc';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a test file in the realm of its worker, as the product runs in a program, and not in a sandbox of its own (ADR 153). Only then can
- * test files share modules: see runtime.cjs.
+ * Runs a test file in the realm of its worker, as the product runs in a program, and not in a sandbox of its own
+ * (ADR 153). Only then can test files share modules: see runtime.cjs.
  */
 const { readFileSync } = require('node:fs');
 
@@ -15,7 +15,8 @@ class SharedEnvironment {
   #before = { console, exit: process.exit, variables: { ...process.env } };
 
   constructor({ projectConfig }) {
-    // With this variable, each start of Node first reads all certificates, which takes three times as long as the rest of its start.
+    // With this variable, each start of Node first reads all certificates, which takes three times as long as the rest
+    // of its start.
     if (!projectConfig.testEnvironmentOptions.usesRegistry) {
       delete process.env['NODE_EXTRA_CA_CERTS'];
     }

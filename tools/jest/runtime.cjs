@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Loads the modules of a test file. Jest's own runtime compiles all of them again for each file, and V8 then optimises them again. That was
- * more than half of the time of the tests (ADR 153). Here a worker loads the packages once. Tests and their helpers are loaded for each file.
+ * Loads the modules of a test file. Jest's own runtime compiles all of them again for each file, and V8 then optimises
+ * them again. That was more than half of the time of the tests (ADR 153). Here a worker loads the packages once. Tests
+ * and their helpers are loaded for each file.
  */
 const { AsyncLocalStorage } = require('node:async_hooks');
 const { createRequire, isBuiltin } = require('node:module');
@@ -20,8 +21,8 @@ const sharedModules = new Map();
 /** Path → path of its source map. */
 const sourceMaps = new Map();
 
-// jest-circus leaves an AsyncLocalStorage enabled for each file, and Node visits all of them for each promise. After hundreds of files, a
-// worker would be many times slower.
+// jest-circus leaves an AsyncLocalStorage enabled for each file, and Node visits all of them for each promise. After
+// hundreds of files, a worker would be many times slower.
 const usedStorages = new Set();
 const { run } = AsyncLocalStorage.prototype;
 AsyncLocalStorage.prototype.run = function (...args) {
@@ -113,7 +114,10 @@ class SharedRuntime {
   leaveTestCode = () => undefined;
 }
 
-/** swc exports through getters in a hash table, which hot code would search at each use. No module exports a variable that changes. */
+/**
+ * swc exports through getters in a hash table, which hot code would search at each use. No module exports a variable
+ * that changes.
+ */
 function withoutGetters(exports) {
   return Object.defineProperty({ ...exports }, '__esModule', { value: true });
 }

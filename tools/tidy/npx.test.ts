@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Outside of a project that has our packages, npx would download whatever has the name of one of our programs, and run it. So each command
- * in a page, a comment or a message forbids that.
+ * Outside of a project that has our packages, npx would download whatever has the name of one of our programs, and run
+ * it. So each command in a page, a comment or a message forbids that.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

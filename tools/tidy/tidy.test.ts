@@ -27,6 +27,16 @@ describe('tidy', () => {
     expect(findingsFor(path, body)).toEqual(expected);
   });
 
+  it.each([
+    ['a comment of 120 columns', `// ${'x'.repeat(117)}`, []],
+    ['a comment of 121 columns', `// ${'x'.repeat(118)}`, ['comments']],
+    ['a docstring', `/**\n * ${'x'.repeat(118)}\n */\nfunction f() {}`, ['comments']],
+    ['a comment behind code', `function f() {\n  f(); // ${'x'.repeat(118)}\n}`, ['comments']],
+    ['a string', `f(\`\n// ${'x'.repeat(118)}\n\`);`, []],
+  ])('checks the width of %s', (_, body, expected) => {
+    expect(findingsFor('packages/core/src/a.ts', body)).toEqual(expected);
+  });
+
   it.each(['import', 'import type'])('finds a cycle that is closed by %s', (keyword) => {
     const files = [
       parseSource('packages/core/src/a.ts', `${LICENCE}import { b } from './b.ts';`),

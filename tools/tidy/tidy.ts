@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The project's own rules, run as a test and by `npm run check`. */
+import { comments } from './rules/comments.ts';
 import { constants } from './rules/constants.ts';
 import { exports } from './rules/exports.ts';
 import { hot } from './rules/hot.ts';
@@ -11,7 +12,7 @@ import { text } from './rules/text.ts';
 import { words } from './rules/words.ts';
 import type { Finding, Rule, SourceFile } from './source-files.ts';
 
-const RULES: readonly Rule[] = [imports, layers, exports, constants, settings, syntax, hot, text, words];
+const RULES: readonly Rule[] = [imports, layers, exports, constants, settings, syntax, hot, text, comments, words];
 
 export function tidy(files: readonly SourceFile[]): Finding[] {
   return RULES.flatMap((rule) => rule(files)).sort((a, b) => a.path.localeCompare(b.path) || a.line - b.line);

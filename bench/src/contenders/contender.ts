@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The contenders: this implementation and the reference, each with a driver and programs that have the same arguments. */
+/**
+ * The contenders: this implementation and the reference, each with a driver and programs that have the same arguments.
+ */
 
 import { cpSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -107,7 +109,9 @@ export function withOurProgram(reference: Contender, ourProgram: ProgramName): C
   return { ...reference, program: (name, ...rest) => (name === ourProgram ? ours : reference).program(name, ...rest) };
 }
 
-/** Runs the programs of this checkout with the packages of another, which is built. It copies them into its bench/dist. */
+/**
+ * Runs the programs of this checkout with the packages of another, which is built. It copies them into its bench/dist.
+ */
 export function otherCheckout(root: string | undefined): Pick<Contender, 'name' | 'program'> | undefined {
   if (root === undefined) {
     return undefined;

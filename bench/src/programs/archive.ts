@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An archive that uses the driver of the benchmark, with a control channel for this machine only. It runs until its input ends. */
+/**
+ * An archive that uses the driver of the benchmark, with a control channel for this machine only. It runs until its
+ * input ends.
+ */
 import { Archive } from '@aeron/archive';
 import { integer, text } from './arguments.ts';
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures round trips with both ends in this thread, which spins. Together with the driver there are two busy threads. A message
- * is sent on the first channel and returned on the second, so it passes the driver twice. The next one follows
- * immediately, or `everyUs` after the start of the previous one, so that the driver becomes idle in between.
+ * Measures round trips with both ends in this thread, which spins. Together with the driver there are two busy threads.
+ * A message is sent on the first channel and returned on the second, so it passes the driver twice. The next one
+ * follows immediately, or `everyUs` after the start of the previous one, so that the driver becomes idle in between.
  */
 import { AtomicBuffer, FragmentAssembler, type Publication } from '@aeron/client';
 import { connect, FRAGMENT_LIMIT, integer, text } from './arguments.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client of an echoing cluster. Measures throughput, and then those of round trips and the outage after a kill that `parts` names. */
+/**
+ * A client of an echoing cluster. Measures throughput, and then those of round trips and the outage after a kill that
+ * `parts` names.
+ */
 import { AeronCluster } from '@aeron/cluster/low-level';
 import { AtomicBuffer } from '@aeron/core';
 import { connect, integer, text } from './arguments.ts';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Loaded into the driver's process before the driver (`node --import`). Reports the time of garbage collection at exit. */
+/**
+ * Loaded into the driver's process before the driver (`node --import`). Reports the time of garbage collection at exit.
+ */
 import { Collections } from './collections.ts';
 
 const collections = new Collections();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Loaded into a process under load: `node --import ./bench/dist/heap-check.js …`. After a warm-up it watches the heap of the main
- * thread for one minute, and prints how much garbage was collected, how long that took, and how much the heap has grown.
+ * Loaded into a process under load: `node --import ./bench/dist/heap-check.js …`. After a warm-up it watches the heap
+ * of the main thread for one minute, and prints how much garbage was collected, how long that took, and how much the
+ * heap has grown.
  */
 import { GCProfiler } from 'node:v8';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs driver and client manually in one thread. Measures the duration of a driver pass with many idle streams, each with a publication
- * and a subscription, and how fast streams are added and removed.
+ * Runs driver and client manually in one thread. Measures the duration of a driver pass with many idle streams, each
+ * with a publication and a subscription, and how fast streams are added and removed.
  */
 import { Aeron, type Publication, type Subscription } from '@aeron/client';
 import { MediaDriver } from '@aeron/driver';

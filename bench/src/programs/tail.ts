@@ -14,7 +14,9 @@ import { Snapshots } from './tail/snapshots.ts';
 import { figuresOf, type Span } from './tail/tail-figures.ts';
 
 const MIN_SNAPSHOT_COUNT = 3;
-/** At 10 MB/s our members take a snapshot by themselves after 12.6 s. These come sooner, so the time of each is known. */
+/**
+ * At 10 MB/s our members take a snapshot by themselves after 12.6 s. These come sooner, so the time of each is known.
+ */
 const MAX_SNAPSHOT_INTERVAL_MS = 12_000;
 /** The calls that have piled up, and the deletion of the old log, belong to the snapshot. */
 const AFTERMATH_MS = 1000;
@@ -63,10 +65,12 @@ async function startJob(): Promise<Call> {
   };
   const call = await starts[text('system') as keyof typeof starts]();
   await onceStarted(() => call(nextMessage(pace.length)));
-  // Callers that await their answers leave no backlog. At a fixed rate, that of V8's first seconds would last into the run.
+  // Callers that await their answers leave no backlog. At a fixed rate, that of V8's first seconds would last into the
+  // run.
   await timeCalls(call, WARM_UP_CALLERS, pace.warmUpMs - PACED_WARM_UP_MS, 0, pace.length);
   if (site.clusterDirectories.length > 0) {
-    // Members take a snapshot after each 128 MiB of log. This one restarts that count, so none comes unasked in the run.
+    // Members take a snapshot after each 128 MiB of log. This one restarts that count, so none comes unasked in the
+    // run.
     const snapshots = new Snapshots(site.clusterDirectories);
     await snapshots.take(await snapshots.findLeader());
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The jobs of an event pipeline with 256-byte messages, on topics, on JetStream or on the floor. It starts its own servers. */
+/**
+ * The jobs of an event pipeline with 256-byte messages, on topics, on JetStream or on the floor. It starts its own
+ * servers.
+ */
 import { serve } from '@aeron/topics';
 import { integer, text } from './arguments.ts';
 import { Site } from './everyday/site.ts';

@@ -31,7 +31,10 @@ export const accounts = defineService({ version: 1, state: { accounts: table<{ b
 export const COSTLY_CALL_MS = 20;
 const NEVER_SET = new Int32Array(new SharedArrayBuffer(4));
 
-/** Its handler blocks the thread without using a core. That time dominates all other costs, and is the same on each machine. */
+/**
+ * Its handler blocks the thread without using a core. That time dominates all other costs, and is the same on each
+ * machine.
+ */
 export const costly = defineService({ version: 1 })
   .command('ping', v.void(), () => undefined)
   .command('work', v.void(), () => void Atomics.wait(NEVER_SET, 0, 0, COSTLY_CALL_MS));

@@ -72,7 +72,11 @@ export function writeHeadlinesChart(root: string, rows: readonly Row[]): Promise
   });
 }
 
-/** One line for each way of sending and reading. A cliff is a line that falls steeply. @returns the path of the picture. */
+/**
+ * One line for each way of sending and reading. A cliff is a line that falls steeply.
+ *
+ * @returns the path of the picture.
+ */
 export async function writeSweepChart(root: string, axis: Axis, curves: readonly Curve[]): Promise<string> {
   const Plot = await import('@observablehq/plot');
   const chosen = curves.filter((curve) => curve.axis === axis);
@@ -133,8 +137,8 @@ export async function writeOverloadChart(
 const LONGEST_NINES = 5;
 
 /**
- * Draws two charts for each group of rows. The chart by percentile shows the median of the rounds, and their range as a band.
- * The chart over time shows the round whose longest call is the median.
+ * Draws two charts for each group of rows. The chart by percentile shows the median of the rounds, and their range as a
+ * band. The chart over time shows the round whose longest call is the median.
  *
  * @returns the paths of the pictures.
  */

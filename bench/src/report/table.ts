@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Formats cells and tables: the median, with minimum and maximum in brackets. Text for terminals, Markdown for the docs. */
+/**
+ * Formats cells and tables: the median, with minimum and maximum in brackets. Text for terminals, Markdown for the
+ * docs.
+ */
 import { OURS, REFERENCE } from '../contenders/contender.ts';
 import { PEERS } from '../contenders/peers.ts';
 import type { Target } from '../workloads/workload.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The archive: how fast it records and replays, how soon a message is recorded, how much it slows a publisher down, and what it costs while idle. */
+/**
+ * The archive: how fast it records and replays, how soon a message is recorded, how much it slows a publisher down, and
+ * what it costs while idle.
+ */
 import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processFootprint } from '../contenders/footprint.ts';

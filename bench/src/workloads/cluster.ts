@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Three members and a client on this machine: round trips, throughput, the outage after the leader is killed, and the cost of an idle member. */
+/**
+ * Three members and a client on this machine: round trips, throughput, the outage after the leader is killed, and the
+ * cost of an idle member.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -63,7 +63,10 @@ function idleWorkload(
   };
 }
 
-/** Start-up work that continues while idle: V8 compiles for some seconds, and runs a full garbage collection after eight seconds. */
+/**
+ * Start-up work that continues while idle: V8 compiles for some seconds, and runs a full garbage collection after eight
+ * seconds.
+ */
 export async function idle(id: string, { scale }: Stage, { program }: RunningDriver): Promise<Values> {
   const { settleMs, idleMs } = scale;
   await sleep(settleMs);

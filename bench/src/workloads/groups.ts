@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One publication to several receivers: multi-destination-cast and multicast. The result is the rate of the slowest receiver. */
+/**
+ * One publication to several receivers: multi-destination-cast and multicast. The result is the rate of the slowest
+ * receiver.
+ */
 import { freePort } from '../contenders/places.ts';
 import { TRANSPORTS } from './transports.ts';
 import { kiloRate, type Workload } from './workload.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** UDP with transport security. The driver talks to itself, so it encrypts and decrypts each datagram. The reference runs without encryption. */
+/**
+ * UDP with transport security. The driver talks to itself, so it encrypts and decrypts each datagram. The reference
+ * runs without encryption.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

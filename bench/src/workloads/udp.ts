@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * UDP over loopback. Publisher and subscriber share one thread, which spins. The driver is SHARED and backs off. So there are only
- * as many busy threads as the smallest machine has cores, and the scheduler has no influence.
+ * UDP over loopback. Publisher and subscriber share one thread, which spins. The driver is SHARED and backs off. So
+ * there are only as many busy threads as the smallest machine has cores, and the scheduler has no influence.
  */
 
 import type { PeerRun } from '../contenders/peers.ts';

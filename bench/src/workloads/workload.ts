@@ -25,11 +25,16 @@ export interface Metric {
   readonly targets?: Readonly<Record<string, Target>>;
 }
 
-/** A way to run this implementation, such as a driver setting. Each variant has its own row, compared with the same reference. */
+/**
+ * A way to run this implementation, such as a driver setting. Each variant has its own row, compared with the same
+ * reference.
+ */
 export interface Variant {
   readonly name: string;
   readonly properties: DriverProperties;
-  /** Only this program is ours. The driver and the other programs are the reference's, so they don't affect the ratio. */
+  /**
+   * Only this program is ours. The driver and the other programs are the reference's, so they don't affect the ratio.
+   */
   readonly ourProgram?: ProgramName;
 }
 

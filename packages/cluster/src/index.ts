@@ -18,12 +18,12 @@ export type { ClusterChannels } from './client/cluster-channels.ts';
 export {
   ClusterClient,
   type ClusterConnectOptions,
-  type ClusterRequestOptions,
-  type ClusterWaitOptions,
 } from './client/cluster-client.ts';
 export type {
   ClusterClientConfig,
   ClusterClientOptions,
+  ClusterRequestOptions,
+  ClusterWaitOptions,
 } from './client/cluster-client-options.ts';
 export { type ClusterClientSettings, clusterClientSettings } from './client/cluster-client-settings.ts';
 export type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './client/cluster-link.ts';

@@ -1,3 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The entry point for the cluster's messages and files, apart from `internal`, so that only who needs them loads them. */
+/**
+ * The entry point for the cluster's messages and files, apart from `internal`, so that only who needs them loads them.
+ */
 export * from './cluster/generated/index.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry point: the tables of what there is on the wire and in shared memory. Sister packages use `./internal`. */
+/**
+ * The public entry point: the tables of what there is on the wire and in shared memory. Sister packages use
+ * `./internal`.
+ */
 
 export type { DissectedFields, Flyweight, MessageLayout } from './base/flyweight.ts';
 export { COMMANDS, CommandId, type CommandName, type CommandRow, commandById } from './command/commands.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Offsets against the C headers of the reference: field names, types and packing are typed from there, and offsets follow
- * from them by the rules of C, so that no offset was copied from the layout tables.
+ * Offsets against the C headers of the reference: field names, types and packing are typed from there, and offsets
+ * follow from them by the rules of C, so that no offset was copied from the layout tables.
  */
 import * as core from '@aeron/core/internal';
 import * as cnc from './cnc/generated/index.ts';
@@ -279,7 +279,8 @@ function padded(name: string, ours?: string): readonly StructMember[] {
   ];
 }
 
-// aeron_cnc_file_descriptor.h, aeron_rb.h, aeron_broadcast_descriptor.h, aeronc.h, aeron_distinct_error_log.h, aeron_loss_reporter.h
+// aeron_cnc_file_descriptor.h, aeron_rb.h, aeron_broadcast_descriptor.h, aeronc.h, aeron_distinct_error_log.h,
+// aeron_loss_reporter.h
 const SHARED_MEMORY: Readonly<Record<string, Struct>> = {
   CNC: struct(
     4,

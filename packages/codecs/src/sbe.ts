@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The public entry point for SBE messages: what generated code imports, and the router for received messages. It needs nothing of Node. */
+/**
+ * The public entry point for SBE messages: what generated code imports, and the router for received messages. It needs
+ * nothing of Node.
+ */
 export { AtomicBuffer } from '@aeron/core/portable';
 export * from './sbe/checks.ts';
 export * from './sbe/flyweight.ts';

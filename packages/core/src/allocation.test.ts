@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Operations that agents and streams repeat all the time create no garbage. For the few that do, the number of bytes is known. */
+/**
+ * Operations that agents and streams repeat all the time create no garbage. For the few that do, the number of bytes is
+ * known.
+ */
 
 import { DutyCycleTracker } from './agent/duty-cycle-tracker.ts';
 import { BackoffIdleStrategy, ControllableIdleStrategy, FixedIdleStrategy } from './agent/idle-strategy.ts';
@@ -18,9 +21,14 @@ import { WatchSet } from './wake/watch-set.ts';
 const CALLS = 100_000;
 /** Smaller results are noise of the measurement. */
 const NOTHING = 0.5;
-/** An atomic exchange of 64 bits goes through BigInt: three at 24 bytes each (ADR 0001). Commands do that, messages don't. */
+/**
+ * An atomic exchange of 64 bits goes through BigInt: three at 24 bytes each (ADR 0001). Commands do that, messages
+ * don't.
+ */
 const ONE_EXCHANGE = 80;
-/** The block copy of Node 20 creates a view. Messages of this length are copied word by word instead (payload-copy.ts). */
+/**
+ * The block copy of Node 20 creates a view. Messages of this length are copied word by word instead (payload-copy.ts).
+ */
 const ONE_VIEW = 112;
 /** Bytes per call of the operations that allocate. */
 const ALLOWED: Readonly<Record<string, number>> = {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What `aeron-view` and `aeron-stat --explain` say about a system. Pure, and runs in browsers too. No promise of stability. */
+/**
+ * What `aeron-view` and `aeron-stat --explain` say about a system. Pure, and runs in browsers too. No promise of
+ * stability.
+ */
 export type * from './observe/driver-state.ts';
 export {
   type Diagnosis,

@@ -22,7 +22,8 @@ export interface CountReport extends Pick<CountAnswer, 'counted' | 'duplicates'>
 }
 
 /**
- * Sends the numbers from 1 to `total`. What a leader has not answered is sent again to the next one: the client can't know whether it is in the log.
+ * Sends the numbers from 1 to `total`. What a leader has not answered is sent again to the next one: the client can't
+ * know whether it is in the log.
  *
  * @throws the reason of the signal; Error if the client is closed.
  */

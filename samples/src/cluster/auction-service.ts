@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An auction that survives the loss of a machine. The highest bid wins if nobody outbids it in time. Run three nodes of it on this machine:
+ * An auction that survives the loss of a machine. The highest bid wins if nobody outbids it in time. Run three nodes of
+ * it on this machine:
  *
  *     npx --no-install aeron-cluster dev --nodes 3 samples/dist/auction-service.js
  *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counts the numbers that one client sends, and checks the cluster while it does so: each number must arrive, and no message may arrive twice. `npm start -- cluster` runs it.
+ * Counts the numbers that one client sends, and checks the cluster while it does so: each number must arrive, and no
+ * message may arrive twice. `npm start -- cluster` runs it.
  */
 import type { ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
 import type { AtomicBuffer } from '@aeron/core';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the embedded throughput samples of the archive have in common: driver, archive and client in one process, and a recording. */
+/**
+ * What the embedded throughput samples of the archive have in common: driver, archive and client in one process, and a
+ * recording.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -22,7 +22,8 @@ if (aeronDirectoryName === undefined) {
   throw new Error('usage: receiver AERON_DIRECTORY');
 }
 
-// The sender holds the other end of this pipe. If it closes, there is nothing left to do. The sender handles Ctrl-C for both.
+// The sender holds the other end of this pipe. If it closes, there is nothing left to do. The sender handles Ctrl-C for
+// both.
 process.stdin.resume().once('end', () => process.exit(1));
 (process.stdin as Socket).unref();
 process.on('SIGINT', () => undefined);
@@ -64,8 +65,8 @@ async function receiveFile(subscription: Subscription): Promise<{ offer: FileOff
 }
 
 /**
- * Polls without a pause for minimum latency, and returns to the event loop regularly. If a pong can't be sent, the ping is
- * delivered again: the sender can be ready before this publication is connected.
+ * Polls without a pause for minimum latency, and returns to the event loop regularly. If a pong can't be sent, the ping
+ * is delivered again: the sender can be ready before this publication is connected.
  */
 async function echoPings(subscription: Subscription, publication: Publication): Promise<void> {
   let isRunning = true;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The trips in the browser, as they happen. After an interruption, a page goes on behind the last trip that it has shown. */
+/**
+ * The trips in the browser, as they happen. After an interruption, a page goes on behind the last trip that it has
+ * shown.
+ */
 import { type ServerType, serve } from '@hono/node-server';
 import { Hono } from 'hono';
 import { streamSSE } from 'hono/streaming';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The HTTP API of the ledger. Amounts are decimal strings. A POST with the header `Idempotency-Key` can be repeated at any member. */
+/**
+ * The HTTP API of the ledger. Amounts are decimal strings. A POST with the header `Idempotency-Key` can be repeated at
+ * any member.
+ */
 import { CallError } from '@aeron/cluster/typed';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A bank whose accounts are spread over several clusters. Each cluster is one shard. See docs/guides/cluster-sharding.md. */
+/**
+ * A bank whose accounts are spread over several clusters. Each cluster is one shard. See
+ * docs/guides/cluster-sharding.md.
+ */
 import { type ClientOf, type ContextOf, defineService, table } from '@aeron/cluster/typed';
 import * as v from 'valibot';
 

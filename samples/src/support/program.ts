@@ -8,8 +8,8 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 export const INTERRUPTED = 'interrupted';
 
 /**
- * Runs `main`. SIGINT and SIGTERM abort `stopping`; a second signal exits the process at once. The exit status is also 0
- * after an interruption.
+ * Runs `main`. SIGINT and SIGTERM abort `stopping`; a second signal exits the process at once. The exit status is also
+ * 0 after an interruption.
  */
 export async function runProgram(name: string, main: (stopping: AbortSignal) => Promise<void>): Promise<void> {
   const controller = new AbortController();

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The program aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=folder, the tests save pictures there. */
+/**
+ * The program aeron-view, and its page in a headless browser. With AERON_SCREENSHOTS=folder, the tests save pictures
+ * there.
+ */
 import { join } from 'node:path';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { findChromium } from '../../../tools/ci/chromium.cjs';

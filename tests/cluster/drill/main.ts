@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What an operator does over the years, on real nodes under load. The cluster begins with one member, grows to three, and replaces its founder.
- * After each step the client checks that no confirmed message is lost or doubled.
- * Build the packages first:
+ * What an operator does over the years, on real nodes under load. The cluster begins with one member, grows to three,
+ * and replaces its founder. After each step the client checks that no confirmed message is lost or doubled. Build the
+ * packages first:
  *
  *     npm run script -- tests/cluster/drill/main.ts
  */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Kills members of a cluster of three under load, and checks after each one that no confirmed message is lost, doubled or out of order. */
+/**
+ * Kills members of a cluster of three under load, and checks after each one that no confirmed message is lost, doubled
+ * or out of order.
+ */
 
 import { ClusterNodes, type ClusterNodesOptions } from '../../support/cluster-nodes.ts';
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';

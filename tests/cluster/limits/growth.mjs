@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints what one typed command costs the leader as members and standbys are added. It needs Linux and the built packages:
+// Prints what one typed command costs the leader as members and standbys are added. It needs Linux and the built
+// packages:
 //
 //     node tests/cluster/limits/growth.mjs
 import { spawn } from 'node:child_process';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The hostile client and a flood of handshakes, on real sockets: attacker.ts OPTIONS_AS_JSON. The flood comes from the address of the
- * honest client and knows the member's public key, so it passes the first checks.
+ * The hostile client and a flood of handshakes, on real sockets: attacker.ts OPTIONS_AS_JSON. The flood comes from the
+ * address of the honest client and knows the member's public key, so it passes the first checks.
  */
 import { constants, getPriority, setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Publishes in a span, and handles the message in a worker: traced-topics.mjs PEER. It prints each span with its parent.
+// Publishes in a span, and handles the message in a worker: traced-topics.mjs PEER. It prints each span with its
+// parent.
 import { connect } from '@aeron/topics';
 import { trace } from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';

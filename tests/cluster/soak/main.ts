@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Looks for pauses. Three members run with their default settings, so with syncs, automatic snapshots and retention. One
- * client sends commands with idempotency keys at a fixed rate, and other clients come and go. Each call is timed from when
- * it was due. The report lists the calls above the limit, with the lines that the members have printed around them.
+ * Looks for pauses. Three members run with their default settings, so with syncs, automatic snapshots and retention.
+ * One client sends commands with idempotency keys at a fixed rate, and other clients come and go. Each call is timed
+ * from when it was due. The report lists the calls above the limit, with the lines that the members have printed around
+ * them.
  *
  *     npm run soak -- [--minutes 10] [--rate 1000] [--length 2048] [--limit-ms 100]
  *

@@ -4,7 +4,11 @@ import { Child, type ChildOptions } from '../../support/child.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../../packages/cluster/dist/bin/cluster-tool.js', import.meta.url));
 
-/** Runs the program cluster-tool, with limits that suit a busy machine. @returns the exit code, a space, and the output. */
+/**
+ * Runs the program cluster-tool, with limits that suit a busy machine.
+ *
+ * @returns the exit code, a space, and the output.
+ */
 export async function clusterTool(args: readonly string[], options?: ChildOptions): Promise<string> {
   const settings = [
     '--timeout',

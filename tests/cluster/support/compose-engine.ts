@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the services of a compose file without a container engine. Each has a network namespace on one bridge, a /dev/shm of its `shm_size`, and a name
- * that resolves only while it is attached. The built packages of this clone stand for the files of the images.
+ * Runs the services of a compose file without a container engine. Each has a network namespace on one bridge, a
+ * /dev/shm of its `shm_size`, and a name that resolves only while it is attached. The built packages of this clone
+ * stand for the files of the images.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

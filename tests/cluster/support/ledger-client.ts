@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends numbers to the cluster all the time, and checks what comes back: the cluster has each number once, in order, and at the place that
- * it has confirmed. Numbers that were on their way when the leader died may be missing, because nobody has confirmed them.
+ * Sends numbers to the cluster all the time, and checks what comes back: the cluster has each number once, in order,
+ * and at the place that it has confirmed. Numbers that were on their way when the leader died may be missing, because
+ * nobody has confirmed them.
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
@@ -57,14 +58,22 @@ export class LedgerClient implements AsyncDisposable {
     return new LedgerClient(nodes, await nodes.connect());
   }
 
-  /** Waits for more answers; by default more than can be on their way. @throws Error if the cluster is wrong, or gives none. */
+  /**
+   * Waits for more answers; by default more than can be on their way.
+   *
+   * @throws Error if the cluster is wrong, or gives none.
+   */
   async untilAnswered(count = 2 * WINDOW): Promise<void> {
     const target = this.answerCount + count;
     await this.#nodes.until(() => this.answerCount >= target || this.problem !== undefined, `${count} more answers`);
     this.#check();
   }
 
-  /** Waits until the members have caught up. Checks that their ledgers are equal and have all confirmed messages. @returns their length. */
+  /**
+   * Waits until the members have caught up. Checks that their ledgers are equal and have all confirmed messages.
+   *
+   * @returns their length.
+   */
   async checkMembers(memberIds = this.#nodes.memberIds): Promise<number> {
     const { confirmedCount } = this;
     const name = await this.#nodes.until(() => this.#requestLedgers(), 'the answer to a request for the ledgers');

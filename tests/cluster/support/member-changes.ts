@@ -90,7 +90,11 @@ export class MemberChanges implements AsyncDisposable {
     this.#loops.catch(() => undefined); // `check` reports it
   }
 
-  /** Stops the load, and checks that no call has failed, and that the counts are linearizable. @returns the longest wait. */
+  /**
+   * Stops the load, and checks that no call has failed, and that the counts are linearizable.
+   *
+   * @returns the longest wait.
+   */
   async check(): Promise<number> {
     const { length } = this.#calls;
     await Promise.race([this.#loops, until(() => this.#calls.length > length + LOOP_COUNT, 'more answers', LIMIT_MS)]);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A topic server of three members with default settings, at the sizes that the reference page names: 1,000 topics, 200
- * producers and 100 consumers, and then 5 GiB of messages. `npm run script -- tests/cluster/topics-scale/main.ts [GIB]`.
+ * producers and 100 consumers, and then 5 GiB of messages.
+ * `npm run script -- tests/cluster/topics-scale/main.ts [GIB]`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

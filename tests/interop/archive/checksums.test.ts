@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Recordings with checksums: the tool of the other implementation verifies them, and its archive when it replays them. */
+/**
+ * Recordings with checksums: the tool of the other implementation verifies them, and its archive when it replays them.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';

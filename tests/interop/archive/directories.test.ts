@@ -35,7 +35,9 @@ interface Way {
   readonly end: 'close' | 'kill';
 }
 
-/** The reference waits for 10 s after the last sign of life of an archive. So the one that it must wait for ends first. */
+/**
+ * The reference waits for 10 s after the last sign of life of an archive. So the one that it must wait for ends first.
+ */
 const WAYS: readonly Way[] = [
   { from: 'node', to: 'reference', end: 'kill' },
   { from: 'node', to: 'reference', end: 'close' },

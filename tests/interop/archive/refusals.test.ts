@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requests that an archive refuses. Both implementations give the same error code, and ours uses the words of the reference. */
+/**
+ * Requests that an archive refuses. Both implementations give the same error code, and ours uses the words of the
+ * reference.
+ */
 import { isKnown, REFERENCE_VERSION } from '../support/reference-versions.ts';
 import { eventually } from '../support/wait.ts';
 import type { ArchiveOperations } from './support/archive-operations.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when a client dies. */
+/**
+ * Operations of clients of both implementations on drivers of both: all ways to publish and poll, and what happens when
+ * a client dies.
+ */
 import { SHORT_TIMEOUTS } from '../../support/timeouts.ts';
 import { variants } from '../../support/variants.ts';
 import { type ClientKind, eventually } from '../support/clients.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One member in every combination of consensus module, service and client. Each goes on with the files of the one before. */
+/**
+ * One member in every combination of consensus module, service and client. Each goes on with the files of the one
+ * before.
+ */
 
 import { join } from 'node:path';
 import { ClusterClient } from '@aeron/cluster';

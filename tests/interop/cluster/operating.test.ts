@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Leadership transfer, retention and disk replacement beside a member of the reference, which knows none of their messages. */
+/**
+ * Leadership transfer, retention and disk replacement beside a member of the reference, which knows none of their
+ * messages.
+ */
 
 import { ClusterTool } from '@aeron/cluster';
 import type { ClusterNodes } from '../../support/cluster-nodes.ts';
@@ -10,8 +13,8 @@ import { ofKind, startMixedNodes, untilLevel } from './support/reference-nodes.t
 
 const [JAVA, OURS] = [0, 1];
 /**
- * A Java transferee needs a normal election. Our members leave it alone for one election timeout, so theirs is much longer
- * than that of the Java member.
+ * A Java transferee needs a normal election. Our members leave it alone for one election timeout, so theirs is much
+ * longer than that of the Java member.
  */
 const PATIENT_VOTER = ofKind('ours', { 'aeron.cluster.election.timeout': '10s' });
 
@@ -49,7 +52,8 @@ it('transfers leadership to a Java member, keeps the log for it, and rejoins it 
 
   await nodes.kill(OURS);
   nodes.wipe(OURS);
-  // The Java member tells nothing about its disk, so the empty member waits out the timeouts of a leader and of a ballot.
+  // The Java member tells nothing about its disk, so the empty member waits out the timeouts of a leader and of a
+  // ballot.
   await nodes.startNode(OURS, ofKind('ours', SHORT_TIMEOUTS.leader));
   await client.ask('with a new disk');
   await untilLevel(nodes);

@@ -73,7 +73,8 @@ describe('our service under a consensus module of the reference', () => {
       await eventually('a leader', () => second.service.role === 'LEADER');
       await eventually('a shutdown', async () => (await peer.call('control', '0', 'SHUTDOWN'))[0] === 'true');
       await second.container.closed;
-      expect(String(await peer.call('errors'))).not.toMatch(/Exception/); // events are warnings, which depend on who ends first
+      // Events are warnings, which depend on who ends first.
+      expect(String(await peer.call('errors'))).not.toMatch(/Exception/);
     },
     120 * SECONDS,
   );

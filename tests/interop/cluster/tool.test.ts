@@ -21,8 +21,8 @@ const READING = [
 ];
 
 /**
- * Our tool follows the newest release. 1.47.4 has a capital letter, an empty list of passive members and other brackets.
- * It prints no hex dumps of a snapshot.
+ * Our tool follows the newest release. 1.47.4 has a capital letter, an empty list of passive members and other
+ * brackets. It prints no hex dumps of a snapshot.
  */
 function withoutOlderWording(output: string): string {
   return output

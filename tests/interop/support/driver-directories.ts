@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Where the drivers of a run have their directories: in shared memory where there is some, named after the run's process. */
+/**
+ * Where the drivers of a run have their directories: in shared memory where there is some, named after the run's
+ * process.
+ */
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A common interface for clients of both implementations, so that each test can use both in each role. */
 
-/** `node`: in this process; `node-process`: in one of its own; `reference`: the reference's client, in a process of its own. */
+/**
+ * `node`: in this process; `node-process`: in one of its own; `reference`: the reference's client, in a process of its
+ * own.
+ */
 export type ClientKind = 'node' | 'node-process' | 'reference';
 export type PublishWay = 'claim' | 'vector' | 'padded' | 'block';
 export type ConsumeWay = 'controlled' | 'bounded' | 'bounded-controlled' | 'block' | 'raw';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes commands into the ring buffer of a driver byte by byte, including invalid ones that no client API allows, and reads the bytes of the
- * answers.
+ * Writes commands into the ring buffer of a driver byte by byte, including invalid ones that no client API allows, and
+ * reads the bytes of the answers.
  */
 import { type CncFile, CommandId, cncFilePath, EventId, mapCncFile } from '@aeron/codecs/internal';
 import { AtomicBuffer } from '@aeron/core';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The reference's event logging, as the agent that it was up to 1.52, and its records with the lines that it makes of them. */
+/**
+ * The reference's event logging, as the agent that it was up to 1.52, and its records with the lines that it makes of
+ * them.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -13,7 +13,10 @@ export const REFERENCE_VERSIONS: readonly string[] = [REFERENCE_VERSION, '1.46.9
 /** Set by `npm run test:interop -- --all-versions`. */
 export const ALL_VERSIONS_VARIABLE = 'AERON_INTEROP_ALL_VERSIONS';
 
-/** For tests of details, which the newest version covers. The older version is always tested for messages over IPC and UDP. */
+/**
+ * For tests of details, which the newest version covers. The older version is always tested for messages over IPC and
+ * UDP.
+ */
 export const DETAIL_VERSIONS =
   process.env[ALL_VERSIONS_VARIABLE] === 'true' ? REFERENCE_VERSIONS : REFERENCE_VERSIONS.slice(0, 1);
 

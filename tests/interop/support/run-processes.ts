@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The processes of a run. All of them inherit a mark in their environment, so that those which outlive the run are found again
- * however it ended, and whoever their parent is by then.
+ * The processes of a run. All of them inherit a mark in their environment, so that those which outlive the run are
+ * found again however it ended, and whoever their parent is by then.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 

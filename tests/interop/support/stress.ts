@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Several publishers use one log at full speed. Each message contains the numbers of its publisher and of itself (two int32), followed
- * by bytes that depend on both.
+ * Several publishers use one log at full speed. Each message contains the numbers of its publisher and of itself (two
+ * int32), followed by bytes that depend on both.
  */
 import {
   FragmentAssembler,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for drivers of both
- * implementations.
+ * Our operator tools and those of the reference on the same directory. Their output must be equal, line by line, for
+ * drivers of both implementations.
  */
 
 import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -100,7 +100,8 @@ export function describeTools(driverKind: DriverKind): void {
 
     it('stream-stat prints the same positions', async () => {
       const lines = await compare(['stream-stat'], ['StreamStat'], asItIs);
-      expect(lines.filter((line) => line.startsWith('sessionId='))).toHaveLength(4); // two labels contain the URI of each side
+      // Two labels contain the URI of each side.
+      expect(lines.filter((line) => line.startsWith('sessionId='))).toHaveLength(4);
     });
 
     it('backlog-stat prints the same backlogs', async () => {
@@ -243,8 +244,8 @@ function withSortedBlocks(text: string): string {
 }
 
 /**
- * Our tools follow the newest release. In 1.47.4, AeronStat has narrower columns. Its StreamStat has one name for all positions of
- * publishers, and does not show back pressure and NAKs.
+ * Our tools follow the newest release. In 1.47.4, AeronStat has narrower columns. Its StreamStat has one name for all
+ * positions of publishers, and does not show back pressure and NAKs.
  */
 function withoutNewerDetails(output: string): string {
   return output

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Losses in groups with receivers of both implementations, which all send NAKs to one publisher, and the parameters of loss recovery.
- * All clients are ours.
+ * Losses in groups with receivers of both implementations, which all send NAKs to one publisher, and the parameters of
+ * loss recovery. All clients are ours.
  */
 
 import { freePort } from '../../support/ports.ts';
@@ -129,7 +129,8 @@ export function describeGroupLoss(from: DriverKind): void {
             ? ((await streamCounter(receiver, 'RECEIVER_NAKS_SENT', streamId)) ?? 0)
             : (await systemCounter(receiver, 'NAK_MESSAGES_SENT')) - naksBefore;
           expect(naks).toBeGreaterThan(0);
-          // The reference requests one gap at a time, each after the delay. Our driver requests all gaps of its window together.
+          // The reference requests one gap at a time, each after the delay. Our driver requests all gaps of its window
+          // together.
           expect(performance.now() - startMs).toBeGreaterThan((to === 'reference' ? naks : 1) * delayMs);
           await publisher.closePublication('p');
           await receiver.awaitImages('s', 0);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Each datagram transport and threading mode of our driver on the main UDP paths, to and from the reference's driver, also with losses
- * in our driver. The other tests use `SHARED` with the best transport of the machine.
+ * Each datagram transport and threading mode of our driver on the main UDP paths, to and from the reference's driver,
+ * also with losses in our driver. The other tests use `SHARED` with the best transport of the machine.
  */
 import { variants } from '../../support/variants.ts';
 import type { InteropClient } from '../support/clients.ts';
@@ -34,7 +34,10 @@ const CHOSEN_WAYS = WAYS.filter(
     process.env[ALL_VERSIONS_VARIABLE] === 'true' ||
     ['over batch', 'in SHARED_NETWORK mode', 'in DEDICATED mode over dgram'].includes(name),
 );
-/** Full datagrams, the largest ones, and multicast: there the transports differ. `udp/suite.ts` has all kinds of channel. */
+/**
+ * Full datagrams, the largest ones, and multicast: there the transports differ. `udp/suite.ts` has all kinds of
+ * channel.
+ */
 const CELLS = variants(MAIN_UDP_CELLS, ({ name }) => /1344 bytes|MTU|^multicast/.test(name));
 const ON_LINUX_ONLY = ['batch', 'offload'];
 

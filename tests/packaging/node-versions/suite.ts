@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For each supported major version of Node: installs the packages, imports them in both formats, and exchanges messages between a driver
- * and a client.
+ * For each supported major version of Node: installs the packages, imports them in both formats, and exchanges messages
+ * between a driver and a client.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';

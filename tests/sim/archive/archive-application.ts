@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A process that uses an archive. It works in the simulated event loop, and starts again with what it does whenever that fails. */
+/**
+ * A process that uses an archive. It works in the simulated event loop, and starts again with what it does whenever
+ * that fails.
+ */
 import { ArchiveClient, type ArchiveClientOptions } from '@aeron/archive';
 import { AERON_DIRECTORY } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A media driver, an archive and its clients on one machine where everything fails, under a seed. Publishers record numbered messages
- * and continue after each failure; readers read all recordings. What must hold:
+ * A media driver, an archive and its clients on one machine where everything fails, under a seed. Publishers record
+ * numbered messages and continue after each failure; readers read all recordings. What must hold:
  *
  * - what a client reads of a recording has no gap and nothing twice;
- * - whatever the archive has confirmed is there afterwards: after a kill what was recorded, after a power failure what was durable;
+ * - whatever the archive has confirmed is there afterwards: after a kill what was recorded, after a power failure what
+ *   was durable;
  * - every recording stops after its publisher, and becomes durable;
  * - the archive starts again by itself, and serves every client in one session.
  */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Measures a catalog with 200,000 recordings, in ms of CPU on a simulated disk: `npm run script -- tests/sim/archive/large-catalog.ts`. */
+/**
+ * Measures a catalog with 200,000 recordings, in ms of CPU on a simulated disk:
+ * `npm run script -- tests/sim/archive/large-catalog.ts`.
+ */
 import assert from 'node:assert/strict';
 import { RecordingState } from '@aeron/codecs/archive';
 import { SimulatedWorld } from '@aeron/core/testing';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes numbered messages into recordings. After anything that goes wrong it continues the recording, or begins another one. */
+/**
+ * Publishes numbered messages into recordings. After anything that goes wrong it continues the recording, or begins
+ * another one.
+ */
 import type { ArchiveClient, RecordedPublication } from '@aeron/archive';
 import type { Publication } from '@aeron/client';
 import { ArchiveApplication, Violation } from './archive-application.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What publishers have sent into one recording, and how much of it must survive. Messages are numbered from 0 and check themselves. */
+/**
+ * What publishers have sent into one recording, and how much of it must survive. Messages are numbered from 0 and check
+ * themselves.
+ */
 
 /** Longer than a packet, so that some messages are fragmented. */
 const FILLER_LENGTH_MAX = 3000;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls of the archive guide, with default options, from machines that have media drivers of their own. See ADR 241 and 242. */
+/**
+ * The calls of the archive guide, with default options, from machines that have media drivers of their own. See ADR 241
+ * and 242.
+ */
 import { Archive, ArchiveClient, type ArchiveOptions, type RecordedPublication } from '@aeron/archive';
 import { AERON_DIRECTORY, ArchiveStage } from '@aeron/archive/testing/archive-stage';
 import { delay } from '@aeron/client/internal';
@@ -158,7 +161,8 @@ describe.each([false, true])('with hasKeys=%s', (hasKeys) => {
         expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS);
       }
       expect((await stage.settle(ended))[0]).toEqual(range(60).map(String));
-      expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS + 2e9); // the loop looks at a stopped recording once a second
+      // The loop looks at a stopped recording once a second.
+      expect(world.nowNs - readyNs).toBeLessThan(SERVED_WITHIN_NS + 2e9);
     },
   );
 });

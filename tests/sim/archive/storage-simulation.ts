@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The storage of an archive under a seed. Streams are recorded, stopped and extended, until the process is killed or the machine loses
- * power. Then everything starts again. What must hold after each crash:
+ * The storage of an archive under a seed. Streams are recorded, stopped and extended, until the process is killed or
+ * the machine loses power. Then everything starts again. What must hold after each crash:
  *
  * - a recording is a prefix of what was sent, frame by frame, without a gap;
  * - it has everything that was confirmed as durable, and after a kill everything that was written;

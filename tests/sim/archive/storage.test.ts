@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Simulated runs of the archive's storage with crashes. `npm run sim -- --scenario archive-storage` runs many more seeds. */
+/**
+ * Simulated runs of the archive's storage with crashes. `npm run sim -- --scenario archive-storage` runs many more
+ * seeds.
+ */
 import { runSeed } from '../run-seed.ts';
 import { runSeeds } from '../run-seeds.ts';
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row for each public call that waits, and one column for each kind of fault. A cell is exercised by calls.slow.test.ts, unless
- * the row says why not. To add a kind of fault, add it to `Kind`, and write a test that takes `rowsFor(kind)`.
+ * One row for each public call that waits, and one column for each kind of fault. A cell is exercised by
+ * calls.slow.test.ts, unless the row says why not. To add a kind of fault, add it to `Kind`, and write a test that
+ * takes `rowsFor(kind)`.
  */
 import { finished } from 'node:stream/promises';
 import { readable, readableStream, type Subscription, writable, writableStream } from '@aeron/client';

@@ -32,7 +32,11 @@ async function loseDriver({ stage, aeron }: CallScene): Promise<void> {
   expect(aeron.closeReason).toMatchObject({ code: 'DRIVER_TIMEOUT' });
 }
 
-/** Makes a call, and takes up to `limit` items if it returns something to iterate. @returns whether an iteration has ended normally. */
+/**
+ * Makes a call, and takes up to `limit` items if it returns something to iterate.
+ *
+ * @returns whether an iteration has ended normally.
+ */
 async function use(call: Call, limit = Number.POSITIVE_INFINITY, onItem = (): boolean => true): Promise<boolean> {
   const result = call();
   if (!isIterable(result)) {

@@ -14,7 +14,8 @@ const CALLBACKS = ['ClusteredService', 'Schema', 'WritablePublication'];
 
 /** @returns names such as `Aeron.connect`, `Subscription.[Symbol.asyncIterator]` and `readable`. */
 export function publicCalls(): string[] {
-  const inherited = Object.getOwnPropertyNames(Object.getPrototypeOf(ArchiveClient.prototype)); // their class has no report
+  // Their class has no report.
+  const inherited = Object.getOwnPropertyNames(Object.getPrototypeOf(ArchiveClient.prototype));
   const names = inherited.filter((name) => name !== 'constructor').map((name) => `ArchiveClient.${name}`);
   for (const report of readdirSync(API).filter((name) => !LEFT_OUT.test(name))) {
     const text = readFileSync(join(API, report), 'utf8');

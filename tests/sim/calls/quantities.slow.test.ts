@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Every place that takes a duration or a size takes the same texts (ADR 249). A row tells what a text has become there. */
+/**
+ * Every place that takes a duration or a size takes the same texts (ADR 249). A row tells what a text has become there.
+ */
 import { type AtomicBuffer, ChannelUri, channelUri } from '@aeron/client';
 import { clientSettings } from '@aeron/client/low-level';
 import { defineService } from '@aeron/cluster/typed';

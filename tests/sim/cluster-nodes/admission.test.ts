@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Overload of a raw service: callers take turns by cost, and the heavy one is slowed down without failing. See ADR 220. */
+/**
+ * Overload of a raw service: callers take turns by cost, and the heavy one is slowed down without failing. See ADR 220.
+ */
 import type { Cluster, ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, simulate, simulateWork } from '@aeron/cluster/testing';
 import { readProblems } from '../../../packages/cluster/src/status/readiness.ts';

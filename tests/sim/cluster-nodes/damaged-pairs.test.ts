@@ -26,7 +26,9 @@ const PAIRS = PATHS.flatMap((first, index) => [
   ...PATHS.filter((second) => second !== first).map((second) => [first, 'deleted', second] as const),
   ...PATHS.slice(index + 1).map((second) => [first, 'older', second] as const),
 ]);
-/** Only the archive's files change with a message. No member can detect that log and commit file have both missed one. */
+/**
+ * Only the archive's files change with a message. No member can detect that log and commit file have both missed one.
+ */
 const RECENT_PAIRS = PAIRS.filter(
   (pair) => !pair.join().includes('cluster/') && pair.join() !== 'archive/0.commit,older,archive/0-0.rec',
 );

@@ -62,7 +62,11 @@ export class FileSite {
     return node.disk.files().includes(pathOf(name));
   }
 
-  /** Notes the calls of one kind that a node makes to the service's files until its next start. @returns their file names. */
+  /**
+   * Notes the calls of one kind that a node makes to the service's files until its next start.
+   *
+   * @returns their file names.
+   */
   watch(node: FileNode, operation: string): string[] {
     const names: string[] = [];
     node.host.disk.faults.onCall = (each, path) => {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader. */
+/**
+ * Hard cases of repair. In the first ones a damaged member and one that lags are a quorum, and must not elect a leader.
+ */
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { count, createCounter, expectCount, hasReported } from './counter-service.ts';
 

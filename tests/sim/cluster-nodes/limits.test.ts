@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries, answers and snapshots of all members. */
+/**
+ * Sizes and losses that a cluster must bear, on whole nodes in virtual time. Each run also compares all entries,
+ * answers and snapshots of all members.
+ */
 import { simulate } from '@aeron/cluster/testing';
 import { variants } from '../../support/variants.ts';
 import { expectService } from './expect-service.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The log does not wait for snapshots and retention. A step of these simulations takes 1 ms, and a sync that blocks holds its process. */
+/**
+ * The log does not wait for snapshots and retention. A step of these simulations takes 1 ms, and a sync that blocks
+ * holds its process.
+ */
 import type { ClusterClient, ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate, simulateService } from '@aeron/cluster/testing';
 import { defineService, table } from '@aeron/cluster/typed';

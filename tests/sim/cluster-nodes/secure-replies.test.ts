@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A client names the channel for its replies, and a member opens it. This test tries to turn that against the members. */
+/**
+ * A client names the channel for its replies, and a member opens it. This test tries to turn that against the members.
+ */
 import { Aeron } from '@aeron/client';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A cluster with keys, in virtual time. `npm run sim -- --scenario cluster-secure` runs it under faults and attacks. */
+/**
+ * A cluster with keys, in virtual time. `npm run sim -- --scenario cluster-secure` runs it under faults and attacks.
+ */
 import { Aeron } from '@aeron/client';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES, Wiretap } from '@aeron/driver/testing/security-harness';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Slow is not dead: on slow machines and networks, with keys and the timeouts that ship, work ends and is not started over. */
+/**
+ * Slow is not dead: on slow machines and networks, with keys and the timeouts that ship, work ends and is not started
+ * over.
+ */
 import type { ClusteredService } from '@aeron/cluster';
 import { ELECTION_STATES } from '@aeron/cluster/consensus/states';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots. */
+/**
+ * A service that uses all that a service can use: answers, messages to the log, timers, random numbers and snapshots.
+ */
 
 import type { BackgroundSnapshot, ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';
 import { simulateWork } from '@aeron/cluster/testing';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clocks, names, cut clients and equal snapshots, on whole nodes in virtual time. docs/concepts/cluster-faults.md explains each case. */
+/**
+ * Clocks, names, cut clients and equal snapshots, on whole nodes in virtual time. docs/concepts/cluster-faults.md
+ * explains each case.
+ */
 import type { ClusteredService } from '@aeron/cluster';
 import { type SimulatedCluster, type SimulatedNode, simulate } from '@aeron/cluster/testing';
 import { expectService } from './expect-service.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A whole cluster under a seed: 3, 5 or 7 members with the real consensus rules, and clients that write and read a register. Members crash, lose power
- * or stand still; the network loses, delays and repeats messages, and breaks in one or both directions; disks and services are slow; operators suspend,
- * take snapshots and shut down. After each bad time everything heals, and the cluster must soon serve its clients again.
+ * A whole cluster under a seed: 3, 5 or 7 members with the real consensus rules, and clients that write and read a
+ * register. Members crash, lose power or stand still; the network loses, delays and repeats messages, and breaks in one
+ * or both directions; disks and services are slow; operators suspend, take snapshots and shut down. After each bad time
+ * everything heals, and the cluster must soon serve its clients again.
  */
 import type { ControlAction } from '@aeron/cluster/consensus/inputs';
 import type { SimulatedRun } from '../scenarios.ts';
@@ -119,7 +120,10 @@ export class ClusterSimulation implements SimulatedRun {
     }
   }
 
-  /** Leadership transfers and new disks in the middle of other faults. A cluster can lose one disk at a time, once all members have joined it. */
+  /**
+   * Leadership transfers and new disks in the middle of other faults. A cluster can lose one disk at a time, once all
+   * members have joined it.
+   */
   #maintain(): void {
     const { disks, memberIds, random, referenceMemberIds } = this.stage;
     if (referenceMemberIds.length > 0) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A cluster in one thread: members with their disks, the network between them, and time. What happens to it is decided by a script or by the random
- * simulation.
+ * A cluster in one thread: members with their disks, the network between them, and time. What happens to it is decided
+ * by a script or by the random simulation.
  */
 
 import type { Effect } from '@aeron/cluster/consensus/effects';
@@ -30,7 +30,9 @@ export const SETTINGS = {
   liveLogWindow: 160,
 };
 const TRACE_LENGTH = 120;
-/** Crashes are likely around votes and new terms: right before they are stored, before they are sent, and right after. */
+/**
+ * Crashes are likely around votes and new terms: right before they are stored, before they are sent, and right after.
+ */
 const STRIKE_WEIGHTS: Readonly<Partial<Record<Effect['type'], number>>> = {
   send: 1,
   storeCandidateTerm: 20,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One life of a member: the real consensus rules, and a small adapter that carries out their effects on a simulated disk, log and service. It ends with
- * a crash or in order; then the disk is all that remains.
+ * One life of a member: the real consensus rules, and a small adapter that carries out their effects on a simulated
+ * disk, log and service. It ends with a crash or in order; then the disk is all that remains.
  */
 import { type ConsensusView, createConsensusRules } from '@aeron/cluster/consensus/consensus-rules';
 import type { Effect, JoinLogAsFollower, ReplicateLog } from '@aeron/cluster/consensus/effects';
@@ -260,7 +260,8 @@ export class MemberProcess {
     this.#isReading = false;
     this.replayedTo.clear();
     this.#stage.close(this.publication, 'ended');
-    // While a slow member cuts its log, a later leader may commit the same entries with a quorum of others. Nothing is lost then.
+    // While a slow member cuts its log, a later leader may commit the same entries with a quorum of others. Nothing is
+    // lost then.
     const appliedPosition = this.#stage.checks.applied.endPosition;
     this.#operation = this.#delayed(() => {
       this.#isRecording = false;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Carries the members' messages: with delay, so that they overtake each other, and with loss and duplicates while there are faults. */
+/**
+ * Carries the members' messages: with delay, so that they overtake each other, and with loss and duplicates while there
+ * are faults.
+ */
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';
 import type { SeededRandom } from '@aeron/core/testing';
 

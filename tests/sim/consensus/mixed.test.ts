@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clusters with members of both kinds. A leader of the reference implementation may lose entries in such weather, as docs/interop.md explains; what must hold
- * is that the cluster recovers, and that members of this implementation apply nothing wrong.
+ * Clusters with members of both kinds. A leader of the reference implementation may lose entries in such weather, as
+ * docs/interop.md explains; what must hold is that the cluster recovers, and that members of this implementation apply
+ * nothing wrong.
  */
 import { ClusterSimulation } from './cluster-simulation.ts';
 

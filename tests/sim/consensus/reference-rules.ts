@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A model of how members of the reference implementation behave, as far as other members notice it. With it the simulation mixes both kinds. It has the
- * reference's weaknesses too; docs/interop.md names them. Suspension, snapshots and termination are left out.
+ * A model of how members of the reference implementation behave, as far as other members notice it. With it the
+ * simulation mixes both kinds. It has the reference's weaknesses too; docs/interop.md names them. Suspension, snapshots
+ * and termination are left out.
  *
  * @source aeron-cluster/Election, aeron-cluster/ConsensusModuleAgent
  */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The hard cases of replicated logs, step by step. The checks of the cluster run all the time; here is what they can't know. */
+/**
+ * The hard cases of replicated logs, step by step. The checks of the cluster run all the time; here is what they can't
+ * know.
+ */
 import { SETTINGS } from './cluster-stage.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -23,7 +26,8 @@ describe("Raft's figure 8: an entry of an old term is on a majority, and yet not
     cluster.until('the election of member 4', () => cluster.member(4).rules.role === 'LEADER');
     cluster.kill(4);
 
-    // Member 1 is elected next. Members 2 and 3 copy the old entry and say so, but hear nothing more: they don't store the term.
+    // Member 1 is elected next. Members 2 and 3 copy the old entry and say so, but hear nothing more: they don't store
+    // the term.
     cluster.partition([1, 2, 3]);
     cluster.preferredLeaderId = 1;
     cluster.until('a copy of the old entry at members 2 and 3', () => cluster.has(2, old) && cluster.has(3, old));
@@ -104,7 +108,8 @@ it('does not support an earlier leader after a vote for a later one', () => {
   cluster.until('the election of member 2', () => cluster.member(2).rules.role === 'LEADER');
   expect(cluster.member(1).rules.electionState).toBe('FOLLOWER_BALLOT');
 
-  // Before member 1 hears of the new leader it hears the old one. With its help that one could commit what the new one doesn't have.
+  // Before member 1 hears of the new leader it hears the old one. With its help that one could commit what the new one
+  // doesn't have.
   cluster.partition([0, 1], [2]);
   const entry = cluster.write(0);
   for (let count = 0; count < 100; count++) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A cluster that does what a script says. The script chooses who leads, who can talk to whom and who dies; the rules do the rest. */
+/**
+ * A cluster that does what a script says. The script chooses who leads, who can talk to whom and who dies; the rules do
+ * the rest.
+ */
 import { ClusterStage, type CrashKind, type StageOptions } from './cluster-stage.ts';
 import { ENTRY_LENGTH, type LogEntry } from './log-entry.ts';
 import type { MemberProcess } from './member-process.ts';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The hostile client against a whole member with a typed service. An honest client goes on, and each of its commands is applied once. */
+/**
+ * The hostile client against a whole member with a typed service. An honest client goes on, and each of its commands is
+ * applied once.
+ */
 import { simulateService } from '@aeron/cluster/testing';
 import { KEY_PROPERTIES } from '@aeron/driver/testing/security-harness';
 import { giveKeys } from '../cluster-nodes/swarm/keys.ts';

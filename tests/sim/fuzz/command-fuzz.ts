@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients send mutated and random commands to a conductor, and write random data into all memory that they may write. */
+/**
+ * Clients send mutated and random commands to a conductor, and write random data into all memory that they may write.
+ */
 import { expectServes, Mob } from '@aeron/driver/testing/client-mob';
 import { expectThat } from '../model/expect.ts';
 

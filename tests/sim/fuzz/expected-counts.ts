@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the driver must count for a datagram, implemented a second time from the protocol: length, version and type of the first frame,
- * then the limits of each type's fields.
+ * What the driver must count for a datagram, implemented a second time from the protocol: length, version and type of
+ * the first frame, then the limits of each type's fields.
  */
 import { FrameType } from '@aeron/codecs/internal';
 
@@ -92,8 +92,8 @@ export function senderVerdict(
 }
 
 /**
- * @returns whether a receiver counts it as invalid: always, never, or, for data, as the image of its session finds, which alone
- *   knows its terms.
+ * @returns whether a receiver counts it as invalid: always, never, or, for data, as the image of its session finds,
+ * which alone knows its terms.
  */
 export function receiverVerdict(view: DataView, offset: number, length: number): 'invalid' | 'valid' | 'unsure' {
   const int32 = (at: number): number => view.getInt32(offset + at, true);

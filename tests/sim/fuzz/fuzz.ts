@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Fuzzing in rounds. Each round has its own agents and a seed that repeats it. After each round the memory is measured, because everything
- * that the round has used must be free again.
+ * Fuzzing in rounds. Each round has its own agents and a seed that repeats it. After each round the memory is measured,
+ * because everything that the round has used must be free again.
  */
 
 import { setFlagsFromString } from 'node:v8';

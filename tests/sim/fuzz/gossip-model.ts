@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a driver may learn from gossip, implemented a second time from the protocol: names, number of neighbors, and invalid packets. */
+/**
+ * What a driver may learn from gossip, implemented a second time from the protocol: names, number of neighbors, and
+ * invalid packets.
+ */
 const FRAME_HEADER_LENGTH = 8;
 const RES_TYPE = 7;
 const MIN_FRAME_LENGTH = 22; // with one entry for IPv4, without its name

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The hostile client in a simulated cluster. What the members spend on it is read from their counters, and not from their ledgers. */
+/**
+ * The hostile client in a simulated cluster. What the members spend on it is read from their counters, and not from
+ * their ledgers.
+ */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { cncFilePath, DRIVER_COUNTERS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, type SocketAddress } from '@aeron/core/internal';

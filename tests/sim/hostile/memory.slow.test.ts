@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Fills the queues that peers control, in the way that costs most, and compares their limits with what V8 really holds. See ADR 230. */
+/**
+ * Fills the queues that peers control, in the way that costs most, and compares their limits with what V8 really holds.
+ * See ADR 230.
+ */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ArchiveClient } from '@aeron/archive';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How many client timeouts one driver must count. In three cases the driver's timing decides, so the result is a range. */
+/**
+ * How many client timeouts one driver must count. In three cases the driver's timing decides, so the result is a range.
+ */
 
 /** The last command of a client that has closed or stopped. */
 interface LastCommand {
@@ -25,19 +27,23 @@ export class ClientTimeouts {
     this.#knownCount++;
   }
 
-  /** A client has stopped before its first answer. If the disk is too full for its request, the driver never knows it. */
+  /**
+   * A client has stopped before its first answer. If the disk is too full for its request, the driver never knows it.
+   */
   onStoppedUnanswered(firstRequestNs: number): void {
     this.#firstRequestTimesNs.push(firstRequestNs);
   }
 
-  /** A client has written its last command, which ends at `position`. Its last heartbeat is not older than `aliveAtNs`. */
+  /**
+   * A client has written its last command, which ends at `position`. Its last heartbeat is not older than `aliveAtNs`.
+   */
   onLastCommand(position: number, aliveAtNs: number): void {
     this.#unreadCommands.push({ position, deadlineNs: aliveAtNs + this.#livenessTimeoutNs });
   }
 
   /**
-   * The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a timeout. A late
-   * request registers a client again that has timed out, and that client then times out a second time.
+   * The driver checks heartbeats before it reads a command, as the reference does. So a late close can count as a
+   * timeout. A late request registers a client again that has timed out, and that client then times out a second time.
    */
   beforeDutyCycle(readPosition: number, nowNs: number): void {
     const unread = this.#unreadCommands.filter(({ position }) => position > readPosition);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The published contents of a stream, ordered by position. Every image of the stream is compared with it. It is exact, because a
- * simulation runs in one thread.
+ * The published contents of a stream, ordered by position. Every image of the stream is compared with it. It is exact,
+ * because a simulation runs in one thread.
  */
 import { expectThat } from './expect.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated application with one client: its open resources, its pending requests, and whether the driver may still consider it alive.
- * The actions are in ../actions.
+ * A simulated application with one client: its open resources, its pending requests, and whether the driver may still
+ * consider it alive. The actions are in ../actions.
  */
 import { Aeron, type Counter, type Image, type Publication, RegistrationError } from '@aeron/client';
 import { isAeronError } from '@aeron/core';

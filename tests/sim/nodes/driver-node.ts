@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A simulated driver process, which can be started, stepped, stopped, killed, and started again in the same directory. */
+/**
+ * A simulated driver process, which can be started, stepped, stopped, killed, and started again in the same directory.
+ */
 
 import { cncFilePath, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError } from '@aeron/core';

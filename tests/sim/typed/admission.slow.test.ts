@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Overload of a typed service: lists are divided, calls are priced by name, and junk stays out of the log. See ADR 220 and 221. */
+/**
+ * Overload of a typed service: lists are divided, calls are priced by name, and junk stays out of the log. See ADR 220
+ * and 221.
+ */
 import type { ClusterClient } from '@aeron/cluster';
 import { type ServiceSimulation, simulateService, simulateWork } from '@aeron/cluster/testing';
 import { type Definition, defineService, type ServiceClient, table } from '@aeron/cluster/typed';

@@ -162,7 +162,8 @@ describe('a command', () => {
       await other.transfer(pay(2));
       muteCluster(cluster);
       const unanswered = other.transfer(pay(3));
-      await untilApplied(cluster, 1); // two clients have no order, and this command must run before its caller is forgotten
+      // Two clients have no order, and this command must run before its caller is forgotten.
+      await untilApplied(cluster, 1);
       void client.transfer(pay(4), { timeoutMs: 1 }).catch(() => undefined);
       const registration = client.cluster.offer(Uint8Array.of(0x94, 0, 99, 1, 42));
       await untilApplied(cluster, 2);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs the bank under random faults with many seeds: `npm run script -- tests/sim/typed/main.ts COUNT [FIRST_SEED]`. */
+/**
+ * Runs the bank under random faults with many seeds: `npm run script -- tests/sim/typed/main.ts COUNT [FIRST_SEED]`.
+ */
 import { randomInt } from 'node:crypto';
 import { runRandomBank } from './random-bank.ts';
 

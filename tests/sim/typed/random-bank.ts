@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Transfers, reads and a consumer under random faults, with an upgrade in the middle. Every promise to a client is checked. */
+/**
+ * Transfers, reads and a consumer under random faults, with an upgrade in the middle. Every promise to a client is
+ * checked.
+ */
 import { deepStrictEqual, equal, ok } from 'node:assert';
 import { type SimulationReport, simulateService } from '@aeron/cluster/testing';
 import { CallError } from '@aeron/cluster/typed';

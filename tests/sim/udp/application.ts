@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated application on one host. It keeps its publications and subscriptions open although its driver and its own process end, and
- * records all that it publishes and receives.
+ * A simulated application on one host. It keeps its publications and subscriptions open although its driver and its own
+ * process end, and records all that it publishes and receives.
  */
 
 import { Aeron, ExclusivePublication, type Image, type Subscription } from '@aeron/client';

@@ -9,7 +9,10 @@ const A = '10.0.0.1';
 const B = '10.0.0.2';
 const C = '10.0.0.3';
 const MESSAGES = 300;
-/** By default the fastest receiver sets the pace. These terms hold a whole transfer, so that a receiver that lags can still get it. */
+/**
+ * By default the fastest receiver sets the pace. These terms hold a whole transfer, so that a receiver that lags can
+ * still get it.
+ */
 const LONG_TERMS = '|term-length=2m';
 const CHANNEL_TO_B = `aeron:udp?endpoint=${B}:40123`;
 

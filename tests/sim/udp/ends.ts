@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The publications and subscriptions of a route in an application: wanted, requested or open. They outlive clients and drivers. */
+/**
+ * The publications and subscriptions of a route in an application: wanted, requested or open. They outlive clients and
+ * drivers.
+ */
 
 import type { Publisher } from '../nodes/publisher.ts';
 import type { Subscriber } from '../nodes/subscriber.ts';

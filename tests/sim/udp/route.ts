@@ -24,8 +24,8 @@ export interface SubscriptionWish {
   readonly destinations: readonly string[];
   readonly isSpy: boolean;
   /**
-   * The first response binds a subscription to its session. When that session has ended, the application must request again, with
-   * another subscription, after this time without an image. 0: never.
+   * The first response binds a subscription to its session. When that session has ended, the application must request
+   * again, with another subscription, after this time without an image. 0: never.
    */
   readonly renewAfterNs: number;
 }

@@ -226,7 +226,10 @@ const fallAsleep = actionOn('slow receiver', 1, openSubscriptions, ({ applicatio
 const castingPublications = (simulation: UdpSimulation) =>
   openPublications(simulation).filter(({ end }) => end.destinations.size > 0);
 
-/** Removes a destination while messages flow. Once the driver has confirmed that, the destination must get no more of them. */
+/**
+ * Removes a destination while messages flow. Once the driver has confirmed that, the destination must get no more of
+ * them.
+ */
 const dropDestination = actionOn(
   'remove destination',
   4,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The liveness phase on a network: all faults end, and every node runs. Then every route must deliver all new messages to all of its
- * subscribers, and nothing else.
+ * The liveness phase on a network: all faults end, and every node runs. Then every route must deliver all new messages
+ * to all of its subscribers, and nothing else.
  */
 import { SYSTEM_COUNTERS, SystemCounterId } from '@aeron/codecs';
 import { expectThat } from '../model/expect.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Simulated hosts, each with a driver and a client, on a simulated network. The test advances virtual time step by step, so a seed always gives
- * the same run.
+ * Simulated hosts, each with a driver and a client, on a simulated network. The test advances virtual time step by
+ * step, so a seed always gives the same run.
  */
 
 import { Aeron, type ExclusivePublication, type Publication, type Subscription } from '@aeron/client';

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program for function-calls.slow.test.ts. Three simulated nodes, in the threads of real ones, answer typed commands. It prints the
- * calls of each function for one command: first with one client, and then beside idle clients and recordings.
+ * A program for function-calls.slow.test.ts. Three simulated nodes, in the threads of real ones, answer typed commands.
+ * It prints the calls of each function for one command: first with one client, and then beside idle clients and
+ * recordings.
  */
 import { readFileSync } from 'node:fs';
 import { Archive, ArchiveClient } from '@aeron/archive';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The cost of a request as a count, which is the same on each machine. The program is bundled, because jest adds calls of its own. */
+/**
+ * The cost of a request as a count, which is the same on each machine. The program is bundled, because jest adds calls
+ * of its own.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';

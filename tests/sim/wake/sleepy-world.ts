@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Separate simulated processes with their real runners and idle strategies. The fall-back timer is off, and servers park
- * for 20 ms or more. So a lost wake-up shows as a call that takes too much virtual time.
+ * Separate simulated processes with their real runners and idle strategies. The fall-back timer is off, and servers
+ * park for 20 ms or more. So a lost wake-up shows as a call that takes too much virtual time.
  */
 import { Archive } from '@aeron/archive';
 import { Aeron } from '@aeron/client';

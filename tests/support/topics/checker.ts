@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See ADR 244.
+ * Judges a history by the guarantees in docs/reference/TOPICS.md. It is pure, and knows nothing of the product. See
+ * ADR 244.
  *
- * Each restore begins an era, in which offsets are used again. So a place is an offset and the era in which it was filled.
+ * Each restore begins an era, in which offsets are used again. So a place is an offset and the era in which it was
+ * filled.
  */
 import type { Consumer, Handling, History, Loop, Moment, Publish, Remains, Seen, TopicPlan } from './history.ts';
 

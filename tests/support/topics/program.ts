@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One program of a random run: a client that publishes, reads, consumes and works, and writes down all that it sees. */
+/**
+ * One program of a random run: a client that publishes, reads, consumes and works, and writes down all that it sees.
+ */
 import { crc32 } from 'node:zlib';
 import type { SeededRandom } from '@aeron/core/testing';
 import type { CallError, Message, Position, Topic, TopicClient } from '@aeron/topics';
@@ -178,7 +180,10 @@ export class Program {
     ]);
   }
 
-  /** The journal follows the guide: its transaction stores effect and checkpoint, unless a later instance has been there. */
+  /**
+   * The journal follows the guide: its transaction stores effect and checkpoint, unless a later instance has been
+   * there.
+   */
   async consume(topic: Topic, consumer: Consumer): Promise<void> {
     const scene = this.#scene;
     const store = scene.stores.get(consumer);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One end of a burst of short messages, as fast as it goes. Every word of a message is its number, so that a reader that sees a
- * frame before all of it was written notices. Arguments, as JSON: the Aeron directory, `role` (publish or subscribe), `kind`,
- * `count`. The subscriber prints what it received as one line of JSON.
+ * One end of a burst of short messages, as fast as it goes. Every word of a message is its number, so that a reader
+ * that sees a frame before all of it was written notices. Arguments, as JSON: the Aeron directory, `role` (publish or
+ * subscribe), `kind`, `count`. The subscriber prints what it received as one line of JSON.
  */
 import { Aeron, AtomicBuffer, BufferClaim } from '@aeron/client';
 import { DirectBufferVector } from '@aeron/client/low-level';

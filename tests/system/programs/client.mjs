@@ -93,7 +93,10 @@ const operations = {
       return { sessionId, correlationId, sourceIdentity, position, activeTransportCount };
     }),
 
-  /** Publishes messages `first` to `first + count - 1`, each until it is accepted. Notes its progress in a file if told to. */
+  /**
+   * Publishes messages `first` to `first + count - 1`, each until it is accepted. Notes its progress in a file if told
+   * to.
+   */
   async publish({ handle, publisher, first = 0, count, progressFile, maxLength = MAX_MESSAGE_LENGTH }) {
     const { publication } = resources.get(handle);
     const progress = progressFile === undefined ? undefined : progressIn(progressFile);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A driver in INVOKER mode, run by a program between its own turns, until a signal. The arguments are its settings, `-Dname=value`.
+// A driver in INVOKER mode, run by a program between its own turns, until a signal. The arguments are its settings,
+// `-Dname=value`.
 import { MediaDriver } from '@aeron/driver';
 
 const properties = Object.fromEntries(process.argv.slice(2).map((define) => define.slice(2).split(/=(.*)/s)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Has a driver do what it logs of its clients: publications that are shared, destinations, counters, a rejected image, an untethered
-// subscription that is set aside. Arguments: the directory, two ports, and which of these parts; all when none is named.
+// Has a driver do what it logs of its clients: publications that are shared, destinations, counters, a rejected image,
+// an untethered subscription that is set aside. Arguments: the directory, two ports, and which of these parts; all when
+// none is named.
 import { Aeron } from '@aeron/client';
 import { CommandId } from '@aeron/codecs';
 import { CorrelatedCommandFlyweight, cncFilePath, mapCncFile } from '@aeron/codecs/internal';

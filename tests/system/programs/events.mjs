@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Has a driver do what it logs: streams over UDP with losses, several receivers, revocation, a rejected image, a name, a token. The
-// directory is the argument.
+// Has a driver do what it logs: streams over UDP with losses, several receivers, revocation, a rejected image, a name,
+// a token. The directory is the argument.
 import { Aeron } from '@aeron/client';
 import { cncFilePath, mapCncFile, TerminateDriverFlyweight } from '@aeron/codecs/internal';
 import { AtomicBuffer, ManyToOneRingBuffer, nodePlatform } from '@aeron/core/internal';
@@ -11,7 +11,8 @@ const MESSAGES = 300;
 
 const aeron = await Aeron.connect({ aeronDirectoryName: directory });
 const control = `aeron:udp?control=localhost:${controlPort}|control-mode=dynamic`;
-// On a busy machine the image may time out before it says that it leaves. Flow control must then drop it within the linger time.
+// On a busy machine the image may time out before it says that it leaves. Flow control must then drop it within the
+// linger time.
 const channel = `${control}|fc=min,t:1s|term-length=64k`;
 const subscription = await aeron.addSubscription(`${control}|endpoint=localhost:${port}`, STREAM);
 const publication = await aeron.addExclusivePublication(channel, STREAM);

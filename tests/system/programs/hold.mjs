@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program that does nothing but have a driver. Arguments: the Aeron directory, the threading mode, the calling thread's use or
- * `-`, and what it calls on the driver, in this order: `ref` or `unref`, several by commas.
+ * A program that does nothing but have a driver. Arguments: the Aeron directory, the threading mode, the calling
+ * thread's use or `-`, and what it calls on the driver, in this order: `ref` or `unref`, several by commas.
  */
 import { MediaDriver } from '@aeron/driver';
 

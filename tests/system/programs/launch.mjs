@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls a launcher of the API, and prints the settings in force: launch.mjs driver|archive|serve|connect [ADDRESS] [DIRECTORY].
+// Calls a launcher of the API, and prints the settings in force: launch.mjs driver|archive|serve|connect [ADDRESS]
+// [DIRECTORY].
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { ArchivingMediaDriver } from '@aeron/archive';

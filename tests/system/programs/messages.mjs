@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of the system tests: length and bytes follow from the publisher's number and the message's index, which both
- * travel as the reserved value of each frame, so that empty messages are known as well.
+ * The messages of the system tests: length and bytes follow from the publisher's number and the message's index, which
+ * both travel as the reserved value of each frame, so that empty messages are known as well.
  */
 
 /** Publisher's number in the upper half, index in the lower. */
@@ -46,8 +46,8 @@ function firstDifference(bytes, offset, length, publisher, index) {
 }
 
 /**
- * Checks the messages of one subscription: of each publisher all, in order, each as it was published. One that comes late may begin
- * anywhere, but then must see all the same.
+ * Checks the messages of one subscription: of each publisher all, in order, each as it was published. One that comes
+ * late may begin anywhere, but then must see all the same.
  */
 export class StreamCheck {
   counts = {};

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets `node --watch` restart a program with an embedded driver `count` times. Prints the number of directories that are left in /dev/shm.
+// Lets `node --watch` restart a program with an embedded driver `count` times. Prints the number of directories that
+// are left in /dev/shm.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The public calls that start threads, sockets or shared memory. Each starts in `folder`, binds `port`, and does one piece of work.
-// It returns the next piece of work, and a function that lets the process exit if there is one.
+// The public calls that start threads, sockets or shared memory. Each starts in `folder`, binds `port`, and does one
+// piece of work. It returns the next piece of work, and a function that lets the process exit if there is one.
 import { join } from 'node:path';
 
 const properties = JSON.parse(process.env.START_PROPERTIES ?? '{}');

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends `count` messages on each of `streamCount` streams, checks that all arrive, prints `done`, and stays. It does so again on SIGUSR2.
+// Sends `count` messages on each of `streamCount` streams, checks that all arrive, prints `done`, and stays. It does so
+// again on SIGUSR2.
 import { Aeron } from '@aeron/client';
 
 const AT_ONCE = 50;

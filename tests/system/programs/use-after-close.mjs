@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Uses everything that a client hands out after it was closed, while views of its buffers are still held, also after the memory
- * was given up. Arguments: the Aeron directory, the mapping provider. Prints, as one line of JSON, the outcome of each use:
- * what it gave or the name and code of its error. What must not happen is that this process ends before that.
+ * Uses everything that a client hands out after it was closed, while views of its buffers are still held, also after
+ * the memory was given up. Arguments: the Aeron directory, the mapping provider. Prints, as one line of JSON, the
+ * outcome of each use: what it gave or the name and code of its error. What must not happen is that this process ends
+ * before that.
  */
 import { Aeron, BufferClaim, FragmentAssembler } from '@aeron/client';
 import { ImageFragmentAssembler } from '@aeron/client/low-level';

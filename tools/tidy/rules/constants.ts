@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds constants that files define again although another file exports them, or that many files define for themselves. The same name with
- * the same value in two files that export neither can be a coincidence.
+ * Finds constants that files define again although another file exports them, or that many files define for themselves.
+ * The same name with the same value in two files that export neither can be a coincidence.
  */
 import ts from 'typescript';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds exports without a user: nothing imports them, or only tests do. The exports of public entries have users outside of this
- * repository. Generated code is exempt, and so are types that the same file mentions elsewhere.
+ * Finds exports without a user: nothing imports them, or only tests do. The exports of public entries have users
+ * outside of this repository. Generated code is exempt, and so are types that the same file mentions elsewhere.
  */
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';

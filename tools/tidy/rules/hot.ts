@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Functions in files marked `@hot` must not allocate, or use what the optimizer handles badly. Constructors, static factories, functions
- * that never return, and functions marked `@cold` are exempt.
+ * Functions in files marked `@hot` must not allocate, or use what the optimizer handles badly. Constructors, static
+ * factories, functions that never return, and functions marked `@cold` are exempt.
  */
 import ts from 'typescript';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';

@@ -13,7 +13,9 @@ const ENTRY_POINTS = new Set(
   PACKAGES.flatMap(({ folder, entryPoints }) => entryPoints.map((entryPoint) => `${folder}/src/${entryPoint}.ts`)),
 );
 
-/** Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included. */
+/**
+ * Only launchers and test stages start a driver; all else of a package works with any driver, the reference's included.
+ */
 const LAUNCHER = /^packages\/[a-z]+\/src\/(bin|launcher|testing)\//;
 
 /** Entry points of the driver that only read files, and so work with any driver. */

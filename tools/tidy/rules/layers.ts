@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A folder imports only the folders below it, types included. docs/ARCHITECTURE.md lists the folders of each package from
- * the bottom up. This rule reads those lists, so that they can't go out of date.
+ * A folder imports only the folders below it, types included. docs/ARCHITECTURE.md lists the folders of each package
+ * from the bottom up. This rule reads those lists, so that they can't go out of date.
  */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';

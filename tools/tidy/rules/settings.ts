@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds rows of settings tables that no code reads. Such a setting looks as if it worked. The rule goes by names: the key must
- * be read somewhere in its package, outside of tests.
+ * Finds rows of settings tables that no code reads. Such a setting looks as if it worked. The rule goes by names: the
+ * key must be read somewhere in its package, outside of tests.
  */
 import ts from 'typescript';
 import { type Finding, lineOf, type Rule, type SourceFile } from '../source-files.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the build,
- * and classes with too many fields.
+ * Rules on single expressions and classes: needless spreads, lists of packages, field initializers that break in the
+ * build, and classes with too many fields.
  */
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A replicated log with three synced members and default settings: a topic of ours, a stream of JetStream, or the floor. */
+/**
+ * A replicated log with three synced members and default settings: a topic of ours, a stream of JetStream, or the
+ * floor.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as topics from '@aeron/topics';
 import { AckPolicy, DeliverPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
@@ -106,7 +109,9 @@ export async function startJetStream(site: Site): Promise<OpenLog> {
   };
 }
 
-/** The floor has one log, so only the first that is opened can be read from its start. It keeps no order for each key. */
+/**
+ * The floor has one log, so only the first that is opened can be read from its start. It keeps no order for each key.
+ */
 export async function startBareLog(site: Site): Promise<OpenLog> {
   const connectClient = await startFloor(site);
   const [producer, workers] = [await connectClient(), await each(WORKER_COUNT, connectClient)];
@@ -137,7 +142,8 @@ export async function startBareLog(site: Site): Promise<OpenLog> {
       },
       async work() {
         let index = 0;
-        // A request also acknowledges the batch before it. So a worker ends with a request for a batch that does not exist.
+        // A request also acknowledges the batch before it. So a worker ends with a request for a batch that does not
+        // exist.
         const work = async (request: Request): Promise<void> => {
           while (index < endIndex) {
             for (const message of messagesOf(await request(KINDS.take, uint32Of(index++)))) {

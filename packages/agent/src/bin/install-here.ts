@@ -23,8 +23,8 @@ type WithEventLog = typeof globalThis & {
 };
 
 /**
- * Installs event logging. Call it before launching drivers. Later calls return the event log of the first call, even if the
- * package was loaded twice.
+ * Installs event logging. Call it before launching drivers. Later calls return the event log of the first call, even if
+ * the package was loaded twice.
  *
  * @param options override `-D` on the command line, which overrides the environment.
  * @throws ConfigurationError listing every invalid setting.
@@ -34,8 +34,8 @@ export function installEventLog(options: AgentOptions = {}): EventLog {
 }
 
 /**
- * Installs event logging for the program that node was started with. If that program reads properties files, the installation
- * waits until it has done so.
+ * Installs event logging for the program that node was started with. If that program reads properties files, the
+ * installation waits until it has done so.
  *
  * @throws ConfigurationError listing every invalid setting.
  */

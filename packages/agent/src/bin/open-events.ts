@@ -6,8 +6,9 @@ import { findEvents } from '@aeron/codecs/internal';
 import { nodePlatform } from '@aeron/core/internal';
 
 /**
- * Opens the events of a component for logging from the calling thread. All events are off in a process without event logging.
- * Check `isOn` before logging an event. Call `refresh` regularly, for example once per duty cycle, to apply changes of the selection.
+ * Opens the events of a component for logging from the calling thread. All events are off in a process without event
+ * logging. Check `isOn` before logging an event. Call `refresh` regularly, for example once per duty cycle, to apply
+ * changes of the selection.
  */
 export function openEvents<R extends EventRows>(table: EventTable<R>): EventSource<R> {
   return findEvents(table, nodePlatform());

@@ -15,8 +15,8 @@ export interface ControlCall {
 }
 
 /**
- * @throws AeronError AERON when no process with event logging uses the directory; TIMEOUT when it does not reply; CONFIGURATION when
- * it has an incompatible version; INVALID_ARGUMENT, with its message, when it rejects the request.
+ * @throws AeronError AERON when no process with event logging uses the directory; TIMEOUT when it does not reply;
+ * CONFIGURATION when it has an incompatible version; INVALID_ARGUMENT, with its message, when it rejects the request.
  */
 export async function callControl(call: ControlCall, request: ControlRequest): Promise<ControlAnswer> {
   const file = openFile(call);

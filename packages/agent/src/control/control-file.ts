@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * File for sending requests to a process that logs events. There is one in the Aeron directory of each of its drivers, and both
- * sides map it. It holds one request at a time. Other processes can write to it, so the reader of a field checks it first.
+ * File for sending requests to a process that logs events. There is one in the Aeron directory of each of its drivers,
+ * and both sides map it. It holds one request at a time. Other processes can write to it, so the reader of a field
+ * checks it first.
  *
  *     request generation   even: a request is complete (0: none yet)   odd: a request is being written
  *     answer generation    generation of the last request that was answered
@@ -44,7 +45,11 @@ export class ControlFile {
     this.#buffer = new AtomicBuffer(file.memory, file.memoryOffset, file.length);
   }
 
-  /** Creates the file of this process, and replaces an existing one. @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING. */
+  /**
+   * Creates the file of this process, and replaces an existing one.
+   *
+   * @throws AeronError STORAGE_SPACE, FILE_ACCESS, MAPPING.
+   */
   static create({ files, mapper, host, clock }: Platform, aeronDirectory: string): ControlFile {
     const path = controlFilePath(aeronDirectory);
     if (files.kind(path) === 'file') {
@@ -58,7 +63,9 @@ export class ControlFile {
     return control;
   }
 
-  /** @throws AeronError FILE_ACCESS when there is no file; CONFIGURATION for an invalid file, or one of another version. */
+  /**
+   * @throws AeronError FILE_ACCESS when there is no file; CONFIGURATION for an invalid file, or one of another version.
+   */
   static open({ mapper }: Pick<Platform, 'mapper'>, aeronDirectory: string): ControlFile {
     const file = mapper.map(controlFilePath(aeronDirectory), { access: 'read-write' });
     if (file.length !== CONTROL_FILE_LENGTH) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Serves control requests. Keeps one control file in the directory of each driver of this process, and polls it. Runs in the thread
- * of the event reader.
+ * Serves control requests. Keeps one control file in the directory of each driver of this process, and polls it. Runs
+ * in the thread of the event reader.
  */
 import { type EventCatalogue, type EventMemory, EventSource, type EventTable } from '@aeron/codecs/internal';
 import { type Clock, type ErrorHandler, type Platform, toError, VERSION } from '@aeron/core/internal';

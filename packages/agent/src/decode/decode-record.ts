@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decodes records in the format of the reference from 1.53 on: an array of time, type id, name, an indefinite-length map of fields, and
- * a flag for truncation. Supports only the part of CBOR that such records use. All input is validated, and a record with anything else
- * is malformed.
+ * Decodes records in the format of the reference from 1.53 on: an array of time, type id, name, an indefinite-length
+ * map of fields, and a flag for truncation. Supports only the part of CBOR that such records use. All input is
+ * validated, and a record with anything else is malformed.
  *
  * @source aeron-client/CborDecode
  */

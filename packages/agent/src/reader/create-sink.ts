@@ -50,8 +50,8 @@ export function newLineFormat(
 }
 
 /**
- * @throws ConfigurationError for a module that can't be loaded or does not export `createEventSink`; Error when the log file can't be
- * opened.
+ * @throws ConfigurationError for a module that can't be loaded or does not export `createEventSink`; Error when the log
+ * file can't be opened.
  */
 export function createSink(config: AgentConfig, dependencies: SinkDependencies): EventSink {
   const format = newLineFormat(config, dependencies);

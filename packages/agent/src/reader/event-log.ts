@@ -103,7 +103,11 @@ export class EventLog {
     return (await this.#ask({ kind: 'counts' })) as Readonly<Record<string, number>>;
   }
 
-  /** Writes all pending events and ends the reader. Blocks for up to `timeoutMs`. @returns whether the reader has ended. */
+  /**
+   * Writes all pending events and ends the reader. Blocks for up to `timeoutMs`.
+   *
+   * @returns whether the reader has ended.
+   */
   stop(timeoutMs = 2000): boolean {
     return this.#isReaderRunning && this.memory.stopReader(timeoutMs);
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Installs event logging in a process: shared memory that all its threads find, the selected events, and the reader thread. */
+/**
+ * Installs event logging in a process: shared memory that all its threads find, the selected events, and the reader
+ * thread.
+ */
 import { EVENT_MEMORY_NAME, EVENT_TABLES, EventMemory } from '@aeron/codecs/internal';
 import type { Platform } from '@aeron/core/internal';
 import { type AgentSources, enabledEvents, memoryFlags, resolveAgentConfig } from '../config/agent-config.ts';

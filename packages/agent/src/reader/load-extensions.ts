@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Loads modules named by settings: event tables and readers defined by the user. Each thread loads the ones that it needs. */
+/**
+ * Loads modules named by settings: event tables and readers defined by the user. Each thread loads the ones that it
+ * needs.
+ */
 import type { EventTable } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core/internal';
 
-/** Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the program. */
+/**
+ * Loads a module synchronously. The specifier is a path relative to the working directory, or a package of the program.
+ */
 export type LoadModule = (specifier: string) => unknown;
 
 /** @throws ConfigurationError for a module that can't be loaded or exports no `eventTables`. */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages between the reader thread and the thread that installed event logging. Plain data, since they are cloned. */
+/**
+ * Messages between the reader thread and the thread that installed event logging. Plain data, since they are cloned.
+ */
 import type { AgentConfig } from '../config/agent-config.ts';
 
 export interface ReaderConfig {

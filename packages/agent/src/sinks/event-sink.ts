@@ -6,7 +6,12 @@ import type { LogEvent } from '../decode/log-event.ts';
 export interface EventSink {
   /** Called for each event, in the order of logging. The sink may keep the event. */
   onEvent(event: LogEvent): void;
-  /** Called when events were lost because the ring buffer was full. @param count since the last call. @param total since the start. */
+  /**
+   * Called when events were lost because the ring buffer was full.
+   *
+   * @param count since the last call.
+   * @param total since the start.
+   */
   onDropped?(count: number, total: number): void;
   /** Called after each batch. */
   flush?(): void;

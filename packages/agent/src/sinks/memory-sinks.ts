@@ -3,7 +3,8 @@
 import type { LogEvent } from '../decode/log-event.ts';
 import type { EventSink } from './event-sink.ts';
 
-// Keeps events in memory. A test suite can collect events during each test, and write them to a file only when the test fails.
+// Keeps events in memory. A test suite can collect events during each test, and write them to a file only when the test
+// fails.
 
 /** Maximum number of events. Older ones are discarded. */
 const DEFAULT_MAX_EVENTS = 100_000;

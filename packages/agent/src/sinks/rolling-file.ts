@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Appends lines to a file. When the file reaches its maximum length, it is renamed to `<file>.<n>`, where n is the first unused number
- * from 1, and a new file is started. Each file starts with a line that has its start time. Lines that can't be written are lost. The
- * first error is reported, and the next one only after a successful write.
+ * Appends lines to a file. When the file reaches its maximum length, it is renamed to `<file>.<n>`, where n is the
+ * first unused number from 1, and a new file is started. Each file starts with a line that has its start time. Lines
+ * that can't be written are lost. The first error is reported, and the next one only after a successful write.
  *
  * @source aeron-client/RollingFileEventWriter
  */

@@ -19,7 +19,9 @@ import { bare, bits, classicAddress, quoted, timestamp } from './plain-text.ts';
 import { sbeText } from './sbe-text.ts';
 
 const INT32_BITS = 32n;
-/** The most bytes of an event that releases up to 1.52 keep: 4096, less a line separator and the header of the record. */
+/**
+ * The most bytes of an event that releases up to 1.52 keep: 4096, less a line separator and the header of the record.
+ */
 const MAX_CLASSIC_CAPTURE_LENGTH = 4079;
 /** Bytes of a value in a record of releases up to 1.52, without its text or bytes. */
 const CLASSIC_WIDTHS: Readonly<Record<FieldKind, number>> = {

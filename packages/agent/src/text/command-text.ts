@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats messages between clients and driver. Uses the reference's keys. A truncated message becomes `...`. Tokens are never shown,
- * and are not in the records either.
+ * Formats messages between clients and driver. Uses the reference's keys. A truncated message becomes `...`. Tokens are
+ * never shown, and are not in the records either.
  *
  * @source aeron-driver/DriverAdminCommandBinaryRenderer
  */
@@ -74,7 +74,9 @@ export function commandText(event: string, bytes: Uint8Array, isContentShown: bo
   return text.join(' ') + (event === 'CMD_IN_ADD_COUNTER' && isContentShown ? counterContent(fields) : '');
 }
 
-/** Fields of a message, without secrets and with names instead of error codes; undefined when the message is truncated. */
+/**
+ * Fields of a message, without secrets and with names instead of error codes; undefined when the message is truncated.
+ */
 export function commandFields(event: string, bytes: Uint8Array): DissectedFields | undefined {
   const layout = LOGGED_MESSAGES.get(event)?.layout;
   if (layout === undefined || bytes.length < layout.minLength) {

@@ -43,7 +43,10 @@ export function classicAddress(bytes: Uint8Array | null): string {
   return bytes.length === 16 ? `[${formatFullIpv6(bytes)}]` : ipv4(bytes);
 }
 
-/** Formats an address as releases from 1.53 on do: IPv6 as groups of four digits, the longest run of two or more zeros as `::`. */
+/**
+ * Formats an address as releases from 1.53 on do: IPv6 as groups of four digits, the longest run of two or more zeros
+ * as `::`.
+ */
 export function modernAddress(bytes: Uint8Array): string {
   return bytes.length === 16 ? `[${formatIpAddress(bytes, 4)}]` : ipv4(bytes);
 }

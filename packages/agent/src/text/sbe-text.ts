@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Formats the messages between an archive and its clients. Names and order are those of the reference, which leaves out some fields.
- * Credentials are blank in the records; only their length is shown.
+ * Formats the messages between an archive and its clients. Names and order are those of the reference, which leaves out
+ * some fields. Credentials are blank in the records; only their length is shown.
  *
  * @source aeron-archive/ArchiveControlBinaryRenderer
  */
@@ -60,7 +60,9 @@ export function sbeText(bytes: Uint8Array): string {
   return `schemaId=${schemaId} templateId=${templateId} version=${version} blockLength=${blockLength} length=${bytes.length}`;
 }
 
-/** All fields with the name of the message; those of the header for a message that is truncated or of another schema. */
+/**
+ * All fields with the name of the message; those of the header for a message that is truncated or of another schema.
+ */
 export function sbeFields(bytes: Uint8Array): Fields {
   const message = archiveMessage(bytes);
   return message === undefined

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * In a protected recording, the frame checksum covers header, payload and epoch. It is stored in place of the session id,
- * which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
+ * In a protected recording, the frame checksum covers header, payload and epoch. It is stored in place of the session
+ * id, which every replay replaces. Each start or extension of a recording has a new epoch. So a frame that was cut off
  * and comes back with an old copy of its file is not taken for the one that replaced it. See ADR 103.
  *
  * The reference has a different checksum, which covers only the payload: see payload-checksums.ts.
@@ -35,7 +35,10 @@ export function putFrameChecksums(block: AtomicBuffer, length: number, epoch: nu
   }
 }
 
-/** The epoch in the checksum of a frame. If the frame is damaged or has no frame checksum, it is an arbitrary 32-bit number. */
+/**
+ * The epoch in the checksum of a frame. If the frame is damaged or has no frame checksum, it is an arbitrary 32-bit
+ * number.
+ */
 export function epochOfFrame(buffer: AtomicBuffer, offset: number, frameLength: number): number {
   const checksum = buffer.view.getInt32(offset + DATA_HEADER_SESSION_ID_OFFSET, true);
   return Math.imul(checksum ^ digestOf(buffer, offset, frameLength), EPOCH_INVERSE);

@@ -54,7 +54,8 @@ describe('an ArchiveClient', () => {
   it('stays connected while nobody uses it', async () => {
     const archive = await connect();
     const session = archive.session;
-    await stage.advance(12 * MINUTES_MS, 250); // if nobody read them, the pings of 9 minutes would fill the response stream
+    // If nobody read them, the pings of 9 minutes would fill the response stream.
+    await stage.advance(12 * MINUTES_MS, 250);
     expect(await stage.settle(archive.listRecordings(0, 10))).toEqual([]);
     expect(archive.session).toBe(session);
   });

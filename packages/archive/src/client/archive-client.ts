@@ -58,9 +58,15 @@ const QUERIES: readonly ArchiveRequestName[] = [
 export interface ArchiveClientEvents {
   /** A control session is open, at first and each time after `disconnected`. */
   connected: [session: ArchiveSession];
-  /** The archive or the media driver has gone. The client tries to connect again. Without a listener the error handler is told. */
+  /**
+   * The archive or the media driver has gone. The client tries to connect again. Without a listener the error handler
+   * is told.
+   */
   disconnected: [];
-  /** An attempt to connect again has failed. The next one follows by itself. Without a listener the error handler is told. */
+  /**
+   * An attempt to connect again has failed. The next one follows by itself. Without a listener the error handler is
+   * told.
+   */
   connectError: [error: Error];
   recordingSignal: [signal: RecordingSignalEvent];
   /** The disk of the archive is almost full, has ended a recording, or has space again. */
@@ -289,8 +295,8 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
   /**
    * Ends the connection, and the Aeron client if the application has not supplied it. Idempotent.
    *
-   * First it waits, up to `closeTimeoutNs` of the Aeron client, until the archive has written what the recorded publications of this
-   * client have published. The error handler gets NOT_DELIVERED for each one that is left.
+   * First it waits, up to `closeTimeoutNs` of the Aeron client, until the archive has written what the recorded
+   * publications of this client have published. The error handler gets NOT_DELIVERED for each one that is left.
    */
   async close(): Promise<void> {
     const ends = this.isConnected && this.#link.aeron.deliveries.closeTimeoutNs > 0 ? this.#publications.ends() : [];
@@ -365,7 +371,9 @@ export class ArchiveClient extends ArchiveOperations<ArchiveClientEvents> {
     }
   }
 
-  /** Follows the counter of the recording. A recording without a counter has stopped, so nothing more can be written. */
+  /**
+   * Follows the counter of the recording. A recording without a counter has stopped, so nothing more can be written.
+   */
   async #isCounted(recordingId: number, end: number): Promise<boolean> {
     const { aeron } = this.#link;
     const counterId = aeron.isClosed

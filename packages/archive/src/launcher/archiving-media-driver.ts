@@ -55,7 +55,8 @@ export class ArchivingMediaDriver implements AsyncDisposable {
 
   /**
    * Launches both for this application alone: the driver as `MediaDriver.launchEmbedded` does, and the archive without
-   * a UDP channel for clients, unless `archive.controlChannel` names one or a setting enables it. The recordings stay when it closes.
+   * a UDP channel for clients, unless `archive.controlChannel` names one or a setting enables it. The recordings stay
+   * when it closes.
    *
    * @throws AeronError as `launch`.
    */

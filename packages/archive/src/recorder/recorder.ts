@@ -45,7 +45,8 @@ const QUIET_WATCH_INTERVAL_NS = 500_000_000;
 const BUSY_CYCLE_NS = 500_000;
 /**
  * After a write, the recorder polls this often for another frame before it ends its duty cycle. That takes a few
- * microseconds: long enough for a publisher that awaits each message to send the next one, which is then written at once.
+ * microseconds: long enough for a publisher that awaits each message to send the next one, which is then written at
+ * once.
  */
 const EMPTY_POLLS_MAX = 400;
 

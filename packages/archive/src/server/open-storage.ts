@@ -44,7 +44,8 @@ export function openStorage(
     deleteRecordings(files, archiveDirectoryName);
   }
   const isOwnVersion = hasOwnVersion(files, config);
-  // If there are segments but no commit files, nothing can restore the catalog. The start then fails with the read error.
+  // If there are segments but no commit files, nothing can restore the catalog. The start then fails with the read
+  // error.
   if (isOwnVersion) {
     replaceUnreadableFiles(files, archiveDirectoryName, notice);
   }

@@ -285,7 +285,12 @@ export class Catalog {
     }
   }
 
-  /** Syncs the entry and its commit record in the background. @returns whether that is done. @throws Error of the disk. */
+  /**
+   * Syncs the entry and its commit record in the background.
+   *
+   * @returns whether that is done.
+   * @throws Error of the disk.
+   */
   pollDurable(recordingId: number): boolean {
     const isCommitRecordDurable = this.commitRecords.pollDurable(recordingId);
     return this.#file.pollDurable(this.#entryOf(recordingId)?.changeCount ?? 1) && isCommitRecordDurable;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no file.
- * The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
+ * Decides what remains of a recording after a crash, from the facts that recording-end.ts has gathered. It touches no
+ * file. The first row of `END_ROWS` that applies says where the recording ends. For a protected recording, each row of
  * `DAMAGE_ROWS` that applies adds to the damage that is noted. See ADR 212.
  *
- * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished write
- * leaves is a torn tail, because the confirmation may be older than the last commit.
+ * Everything before the durable position was synced, so each flaw there is damage. After it, only what an unfinished
+ * write leaves is a torn tail, because the confirmation may be older than the last commit.
  */
 import { assert } from '@aeron/core/internal';
 import { joinDamage } from './catalog-rules.ts';
@@ -62,7 +62,9 @@ interface End {
 }
 
 export interface PlainPlan extends End {
-  /** The data from here to the stop position is written again and synced, because a killed archive has not synced it. */
+  /**
+   * The data from here to the stop position is written again and synced, because a killed archive has not synced it.
+   */
   readonly rewritePosition: number | undefined;
   /** Whether the catalog may then note that the whole recording is on the disk. */
   readonly isDurable: boolean;
@@ -75,7 +77,9 @@ export interface ProtectedPlan extends End {
   readonly damage: Damage | undefined;
 }
 
-/** For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found. */
+/**
+ * For a recording without protection. It has no place to note damage, so it ends before the first flaw that was found.
+ */
 export function planPlainRepair(facts: PlainFacts): PlainPlan {
   const { descriptor, mark, mayLackBlocks, lastSegmentPosition } = facts;
   const end = decideEnd(facts);

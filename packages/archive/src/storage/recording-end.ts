@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Gathers the facts about the end of a recording after a restart. It only reads: plan-repair.ts decides, and recovery.ts acts. */
+/**
+ * Gathers the facts about the end of a recording after a restart. It only reads: plan-repair.ts decides, and
+ * recovery.ts acts.
+ */
 
 import { alignFrame } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';

@@ -9,7 +9,8 @@
  *
  * A protected recording is never cut before what it has confirmed. Its damage is noted instead.
  *
- * For each recording, recording-end.ts gathers the facts, the tables in plan-repair.ts decide, and this file applies the plan.
+ * For each recording, recording-end.ts gathers the facts, the tables in plan-repair.ts decide, and this file applies
+ * the plan.
  *
  * @source aeron-archive/Catalog
  */

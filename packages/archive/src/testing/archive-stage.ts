@@ -215,7 +215,8 @@ export class ArchiveStage {
   }
 
   /**
-   * Only for a time that is the subject of the test, such as a timeout or the length of a fault. To wait for an outcome, use `until`.
+   * Only for a time that is the subject of the test, such as a timeout or the length of a fault. To wait for an
+   * outcome, use `until`.
    *
    * @param stepMs long steps let much time pass quickly.
    */

@@ -50,8 +50,8 @@ export type CounterDetails = string | { readonly label: string; readonly key?: U
 /**
  * A client of a media driver.
  *
- * It is a Node event emitter of {@link AeronEvents}: `aeron.on('availableImage', (image) => …)`, `await once(aeron, 'close')`.
- * Listeners may call the client; handlers from the options may not.
+ * It is a Node event emitter of {@link AeronEvents}: `aeron.on('availableImage', (image) => …)`,
+ * `await once(aeron, 'close')`. Listeners may call the client; handlers from the options may not.
  *
  * @source aeron-client/Aeron
  */
@@ -76,8 +76,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Connects to the media driver of a directory. Waits up to `driverTimeoutMs` for a driver that is still starting.
    *
-   * @throws DriverTimeoutError when there is no driver in time; AeronError CNC_VERSION or CNC_CORRUPT when the driver's file is of
-   * another version or damaged; ConfigurationError; the signal's reason.
+   * @throws DriverTimeoutError when there is no driver in time; AeronError CNC_VERSION or CNC_CORRUPT when the driver's
+   * file is of another version or damaged; ConfigurationError; the signal's reason.
    */
   static async connect(options: AeronOptions = {}): Promise<Aeron> {
     const config = resolveClientOptions(options);
@@ -85,7 +85,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Connects to a media driver that is running already, without waiting. Needed when this thread also invokes the driver.
+   * Connects to a media driver that is running already, without waiting. Needed when this thread also invokes the
+   * driver.
    *
    * @throws DriverTimeoutError when the driver is not running.
    */
@@ -95,12 +96,12 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Runs `program` with a client, and closes the client when the program ends. If the driver is lost, `signal` fires; when the program
-   * has ended, it runs again with a new client as soon as the driver is back. So a program needs no code for reconnecting: it adds its
-   * publications and subscriptions, and works until the signal fires.
+   * Runs `program` with a client, and closes the client when the program ends. If the driver is lost, `signal` fires;
+   * when the program has ended, it runs again with a new client as soon as the driver is back. So a program needs no
+   * code for reconnecting: it adds its publications and subscriptions, and works until the signal fires.
    *
-   * The process stays alive during the run. Each time that no driver is found in time, the error handler gets the reason and the search
-   * continues.
+   * The process stays alive during the run. Each time that no driver is found in time, the error handler gets the
+   * reason and the search continues.
    *
    * @example
    * await Aeron.run({ signal }, async (aeron, signal) => {
@@ -132,7 +133,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
     }
   }
 
-  /** Whether the client was closed, by the application or by a fatal error. All its publications and subscriptions are closed then. */
+  /**
+   * Whether the client was closed, by the application or by a fatal error. All its publications and subscriptions are
+   * closed then.
+   */
   get isClosed(): boolean {
     return !this.#conductor.callbacks.guard.isActive;
   }
@@ -233,7 +237,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#usableCommands.send('ADD_PUBLICATION', { streamId, channel });
   }
 
-  /** As `addExclusivePublication`, without waiting for the driver. @returns the registration id, for `getExclusivePublication`. */
+  /**
+   * As `addExclusivePublication`, without waiting for the driver.
+   *
+   * @returns the registration id, for `getExclusivePublication`.
+   */
   asyncAddExclusivePublication(channel: string, streamId: number): number {
     checkStream(channel, streamId);
     return this.#usableCommands.send('ADD_EXCLUSIVE_PUBLICATION', { streamId, channel });
@@ -266,7 +274,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Adds a subscription.
    *
-   * @param options image handlers for this subscription only, in place of those of the client's options; null means none.
+   * @param options image handlers for this subscription only, in place of those of the client's options; null means
+   * none.
    * @throws as `addPublication`.
    */
   addSubscription(channel: string, streamId: number, options: ImageHandlers & WaitOptions = {}): Promise<Subscription> {
@@ -313,7 +322,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
   }
 
   /**
-   * Gets the static counter with this type and registration id, or adds it. A static counter exists as long as the driver runs.
+   * Gets the static counter with this type and registration id, or adds it. A static counter exists as long as the
+   * driver runs.
    *
    * @param registrationId chosen by the application. A value beyond 2^53 must be a bigint.
    * @throws as `addPublication`.
@@ -354,8 +364,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Adds a requester, which sends requests to a responder and receives the responses.
    *
    * @example
-   * const prices = await aeron.addRequester({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11 });
-   * const price = await prices.request('EURUSD', { timeoutMs: 1000 });
+   * const prices = await aeron.addRequester({ requestChannel: 'aeron:ipc', requestStreamId: 10, responseStreamId: 11
+   * }); const price = await prices.request('EURUSD', { timeoutMs: 1000 });
    * @throws ConfigurationError; also as `addPublication`.
    */
   addRequester(channels: RequestChannels, options: RequesterOptions = {}): Promise<Requester> {
@@ -398,9 +408,8 @@ export class Aeron extends EventEmitter<AeronEvents> {
    * Reads a feed: a snapshot first, then every update that follows it. After a loss, another snapshot comes first.
    *
    * @example
-   * for await (const { kind, message } of aeron.readFeed({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId: 21 })) {
-   *   console.log(kind, message.text());
-   * }
+   * for await (const { kind, message } of aeron.readFeed({ channel: 'aeron:ipc', updateStreamId: 20, snapshotStreamId:
+   * 21 })) { console.log(kind, message.text()); }
    * @param options `signal` ends the iteration, which then rejects with its reason.
    * @throws as `addSubscription`.
    */
@@ -414,7 +423,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.proxy.nextCorrelationId();
   }
 
-  /** Finds a session id that no publication of the stream uses. Drivers before 1.48 can't tell; then the id is random. */
+  /**
+   * Finds a session id that no publication of the stream uses. Drivers before 1.48 can't tell; then the id is random.
+   */
   nextSessionId(streamId: number, options?: WaitOptions): Promise<number> {
     return this.#call(async () => {
       checkInt32(streamId, 'streamId');
@@ -435,7 +446,10 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return !this.isClosed && commands.find(id) !== undefined;
   }
 
-  /** Whether the driver has not answered all commands yet, including those that `close` calls send. False when the client is closed. */
+  /**
+   * Whether the driver has not answered all commands yet, including those that `close` calls send. False when the
+   * client is closed.
+   */
   hasActiveCommands(): boolean {
     return !this.isClosed && this.#conductor.commands.pendingCount > 0;
   }
@@ -464,7 +478,11 @@ export class Aeron extends EventEmitter<AeronEvents> {
     return this.#conductor.callbacks.unavailableCounterHandlers.remove(idOrHandler);
   }
 
-  /** Adds a handler that is called when the client closes, for whatever reason. @returns an id for `removeCloseHandler`. */
+  /**
+   * Adds a handler that is called when the client closes, for whatever reason.
+   *
+   * @returns an id for `removeCloseHandler`.
+   */
   addCloseHandler(handler: () => void): number {
     const id = this.#handlerId();
     this.#conductor.callbacks.closeHandlers.add(id, handler);
@@ -498,8 +516,9 @@ export class Aeron extends EventEmitter<AeronEvents> {
   /**
    * Closes the client with all its publications, subscriptions and counters. Idempotent.
    *
-   * It waits up to `closeTimeoutNs` until what was offered has reached the connected receivers. The error handler gets NOT_DELIVERED
-   * for each publication that is left. The client closes at once, unless it must first publish pending calls of `offerAsync`.
+   * It waits up to `closeTimeoutNs` until what was offered has reached the connected receivers. The error handler gets
+   * NOT_DELIVERED for each publication that is left. The client closes at once, unless it must first publish pending
+   * calls of `offerAsync`.
    *
    * @returns a promise that resolves when everything is closed and unmapped.
    */

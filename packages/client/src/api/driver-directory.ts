@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Inspects and manages a media driver through its directory, without connecting a client: whether it is alive, its counters and
- * errors, termination, clean-up. Each call maps the driver's command-and-control file (CnC file) and unmaps it again.
+ * Inspects and manages a media driver through its directory, without connecting a client: whether it is alive, its
+ * counters and errors, termination, clean-up. Each call maps the driver's command-and-control file (CnC file) and
+ * unmaps it again.
  *
  * @source aeron-client/CommonContext
  */
@@ -86,8 +87,8 @@ export class DriverDirectory {
   /**
    * Whether a driver is running in the directory.
    *
-   * @throws AeronError DRIVER_TIMEOUT when a driver has started and does not become ready; CNC_VERSION; CNC_CORRUPT; the signal's
-   * reason.
+   * @throws AeronError DRIVER_TIMEOUT when a driver has started and does not become ready; CNC_VERSION; CNC_CORRUPT;
+   * the signal's reason.
    */
   async isDriverActive(options: DriverActivityOptions = {}): Promise<boolean> {
     const { driverTimeoutMs = DRIVER_TIMEOUT_MS, ...look } = options;
@@ -104,7 +105,11 @@ export class DriverDirectory {
     return requestDriverTermination(this.#platform, this.path, token);
   }
 
-  /** Reads the properties of the driver. @throws AeronError CNC_NOT_READY when there is no CnC file; CNC_VERSION; CNC_CORRUPT. */
+  /**
+   * Reads the properties of the driver.
+   *
+   * @throws AeronError CNC_NOT_READY when there is no CnC file; CNC_VERSION; CNC_CORRUPT.
+   */
   driverFacts(): DriverFacts {
     return this.#withCnc((cnc) => ({
       pid: cnc.pid,
@@ -115,7 +120,11 @@ export class DriverDirectory {
     }));
   }
 
-  /** Time since the driver's last heartbeat. Infinity after the driver has shut down. @throws AeronError as `driverFacts`. */
+  /**
+   * Time since the driver's last heartbeat. Infinity after the driver has shut down.
+   *
+   * @throws AeronError as `driverFacts`.
+   */
   get driverHeartbeatAgeMs(): number {
     return heartbeatAgeMs(this.driverFacts().heartbeatTimestampMs, this.#platform.clock.epochMs());
   }
@@ -149,7 +158,10 @@ export class DriverDirectory {
     return saveErrorText(this.#platform, this.path, text);
   }
 
-  /** Deletes the directory and its content. A missing directory is ignored. Never call this while a driver is running in it. */
+  /**
+   * Deletes the directory and its content. A missing directory is ignored. Never call this while a driver is running in
+   * it.
+   */
   delete(): void {
     this.#platform.files.deleteTree(this.path);
   }

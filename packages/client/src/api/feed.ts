@@ -15,11 +15,11 @@ import { Waiter } from '../waiting/waiter.ts';
 import { withParameters } from './request-channels.ts';
 import type { StreamOpener } from './stream-opener.ts';
 
-// The publisher's side of a feed: a stream of updates, and a second stream with snapshots for subscribers that join late or have missed
-// something.
+// The publisher's side of a feed: a stream of updates, and a second stream with snapshots for subscribers that join
+// late or have missed something.
 //
-// Both streams have the same session id. The reserved value in the frame header of a snapshot is the position of the updates that it
-// contains. With both, a subscriber finds the first update that follows.
+// Both streams have the same session id. The reserved value in the frame header of a snapshot is the position of the
+// updates that it contains. With both, a subscriber finds the first update that follows.
 
 /** Where a feed is published. Publisher and subscribers use the same values. */
 export interface FeedStreams {
@@ -56,8 +56,8 @@ export class FeedPublisher {
   }
 
   /**
-   * Publishes a snapshot, without waiting. It must contain all updates that were published before this call. Subscribers that have
-   * the stream already ignore it.
+   * Publishes a snapshot, without waiting. It must contain all updates that were published before this call.
+   * Subscribers that have the stream already ignore it.
    *
    * @returns as `Publication.offer`. After a negative result nothing was published: try again with the next snapshot.
    */
@@ -149,7 +149,10 @@ function assemblerOf(onMessage: (message: Message) => void): FragmentAssembler {
 //     waiting ──snapshot that contains all missed updates──▶ synchronised ──new image──▶ waiting
 //     holds updates                                          passes updates on
 
-/** Memory for the held updates of all sessions. Beyond it, the session that holds most drops them, and its next snapshot contains them. */
+/**
+ * Memory for the held updates of all sessions. Beyond it, the session that holds most drops them, and its next snapshot
+ * contains them.
+ */
 export const MAX_HELD_LENGTH = 32 * 1024 * 1024;
 /** What a held update takes besides its bytes, and what a buffer does. */
 const MESSAGE_LENGTH = 320;

@@ -10,8 +10,8 @@ import type { MessageIterator, MessagesOptions } from '../subscription/message-i
 import type { Subscription } from '../subscription/subscription.ts';
 import type { Turns } from '../waiting/turns.ts';
 
-// A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow consumer
-// slows down the publisher through flow control, and memory stays bounded.
+// A subscription as a Node or web readable stream. Both pull: a message is read when the stream has room for it. A slow
+// consumer slows down the publisher through flow control, and memory stays bounded.
 
 /** Options of a readable stream. */
 export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
@@ -24,8 +24,9 @@ export interface ReadableOptions extends Omit<MessagesOptions, 'copy'> {
 }
 
 /**
- * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with `endOnDisconnect`,
- * when the publishers have ended. An abort signal destroys the stream with the signal's reason, and a failure of the client with that error.
+ * Creates a Node stream of the messages of a subscription. The stream ends when the subscription closes or, with
+ * `endOnDisconnect`, when the publishers have ended. An abort signal destroys the stream with the signal's reason, and
+ * a failure of the client with that error.
  */
 export function readable(subscription: Subscription, options: ReadableOptions = {}): Readable {
   const { objectMode = false, highWaterMark, autoClose = false } = options;
@@ -103,8 +104,9 @@ async function finish(iterator: MessageIterator, subscription: Subscription, clo
   }
 }
 
-// A publication as a Node or web writable stream. A write completes when the log has taken the chunk, so `pipe` and `pipeline` run at
-// the speed of the subscribers. A chunk that is longer than the longest message is sent as several messages.
+// A publication as a Node or web writable stream. A write completes when the log has taken the chunk, so `pipe` and
+// `pipeline` run at the speed of the subscribers. A chunk that is longer than the longest message is sent as several
+// messages.
 
 /** The part of a publication that a stream uses. */
 export interface WritablePublication {
@@ -136,7 +138,10 @@ export interface WritableOptions {
   readonly autoClose?: boolean;
 }
 
-/** Creates a Node stream that publishes each chunk. Strings are sent in the encoding given to `write`. Empty chunks are not sent. */
+/**
+ * Creates a Node stream that publishes each chunk. Strings are sent in the encoding given to `write`. Empty chunks are
+ * not sent.
+ */
 export function writable(publication: WritablePublication, options: WritableOptions = {}): Writable {
   const { highWaterMark, signal } = options;
   const writer = new ChunkWriter(publication, options);

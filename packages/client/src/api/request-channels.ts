@@ -2,10 +2,12 @@
 /**
  * The channels of requests and responses. Every requester gets its responses on a stream of its own:
  *
- * - Over UDP this is a response channel: `control-mode=response` and `response-correlation-id` tie it to the request stream.
+ * - Over UDP this is a response channel: `control-mode=response` and `response-correlation-id` tie it to the request
+ *   stream.
  * - Over IPC the response stream has the session id of the request stream.
  *
- * The reserved value in the frame headers carries the id of a request. In the response to a failed request it is negative.
+ * The reserved value in the frame headers carries the id of a request. In the response to a failed request it is
+ * negative.
  */
 import { ChannelUri } from '@aeron/codecs/internal';
 import { ConfigurationError } from '@aeron/core';

@@ -111,7 +111,8 @@ export class Requester {
    *
    * @param options `timeoutMs` covers sending and waiting. Default 5000.
    * @returns the response, which belongs to the application.
-   * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the signal's reason.
+   * @throws AeronError TIMEOUT; REQUEST_FAILED when the responder has failed, with its error message; CLOSED; the
+   * signal's reason.
    */
   request(message: AwaitableMessage, options: WaitOptions = {}): Promise<Message> {
     const response = new Promise<Message>((resolve, reject) => {

@@ -22,7 +22,8 @@ const RETRY_DELAY_MS = 100;
 const MAX_RETRIES = 100;
 
 /**
- * Handles a request. The result is the response. If the handler throws or rejects, the requester gets the error message.
+ * Handles a request. The result is the response. If the handler throws or rejects, the requester gets the error
+ * message.
  *
  * @param request belongs to the application.
  * @param signal fires when the responder closes.
@@ -94,7 +95,8 @@ export class Responder {
     handler: RequestHandler,
     options: ResponderOptions,
   ): Promise<Responder> {
-    millisecondsOf('sendTimeoutMs', options.sendTimeoutMs); // the first slow response must not be the one that finds a typing error
+    // The first slow response must not be the one that finds a typing error.
+    millisecondsOf('sendTimeoutMs', options.sendTimeoutMs);
     checkRequestChannels(channels);
     const created: { responder?: Responder } = {};
     const subscription = await aeron.addSubscription(channels.requestChannel, channels.requestStreamId, {
@@ -111,7 +113,10 @@ export class Responder {
     return this.#subscription.isClosed;
   }
 
-  /** Stops receiving requests and closes all response streams. Requests that are being handled get no response. Idempotent. */
+  /**
+   * Stops receiving requests and closes all response streams. Requests that are being handled get no response.
+   * Idempotent.
+   */
   close(): void {
     this.#ending.abort(new AeronError('CLOSED', 'the responder was closed'));
     this.#subscription.close();
@@ -121,8 +126,8 @@ export class Responder {
   }
 
   /**
-   * Stops taking requests, answers those that are being handled, and closes. It waits for handlers and for the delivery of the responses,
-   * each time up to `closeTimeoutNs`. The error handler gets NOT_DELIVERED for what is left.
+   * Stops taking requests, answers those that are being handled, and closes. It waits for handlers and for the delivery
+   * of the responses, each time up to `closeTimeoutNs`. The error handler gets NOT_DELIVERED for what is left.
    */
   async drain(): Promise<void> {
     const { deliveries, callbacks } = this.#conductor;

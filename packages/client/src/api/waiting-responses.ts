@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counts the responses of a responder that wait for flow control, and decides whose requests stay in their logs meanwhile. */
+/**
+ * Counts the responses of a responder that wait for flow control, and decides whose requests stay in their logs
+ * meanwhile.
+ */
 import { AtomicBuffer } from '@aeron/core';
 import type { AwaitableMessage } from '../publication/offer-queue.ts';
 
@@ -9,7 +12,9 @@ const MAX_COUNT_OF_REQUESTER = 256;
 const CROWDED_LENGTH = 16 * 1024 * 1024;
 /** With this many, nobody is read. It is a count, so that the long responses to one identity can't stop the others. */
 const MAX_COUNT = 4096;
-/** The promises, the timer and the queue entry of a response, and the block of Node's pool that its request keeps alive. */
+/**
+ * The promises, the timer and the queue entry of a response, and the block of Node's pool that its request keeps alive.
+ */
 const OVERHEAD_LENGTH = 2048 + 8192;
 
 interface Requester {

@@ -8,7 +8,11 @@ import { COUNTER_REFERENCE_ID_OFFSET, ConfigurationError, type CountersReader, c
 import { int64Of } from '../waiting/arguments.ts';
 import { appendToLabel } from './counter-label.ts';
 
-/** Checks the type of a counter. @throws ConfigurationError for another type; AeronError INVALID_ARGUMENT for an id out of range. */
+/**
+ * Checks the type of a counter.
+ *
+ * @throws ConfigurationError for another type; AeronError INVALID_ARGUMENT for an id out of range.
+ */
 export function validateCounterTypeId(counters: CountersReader, counterId: number, expectedTypeId: number): void {
   const typeId = counters.getCounterTypeId(counterId);
   if (typeId !== expectedTypeId) {
@@ -18,7 +22,11 @@ export function validateCounterTypeId(counters: CountersReader, counterId: numbe
   }
 }
 
-/** Appends to the label of an allocated counter, up to 380 characters in total. @returns the number of characters added. */
+/**
+ * Appends to the label of an allocated counter, up to 380 characters in total.
+ *
+ * @returns the number of characters added.
+ */
 export function appendToCounterLabel(counters: CountersReader, counterId: number, suffix: string): number {
   counters.getCounterState(counterId); // throws for an id out of range
   return appendToLabel(counters.metadataBuffer, counterId, suffix);

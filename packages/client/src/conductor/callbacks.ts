@@ -28,7 +28,10 @@ export interface AeronEvents {
   unavailableImage: [image: Image];
   availableCounter: [registrationId: number, counterId: number];
   unavailableCounter: [registrationId: number, counterId: number];
-  /** An error that did not occur during a call of the application. It is printed if there is neither a listener nor an `errorHandler`. */
+  /**
+   * An error that did not occur during a call of the application. It is printed if there is neither a listener nor an
+   * `errorHandler`.
+   */
   error: [error: Error];
   close: [];
 }

@@ -274,7 +274,8 @@ describe('liveness', () => {
     const platform = driver.clientPlatform();
     const harness = ClientHarness.open({ platform }, driver);
     const counterId = driver.addHeartbeatCounter(harness.aeron.clientId);
-    await harness.settle(harness.aeron.addSubscription(CHANNEL, 1001)); // the driver adds the counter with the first resource
+    // The driver adds the counter with the first resource.
+    await harness.settle(harness.aeron.addSubscription(CHANNEL, 1001));
     expect(hasClientThreadEnded(driver.counters, counterId, driver.platform.host)).toBe(false);
     platform.crash();
     expect(hasClientThreadEnded(driver.counters, counterId, driver.platform.host)).toBe(true);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client's agent. Each duty cycle checks the timeouts and then receives at most one message of the driver. The conductor decides
- * when the client closes:
+ * The client's agent. Each duty cycle checks the timeouts and then receives at most one message of the driver. The
+ * conductor decides when the client closes:
  *
  * ```text
  *   active ──────────── close() ──────────────────────────────────────► closed
@@ -9,9 +9,11 @@
  *      └── driver gone, client timed out, messages lost ──► terminating ──┘ with the next duty cycle
  * ```
  *
- * The conductor is also the record of dependencies that the classes around it share: `proxy`, `counters`, `callbacks`, and so on.
+ * The conductor is also the record of dependencies that the classes around it share: `proxy`, `counters`, `callbacks`,
+ * and so on.
  *
- * All of this runs in one thread. Resources are closed before their memory is unmapped, and the memory lingers in between.
+ * All of this runs in one thread. Resources are closed before their memory is unmapped, and the memory lingers in
+ * between.
  *
  * @source aeron-client/ClientConductor
  */
@@ -182,8 +184,8 @@ export class ClientConductor implements Agent, ConductorDependencies {
   }
 
   /**
-   * Closes the client because of an error: its resources now, the client itself with the next duty cycle. The application learns of it
-   * in this turn of the event loop, before any of its own code can meet a closed resource.
+   * Closes the client because of an error: its resources now, the client itself with the next duty cycle. The
+   * application learns of it in this turn of the event loop, before any of its own code can meet a closed resource.
    */
   terminate(reason: Error): void {
     if (!this.callbacks.guard.isActive) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Publishes life-cycle events of a client and its resources to diagnostics channels. Nothing is published per message. A channel
- * without subscribers costs one check of a flag.
+ * Publishes life-cycle events of a client and its resources to diagnostics channels. Nothing is published per message.
+ * A channel without subscribers costs one check of a flag.
  *
- * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that subscribers may
- * call the client.
+ * A message describes the state at the time of the event. It is published after the conductor's duty cycle, so that
+ * subscribers may call the client.
  */
 import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
 import { ExclusivePublication } from '../publication/exclusive-publication.ts';

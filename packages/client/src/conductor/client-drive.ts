@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the conductor: either on the event loop, or by an invoker that the application calls. The event loop is never blocked. The
- * client keeps the process alive only while a promise is pending, or after `ref()`.
+ * Runs the conductor: either on the event loop, or by an invoker that the application calls. The event loop is never
+ * blocked. The client keeps the process alive only while a promise is pending, or after `ref()`.
  */
 
 import type { ErrorHandler, IdleStrategy } from '@aeron/core';
@@ -108,7 +108,10 @@ class LoopDrive implements ClientDrive {
   }
 }
 
-/** The application calls the invoker. Only while a promise is pending does the event loop call it, too, together with the driver's invoker. */
+/**
+ * The application calls the invoker. Only while a promise is pending does the event loop call it, too, together with
+ * the driver's invoker.
+ */
 class InvokerDrive implements ClientDrive {
   readonly invoker: AgentInvoker;
   readonly #agent: ClientConductor;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The options of `Aeron.connect`: the settings of client-settings.ts, plus handlers, strategies and ports. They are resolved once and then frozen.
+ * The options of `Aeron.connect`: the settings of client-settings.ts, plus handlers, strategies and ports. They are
+ * resolved once and then frozen.
  */
 
 import { defaultAeronDirectory, type PublicationErrorFrame } from '@aeron/codecs/internal';
@@ -35,11 +36,14 @@ export type PublicationErrorFrameHandler = (frame: PublicationErrorFrame) => voi
 /** Options that are functions or objects, and so can't come from the environment. */
 export interface ClientDependencies {
   /**
-   * Receives errors that do not occur during a call of the application. By default they are printed to standard error. Unlike the
-   * reference, the client never ends the process, not even when the driver is gone.
+   * Receives errors that do not occur during a call of the application. By default they are printed to standard error.
+   * Unlike the reference, the client never ends the process, not even when the driver is gone.
    */
   readonly errorHandler?: ErrorHandler;
-  /** Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Throw the error again to make the poll throw. */
+  /**
+   * Receives the errors that fragment handlers throw. By default they go to `errorHandler`. Throw the error again to
+   * make the poll throw.
+   */
   readonly subscriberErrorHandler?: ErrorHandler;
   /** Called when a subscription without a handler of its own gets an image. */
   readonly availableImageHandler?: AvailableImageHandler;
@@ -53,9 +57,15 @@ export interface ClientDependencies {
   readonly publicationErrorFrameHandler?: PublicationErrorFrameHandler;
   /** Called when the client closes, for whatever reason. */
   readonly closeHandler?: () => void;
-  /** If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. Only while a promise is pending does the client also run by itself. */
+  /**
+   * If true, the application runs the client by calling `aeron.conductorAgentInvoker.invoke()`. Only while a promise is
+   * pending does the client also run by itself.
+   */
   readonly useConductorAgentInvoker?: boolean;
-  /** Invoker of a driver in this thread. The client calls it while it waits for the driver. Needs `useConductorAgentInvoker`. */
+  /**
+   * Invoker of a driver in this thread. The client calls it while it waits for the driver. Needs
+   * `useConductorAgentInvoker`.
+   */
   readonly driverAgentInvoker?: Pick<AgentInvoker, 'invoke'>;
   /** How the conductor idles. By default it sleeps for `idleSleepDurationNs`. */
   readonly idleStrategy?: IdleStrategy;

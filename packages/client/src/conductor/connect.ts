@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Connects to the driver of a directory: waits for its command-and-control file (CnC file), maps and checks it, and checks the age
- * of the driver's heartbeat. Temporary problems are retried until the driver timeout. An incompatible version fails at once.
+ * Connects to the driver of a directory: waits for its command-and-control file (CnC file), maps and checks it, and
+ * checks the age of the driver's heartbeat. Temporary problems are retried until the driver timeout. An incompatible
+ * version fails at once.
  *
  * ```text
  *   no file, no access, not initialised, still growing, no heartbeat yet ── 16 ms ──┐
@@ -39,8 +40,8 @@ interface Refusal {
 /**
  * Waits for a driver.
  *
- * @throws DriverTimeoutError when there is none within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the signal's
- * reason.
+ * @throws DriverTimeoutError when there is none within `driverTimeoutMs`; AeronError CNC_VERSION, CNC_CORRUPT; the
+ * signal's reason.
  * @source aeron-client/Aeron.Context
  */
 export async function connectToDriver(config: ClientConfig): Promise<DriverConnection> {

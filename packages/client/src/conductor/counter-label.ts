@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the labels of counters that belong to this client. Labels are ASCII: other characters become `?`. Text that does not fit is
- * cut off.
+ * Writes the labels of counters that belong to this client. Labels are ASCII: other characters become `?`. Text that
+ * does not fit is cut off.
  *
  * @source aeron-client/AeronCounters
  */
@@ -21,7 +21,11 @@ export function setLabel(metadata: AtomicBuffer, counterId: number, label: strin
   metadata.putInt32Release(offset + COUNTER_LABEL_LENGTH_OFFSET, length);
 }
 
-/** Appends to the label of an allocated counter. @returns the number of characters added; 0 for a counter that is not allocated. */
+/**
+ * Appends to the label of an allocated counter.
+ *
+ * @returns the number of characters added; 0 for a counter that is not allocated.
+ */
 export function appendToLabel(metadata: AtomicBuffer, counterId: number, suffix: string): number {
   const offset = counterMetadataOffset(counterId);
   if (metadata.getInt32Volatile(offset) !== CounterState.ALLOCATED) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A counter of this client. Its value is in shared memory, where every process can read it. After closing, every access fails with
- * CLOSED, because the memory may belong to another counter.
+ * A counter of this client. Its value is in shared memory, where every process can read it. After closing, every access
+ * fails with CLOSED, because the memory may belong to another counter.
  *
  * @hot
  */
@@ -30,7 +30,10 @@ export interface CounterOwnership {
 export class Counter {
   readonly id: number;
   readonly correlationId: number;
-  /** Registration id. Not exact beyond 2^53, which only ids of static counters can reach: then use `registrationIdBigInt`. */
+  /**
+   * Registration id. Not exact beyond 2^53, which only ids of static counters can reach: then use
+   * `registrationIdBigInt`.
+   */
   readonly registrationId: number;
   /** Registration id with all 64 bits. */
   readonly registrationIdBigInt: bigint;
@@ -41,7 +44,11 @@ export class Counter {
   readonly #conductor: CounterPort | undefined;
   #isClosed = false;
 
-  /** For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for a counter that exists already. @internal */
+  /**
+   * For the conductor. Applications call `Aeron.addCounter`, or `Counter.of` for a counter that exists already.
+   *
+   * @internal
+   */
   constructor(counters: CountersReader, counterId: number, ownership?: CounterOwnership) {
     this.id = counterId;
     this.correlationId = ownership?.correlationId ?? NULL_VALUE;
@@ -68,7 +75,10 @@ export class Counter {
     return new Counter(counters, counterId);
   }
 
-  /** Whether the counter was closed, by the application or together with the client. Every other call then throws CLOSED. */
+  /**
+   * Whether the counter was closed, by the application or together with the client. Every other call then throws
+   * CLOSED.
+   */
   get isClosed(): boolean {
     return this.#isClosed;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until the connected receivers of a publication have what was offered: for `flush`, for closing, and when the program has
- * reached its end. See ADR 176.
+ * Waits until the connected receivers of a publication have what was offered: for `flush`, for closing, and when the
+ * program has reached its end. See ADR 176.
  */
 import { type DeliveryState, DRIVER_COUNTERS, NO_CHANNEL_STATUS_ID, Receipts } from '@aeron/codecs/internal';
 import { AeronError, NULL_COUNTER_ID } from '@aeron/core';
@@ -19,11 +19,16 @@ type Probe = () => DeliveryState;
 const DELIVERED: Probe = () => 'delivered';
 
 export class Deliveries {
-  /** 0 if closing does not wait. An application that runs the client's duty cycles can't be assumed to go on with that. */
+  /**
+   * 0 if closing does not wait. An application that runs the client's duty cycles can't be assumed to go on with that.
+   */
   readonly closeTimeoutNs: number;
   readonly #conductor: ConductorDependencies;
   readonly #isDriverGone: () => boolean;
-  /** The publications that closing waits for. Those of polled code, which has its own acknowledgements, are not among them. */
+  /**
+   * The publications that closing waits for. Those of polled code, which has its own acknowledgements, are not among
+   * them.
+   */
   readonly #included = new Set<Publication>();
   readonly #running = new Set<Promise<void>>();
   /** Set when the client begins to close. */
@@ -83,7 +88,8 @@ export class Deliveries {
   /**
    * Gives pending calls of `offerAsync` the time to be published, before a close rejects them.
    *
-   * @param publication by default all, for a client that closes. Then this wait and the deliveries share one time limit.
+   * @param publication by default all, for a client that closes. Then this wait and the deliveries share one time
+   * limit.
    * @returns undefined if there is nothing to wait for.
    */
   awaitOffers(publication?: Publication): Promise<void> | undefined {
@@ -174,7 +180,10 @@ export class Deliveries {
     return this.#conductor.config.platform.clock.nanoTime();
   }
 
-  /** Tests a condition once per millisecond, because no wait queue announces receipts. Meanwhile it runs a client that the application invokes. */
+  /**
+   * Tests a condition once per millisecond, because no wait queue announces receipts. Meanwhile it runs a client that
+   * the application invokes.
+   */
   #poll(condition: () => boolean, signal?: AbortSignal): Promise<unknown> {
     const { config, waits } = this.#conductor;
     let hasWaited = false;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends commands to the driver and keeps those that the driver has not answered yet, by correlation id. There are two ways:
+ * Sends commands to the driver and keeps those that the driver has not answered yet, by correlation id. There are two
+ * ways:
  *
  * - `request` returns a promise that settles with the answer, the timeout or the abort signal.
  * - `send` returns the correlation id at once, and the application asks for the result later.
@@ -125,12 +126,13 @@ export class DriverCommands {
   }
 
   /**
-   * Sends a command and waits for the answer. If the driver refuses because a resource is temporarily unavailable, the command
-   * is sent again until the timeout. The default timeout does not run while the driver works through earlier commands.
+   * Sends a command and waits for the answer. If the driver refuses because a resource is temporarily unavailable, the
+   * command is sent again until the timeout. The default timeout does not run while the driver works through earlier
+   * commands.
    *
    * @param onSent called with the correlation id of each attempt, before the driver can answer it.
-   * @returns the result. Rejects with AeronError CLOSED, REENTRANT_CALL or INSUFFICIENT_CAPACITY, RegistrationError when the driver
-   * refuses, DriverTimeoutError, the signal's reason, or the error that ended the client.
+   * @returns the result. Rejects with AeronError CLOSED, REENTRANT_CALL or INSUFFICIENT_CAPACITY, RegistrationError
+   * when the driver refuses, DriverTimeoutError, the signal's reason, or the error that ended the client.
    */
   async request<Name extends ClientCommandName>(
     name: Name,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Acts on what the driver broadcasts: completes the command that an event answers, opens and closes images, and calls the
- * application's handlers. Answers to commands that are not pending in this client are ignored.
+ * Acts on what the driver broadcasts: completes the command that an event answers, opens and closes images, and calls
+ * the application's handlers. Answers to commands that are not pending in this client are ignored.
  */
 import {
   ErrorCode,
@@ -219,7 +219,10 @@ export class DriverEventsHandler implements EventHandlers {
     }
   }
 
-  /** Ends a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error handler. */
+  /**
+   * Ends a command that failed. The error goes to the promise, to the next `get…` call for the id, or to the error
+   * handler.
+   */
   #refuse(command: PendingCommand, reason: Error): void {
     const { config, resources, callbacks } = this.#conductor;
     callbacks.diagnostics.onRefusal(command, reason);
@@ -248,8 +251,8 @@ export class DriverEventsHandler implements EventHandlers {
   }
 }
 
-// Receives what the driver broadcasts to its clients, validates each message, and calls the method of the handler for it. Messages
-// of a type that this version does not know are skipped. A malformed message is an error, and skipped.
+// Receives what the driver broadcasts to its clients, validates each message, and calls the method of the handler for
+// it. Messages of a type that this version does not know are skipped. A malformed message is an error, and skipped.
 //
 // @source aeron-client/DriverEventsAdapter
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes commands into the driver's ring. A command is encoded in a buffer of its own first, so a failed encoding leaves nothing
- * in the ring. The driver answers by broadcast: see driver-events-handler.ts.
+ * Writes commands into the driver's ring. A command is encoded in a buffer of its own first, so a failed encoding
+ * leaves nothing in the ring. The driver answers by broadcast: see driver-events-handler.ts.
  *
  * @source aeron-client/DriverProxy
  */
@@ -23,8 +23,8 @@ type LayoutOf<Name extends CommandName> = Extract<(typeof COMMANDS)[number], { r
 type FlyweightOf<Name extends CommandName> = LayoutOf<Name> extends MessageLayout<infer F> ? F : never;
 
 /**
- * The commands that a client sends, with their fields in the order of the message: a field of variable length starts where the
- * one before it ends.
+ * The commands that a client sends, with their fields in the order of the message: a field of variable length starts
+ * where the one before it ends.
  */
 const FIELDS = {
   ADD_PUBLICATION: ['streamId', 'channel'],

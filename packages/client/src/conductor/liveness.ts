@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks three times: whether the driver's heartbeat is recent, whether the driver still knows this client, and whether the
- * conductor was called often enough. If a check fails, the client must close.
+ * Checks three times: whether the driver's heartbeat is recent, whether the driver still knows this client, and whether
+ * the conductor was called often enough. If a check fails, the client must close.
  *
- * The driver creates the client's heartbeat counter together with the client's first resource. Until then there is nothing to
- * write to.
+ * The driver creates the client's heartbeat counter together with the client's first resource. Until then there is
+ * nothing to write to.
  */
 import {
   type CncFile,
@@ -101,8 +101,8 @@ export class Liveness {
   }
 
   /**
-   * Looks for the heartbeat counter if the client has none yet. Called after messages of the driver, so that the driver learns at once in
-   * which thread the client runs.
+   * Looks for the heartbeat counter if the client has none yet. Called after messages of the driver, so that the driver
+   * learns at once in which thread the client runs.
    */
   findHeartbeat(): void {
     if (this.#heartbeat === undefined) {
@@ -110,13 +110,19 @@ export class Liveness {
     }
   }
 
-  /** A driver waits for the clients of its own process as long as their threads exist. Before the first resource it has nothing to remove. */
+  /**
+   * A driver waits for the clients of its own process as long as their threads exist. Before the first resource it has
+   * nothing to remove.
+   */
   #isInDriverProcess(): boolean {
     const { pid, pidNamespace, threadId } = this.#config.platform.host;
     return this.#cnc.pid === pid && this.#cnc.pidNamespace === pidNamespace && threadId !== 0;
   }
 
-  /** The heartbeat is a wall-clock time, so its age says nothing after the clock was set. What counts is that it changes. */
+  /**
+   * The heartbeat is a wall-clock time, so its age says nothing after the clock was set. What counts is that it
+   * changes.
+   */
   #checkDriver(nowNs: number): void {
     const { aeronDirectory, platform, settings } = this.#config;
     const heartbeatMs = this.#proxy.driverHeartbeatMs;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The log buffers that this client has mapped. Each is mapped once, however many publications or images use it. After its last
- * use a log stays mapped until its linger deadline, because the application may still be inside a poll or hold a claim in it.
+ * The log buffers that this client has mapped. Each is mapped once, however many publications or images use it. After
+ * its last use a log stays mapped until its linger deadline, because the application may still be inside a poll or hold
+ * a claim in it.
  */
 import { LogBuffers } from '@aeron/codecs/internal';
 import { AeronError, type AeronErrorCode, isAeronError } from '@aeron/core';
@@ -19,8 +20,8 @@ export class LogBuffersRegistry {
   }
 
   /**
-   * Maps a log, or reuses its mapping, for the publication or image that `createUser` returns. If that call throws, the log is released,
-   * because nobody else would do so.
+   * Maps a log, or reuses its mapping, for the publication or image that `createUser` returns. If that call throws, the
+   * log is released, because nobody else would do so.
    *
    * @param id registration id of the publication that created the log, or correlation id of the image.
    * @throws AeronError when the file can't be mapped or is invalid.

@@ -34,8 +34,8 @@ export class Registrations {
   }
 
   /**
-   * Creates the subscription of an ADD_SUBSCRIPTION as soon as the command is sent, so that no image can arrive before it
-   * exists.
+   * Creates the subscription of an ADD_SUBSCRIPTION as soon as the command is sent, so that no image can arrive before
+   * it exists.
    */
   openSubscription(registrationId: number, channel: string, streamId: number, handlers: ImageHandlers): void {
     const { config, resources } = this.#conductor;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Exports counters as observable instruments of an OpenTelemetry meter. The SDK calls one callback for all of them, so the counters are
- * read once per collection.
+ * Exports counters as observable instruments of an OpenTelemetry meter. The SDK calls one callback for all of them, so
+ * the counters are read once per collection.
  */
 
 import type { MetricsOptions } from '@aeron/codecs/metrics';

@@ -24,8 +24,8 @@ const TERM_LENGTH = 1024 * 1024;
 const TEXT_BYTES_ON_NODE_20 = 40;
 
 /**
- * A position above 2^31 is a number that V8 allocates, 16 bytes, where the offer is not inlined into the loop around it; that
- * one is allowed there, and nothing else anywhere.
+ * A position above 2^31 is a number that V8 allocates, 16 bytes, where the offer is not inlined into the loop around
+ * it; that one is allowed there, and nothing else anywhere.
  */
 describe.each<[string, 'concurrent' | 'exclusive', position: number, maxPerCall: number]>([
   ['a concurrent publication', 'concurrent', 0, 2],

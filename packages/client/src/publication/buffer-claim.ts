@@ -2,8 +2,8 @@
 /**
  * Claimed space for one message in a term buffer. The application writes the message in place, which saves a copy.
  *
- * One claim object can be used for any number of messages, one after the other. Commit or abort each claim soon: until then no
- * subscriber can read past it.
+ * One claim object can be used for any number of messages, one after the other. Commit or abort each claim soon: until
+ * then no subscriber can read past it.
  *
  * @hot
  */
@@ -21,8 +21,8 @@ const NO_CLAIM = AtomicBuffer.allocate(0);
 /**
  * The space for one message that `Publication.tryClaim` has reserved.
  *
- * `buffer` is the whole term, so that claiming allocates nothing. Write only the `length` bytes from `offset` on. `putBytes` checks
- * the range; direct writes to `buffer` are not checked against it.
+ * `buffer` is the whole term, so that claiming allocates nothing. Write only the `length` bytes from `offset` on.
+ * `putBytes` checks the range; direct writes to `buffer` are not checked against it.
  *
  * @source aeron-client/BufferClaim
  */

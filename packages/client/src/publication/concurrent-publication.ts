@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A publication that can share its stream with other publications, also of other clients and processes. Writers claim space by
- * an atomic addition to the tail of the active term: see codecs/logbuffer/concurrent-append.ts.
+ * A publication that can share its stream with other publications, also of other clients and processes. Writers claim
+ * space by an atomic addition to the tail of the active term: see codecs/logbuffer/concurrent-append.ts.
  *
  * @hot
  */
@@ -128,7 +128,8 @@ export class ConcurrentPublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition is known.
+    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition
+    // is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
     const { log } = this;
     shutWindow(log);

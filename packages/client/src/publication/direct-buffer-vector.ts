@@ -36,7 +36,12 @@ export class DirectBufferVector {
     return this;
   }
 
-  /** Checks every part. @returns the total length in bytes. @throws AeronError INVALID_ARGUMENT for a range outside its buffer. */
+  /**
+   * Checks every part.
+   *
+   * @returns the total length in bytes.
+   * @throws AeronError INVALID_ARGUMENT for a range outside its buffer.
+   */
   static validateAndComputeLength(vectors: readonly DirectBufferVector[]): number {
     return checkedPartsLength(vectors);
   }

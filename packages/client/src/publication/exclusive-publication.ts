@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A publication with its own session. This object is the only writer of the log: it keeps the tail itself, so an offer needs no
- * atomic read-modify-write. See codecs/logbuffer/exclusive-append.ts.
+ * A publication with its own session. This object is the only writer of the log: it keeps the tail itself, so an offer
+ * needs no atomic read-modify-write. See codecs/logbuffer/exclusive-append.ts.
  *
  * @hot
  */
@@ -56,7 +56,9 @@ export class ExclusivePublication extends Publication {
     return this.closed ? CLOSED : this.positionLimit - exclusivePosition(this.log);
   }
 
-  /** Bytes that a message of `maxMessageLength` occupies in the log with its headers. Upper limit for `appendPadding`. */
+  /**
+   * Bytes that a message of `maxMessageLength` occupies in the log with its headers. Upper limit for `appendPadding`.
+   */
   get maxFramedLength(): number {
     return this.log.maxFramedLength;
   }
@@ -199,7 +201,8 @@ export class ExclusivePublication extends Publication {
     if (this.closed) {
       return CLOSED;
     }
-    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition is known.
+    // A plain load is enough: the limit only decides whether stores follow, and no store happens before its condition
+    // is known.
     this.counterValues.getInt64Into(this.positionLimitOffset, this.limit);
     const { log } = this;
     shutWindow(log);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts a string or a DataView into bytes that the append functions take. Each publication has its own instance. A result is
- * valid until the next call.
+ * Converts a string or a DataView into bytes that the append functions take. Each publication has its own instance. A
+ * result is valid until the next call.
  *
  * @hot
  */
@@ -12,7 +12,10 @@ export const MAX_UTF8_BYTES_PER_UNIT = 3;
 /** Up to this length, copying ASCII characters in JavaScript takes less time than a call of Node's encoder. */
 const SHORT_TEXT_LENGTH = 16;
 const FIRST_NOT_ASCII = 0x80;
-/** For 32 characters, Node 20 needs 57 ns with `encodeInto` and 86 ns with `Buffer.write`; Node 22 needs 58 ns and 28 ns. */
+/**
+ * For 32 characters, Node 20 needs 57 ns with `encodeInto` and 86 ns with `Buffer.write`; Node 22 needs 58 ns and 28
+ * ns.
+ */
 const HAS_FAST_WRITE = Number.parseInt(process.versions.node, 10) >= 22;
 const NO_VIEW = new DataView(new ArrayBuffer(0));
 

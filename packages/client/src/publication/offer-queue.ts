@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Awaited offers that flow control does not allow yet, in the order of the calls. The first one is offered again when the driver
- * signals that the limit has moved. Once it is allowed, the next ones are published with it in batches. Messages
- * are not copied: the queue holds the pending calls only.
+ * Awaited offers that flow control does not allow yet, in the order of the calls. The first one is offered again when
+ * the driver signals that the limit has moved. Once it is allowed, the next ones are published with it in batches.
+ * Messages are not copied: the queue holds the pending calls only.
  */
 
 import { alignFrame, DATA_HEADER_BLOCK_LENGTH } from '@aeron/codecs/internal';
@@ -172,7 +172,11 @@ export class OfferQueue {
     return true;
   }
 
-  /** Publishes the first entry, and those behind it as far as one commit can publish them. @returns whether the first one is settled. */
+  /**
+   * Publishes the first entry, and those behind it as far as one commit can publish them.
+   *
+   * @returns whether the first one is settled.
+   */
   #attemptBatch(first: Entry): boolean {
     const batch = this.#batch;
     batch.length = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The negative results of `offer`, `tryClaim` and similar calls. They return a position on success. Back-pressure is a normal
- * result, never an exception.
+ * The negative results of `offer`, `tryClaim` and similar calls. They return a position on success. Back-pressure is a
+ * normal result, never an exception.
  */
 import { ADMIN_ACTION, BACK_PRESSURED, CLOSED, MAX_POSITION_EXCEEDED, NOT_CONNECTED } from '@aeron/codecs/internal';
 
@@ -65,7 +65,10 @@ export function errorString(position: number): string {
   return position >= 0 ? 'NONE' : (OFFER_RESULTS.find(({ code }) => code === position)?.name ?? 'UNKNOWN');
 }
 
-/** Whether the same offer can succeed later: not connected, back-pressured, or administrative action. False for a position. */
+/**
+ * Whether the same offer can succeed later: not connected, back-pressured, or administrative action. False for a
+ * position.
+ */
 export function isRetryable(position: number): boolean {
   return position === BACK_PRESSURED || position === ADMIN_ACTION || position === NOT_CONNECTED;
 }

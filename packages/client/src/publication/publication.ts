@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What concurrent and exclusive publications have in common: properties, life cycle, the forms of `offer`, destinations. This class
- * converts a message into a range of bytes or a list of parts. The subclasses append it to the log.
+ * What concurrent and exclusive publications have in common: properties, life cycle, the forms of `offer`,
+ * destinations. This class converts a message into a range of bytes or a list of parts. The subclasses append it to the
+ * log.
  *
- * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches no memory.
+ * Only the thread that connected the client may use a publication. After `close` every offer returns CLOSED and touches
+ * no memory.
  */
 
 import {
@@ -46,8 +48,8 @@ export interface DeliveryPort {
 export interface PublicationPort extends ClientPort {
   readonly deliveries: DeliveryPort;
   /**
-   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op when it is closed
-   * already.
+   * Closes a publication: calls `closeLocally` and sends REMOVE_PUBLICATION without waiting for the answer. A no-op
+   * when it is closed already.
    *
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
@@ -87,7 +89,9 @@ export abstract class Publication {
   readonly maxMessageLength: number;
   /** Longest message that fits one frame, in bytes. Upper limit for `tryClaim`. */
   readonly maxPayloadLength: number;
-  /** Registration id of the publication that created the log. Publications of one client to the same stream share a log. */
+  /**
+   * Registration id of the publication that created the log. Publications of one client to the same stream share a log.
+   */
   readonly originalRegistrationId: number;
   readonly registrationId: number;
   /** Id of the counter with the status of the channel endpoint. */
@@ -250,14 +254,15 @@ export abstract class Publication {
   }
 
   /**
-   * Publishes a message, without waiting. The message is a string, bytes, a range of bytes, two ranges, or an array of parts that
-   * are sent as one message: `offer([header, body])`.
+   * Publishes a message, without waiting. The message is a string, bytes, a range of bytes, two ranges, or an array of
+   * parts that are sent as one message: `offer([header, body])`.
    *
    * @param message strings are sent as UTF-8. Reuse {@link DirectBufferVector} objects for parts to avoid allocations.
-   * @returns the stream position after the message, or a negative result: NOT_CONNECTED, BACK_PRESSURED, ADMIN_ACTION, CLOSED
-   * or MAX_POSITION_EXCEEDED. `isRetryable` tells whether the same offer can succeed later.
-   * @throws AeronError INVALID_ARGUMENT for a range outside its buffer, and for a message longer than `maxMessageLength`. As in the
-   * reference, these checks only happen when flow control allows to publish; parts are always checked.
+   * @returns the stream position after the message, or a negative result: NOT_CONNECTED, BACK_PRESSURED, ADMIN_ACTION,
+   * CLOSED or MAX_POSITION_EXCEEDED. `isRetryable` tells whether the same offer can succeed later.
+   * @throws AeronError INVALID_ARGUMENT for a range outside its buffer, and for a message longer than
+   * `maxMessageLength`. As in the reference, these checks only happen when flow control allows to publish; parts are
+   * always checked.
    */
   offer(message: MessageBytes, supplier?: ReservedValueSupplier): number;
   offer(message: MessageRange, offset: number, length: number, supplier?: ReservedValueSupplier): number;
@@ -298,20 +303,21 @@ export abstract class Publication {
     if (((log.metadataWords[LOG_METADATA_WAIT_QUEUES_OFFSET >> 2] as number) & WAIT_QUEUE_FLAGS) !== 0) {
       this.signalled(result);
     }
-    // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is inlined, as
-    // this small method is. `| 0` above tells the compiler that both results are integers, so that it allocates neither.
+    // The same as `positionBehind`, inline. A number above 2^31 is allocated when a call returns it, unless the call is
+    // inlined, as this small method is. `| 0` above tells the compiler that both results are integers, so that it
+    // allocates neither.
     return result < 0 ? result : ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
   }
 
   /**
-   * Publishes several messages, without waiting. They are copied and committed together, which takes less time than single
-   * offers. Each remains a message of its own for every subscriber.
+   * Publishes several messages, without waiting. They are copied and committed together, which takes less time than
+   * single offers. Each remains a message of its own for every subscriber.
    *
-   * @param messages Buffers and {@link DirectBufferVector} objects are committed together; other forms are offered one by one.
-   * Each may have `maxMessageLength` bytes.
+   * @param messages Buffers and {@link DirectBufferVector} objects are committed together; other forms are offered one
+   * by one. Each may have `maxMessageLength` bytes.
    * @param from index of the first message to publish.
-   * @returns the number of messages that were published. It is less than requested when flow control does not allow more: then
-   * continue later from the next one. A negative result, as from `offer`, when none was published.
+   * @returns the number of messages that were published. It is less than requested when flow control does not allow
+   * more: then continue later from the next one. A negative result, as from `offer`, when none was published.
    * @throws AeronError INVALID_ARGUMENT as `offer`, when the first message is invalid.
    */
   offerBatch(messages: MessageParts, from = 0): number {
@@ -333,11 +339,12 @@ export abstract class Publication {
   }
 
   /**
-   * As `offerBatch`, for messages of the same length that follow each other in one buffer. It needs no object per message,
-   * and is fastest if `offset` and `messageLength` are multiples of 8.
+   * As `offerBatch`, for messages of the same length that follow each other in one buffer. It needs no object per
+   * message, and is fastest if `offset` and `messageLength` are multiples of 8.
    *
    * @param offset of the first message, in bytes.
-   * @returns the number of messages that were published, at most `count`. A negative result, as from `offer`, when none was published.
+   * @returns the number of messages that were published, at most `count`. A negative result, as from `offer`, when none
+   * was published.
    * @throws AeronError INVALID_ARGUMENT when the messages are not inside the buffer, or longer than `maxMessageLength`.
    */
   offerPacked(buffer: AtomicBuffer, offset: number, messageLength: number, count: number): number {
@@ -396,8 +403,8 @@ export abstract class Publication {
   }
 
   /**
-   * Publishes a message. Waits while no subscriber is connected or flow control does not allow it. Messages are published in the
-   * order of the calls. Do not change the bytes until the promise settles.
+   * Publishes a message. Waits while no subscriber is connected or flow control does not allow it. Messages are
+   * published in the order of the calls. Do not change the bytes until the promise settles.
    *
    * @returns the stream position after the message.
    * @throws AeronError CLOSED, MAX_POSITION_EXCEEDED, or TIMEOUT after `timeoutMs`; the signal's reason when it fires.
@@ -422,15 +429,17 @@ export abstract class Publication {
     const probe = (): true | undefined => {
       this.#ensureOpen();
       this.windowWatch.want();
-      // A driver shows the connection a moment before it sets the first limit. An offer in between would be back-pressured.
+      // A driver shows the connection a moment before it sets the first limit. An offer in between would be
+      // back-pressured.
       return this.isConnected && this.positionLimit > 0 ? true : undefined;
     };
     await waitFor(this.conductor, { wakeSource: this.#window, what, advice }, probe, options);
   }
 
   /**
-   * Waits until all that was offered so far, also by pending calls of `offerAsync`, has reached the connected receivers. It need not
-   * have been read. Over IPC it is there as soon as it is published. A Java or C driver only tells that it has sent it.
+   * Waits until all that was offered so far, also by pending calls of `offerAsync`, has reached the connected
+   * receivers. It need not have been read. Over IPC it is there as soon as it is published. A Java or C driver only
+   * tells that it has sent it.
    *
    * @param options without `timeoutMs`, it gives up when the stream has not moved for `driverTimeoutMs`.
    * @throws AeronError NOT_DELIVERED after the timeout, or if a receiver falls silent; CLOSED; the signal's reason.
@@ -450,8 +459,8 @@ export abstract class Publication {
   }
 
   /**
-   * Closes the publication at once, and rejects pending calls of `offerAsync`. Other publications of this client to the same stream
-   * stay open. Idempotent.
+   * Closes the publication at once, and rejects pending calls of `offerAsync`. Other publications of this client to the
+   * same stream stay open. Idempotent.
    *
    * What is published is still delivered. The process stays alive for that, and closing the client waits for it. After
    * `closeTimeoutNs` the error handler gets NOT_DELIVERED.
@@ -462,25 +471,40 @@ export abstract class Publication {
     }
   }
 
-  /** Adds a destination. The channel of the publication needs `control-mode=manual`. @returns the id of the destination. */
+  /**
+   * Adds a destination. The channel of the publication needs `control-mode=manual`.
+   *
+   * @returns the id of the destination.
+   */
   addDestination(channel: string, options?: WaitOptions): Promise<number> {
     return this.turns.pass(this.#changeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel], options));
   }
 
-  /** Removes a destination by its channel, or by the id that `addDestination` returned. With `aeronmd`, no message that is offered afterwards reaches it. */
+  /**
+   * Removes a destination by its channel, or by the id that `addDestination` returned. With `aeronmd`, no message that
+   * is offered afterwards reaches it.
+   */
   async removeDestination(destination: string | number | bigint, options?: WaitOptions): Promise<void> {
     await this.turns.pass(
       this.#changeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination], options),
     );
   }
 
-  /** As `addDestination`, without waiting for the driver. @returns the id of the destination, also for `aeron.isCommandActive`. */
+  /**
+   * As `addDestination`, without waiting for the driver.
+   *
+   * @returns the id of the destination, also for `aeron.isCommandActive`.
+   */
   asyncAddDestination(channel: string): number {
     this.#ensureOpen();
     return this.conductor.asyncChangeDestination(['ADD_DESTINATION', this.originalRegistrationId, channel]);
   }
 
-  /** As `removeDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. */
+  /**
+   * As `removeDestination`, without waiting for the driver.
+   *
+   * @returns the correlation id, for `aeron.isCommandActive`.
+   */
   asyncRemoveDestination(destination: string | number | bigint): number {
     this.#ensureOpen();
     return this.conductor.asyncChangeDestination(['REMOVE_DESTINATION', this.originalRegistrationId, destination]);

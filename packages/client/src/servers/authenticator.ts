@@ -18,7 +18,8 @@ export interface SessionProxy {
   /**
    * Accepts the client.
    *
-   * @param encodedPrincipal who the client is, for the authorisation service and for services. If it is empty, `keyName` is the principal.
+   * @param encodedPrincipal who the client is, for the authorisation service and for services. If it is empty,
+   * `keyName` is the principal.
    * @returns false if the client has been refused.
    */
   authenticate(encodedPrincipal: Uint8Array): boolean;
@@ -27,8 +28,8 @@ export interface SessionProxy {
 }
 
 /**
- * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called again and again until they decide, so a
- * decision may wait for something outside. They must never block.
+ * Decides who may connect. `onConnectedSession` and `onChallengedSession` are called again and again until they decide,
+ * so a decision may wait for something outside. They must never block.
  *
  * A method may be `async`: the client then waits for its promise. A throw or a rejected promise refuses the client,
  * also after `authenticate` in the same call. So does an `Error` as a result, or `false` as the result of a method that
@@ -49,7 +50,11 @@ export interface Authenticator {
 
 const NO_PRINCIPAL = new Uint8Array(0);
 
-/** Authenticates everybody. The principal is the name of the client's key, or empty. @source aeron-client/DefaultAuthenticatorSupplier */
+/**
+ * Authenticates everybody. The principal is the name of the client's key, or empty.
+ *
+ * @source aeron-client/DefaultAuthenticatorSupplier
+ */
 export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
   onConnectRequest: () => undefined,
   onChallengeResponse: () => undefined,
@@ -59,7 +64,9 @@ export const ALLOW_ALL_AUTHENTICATOR: Authenticator = Object.freeze({
 
 // The client's side of authentication with an archive or a cluster.
 
-/** Supplies what a client proves its identity with. The bytes mean something to the authenticator of the server only. */
+/**
+ * Supplies what a client proves its identity with. The bytes mean something to the authenticator of the server only.
+ */
 export interface CredentialsSupplier {
   /** Credentials for the connect request. */
   encodedCredentials(): Uint8Array;

@@ -52,8 +52,8 @@ export interface AuthorisationRule {
 }
 
 /**
- * Decides by rules. Rules for the principal come before rules for everybody, and a narrow rule before a wide one: type, action,
- * protocol. Of two equally narrow rules about a type the allowing one holds, of others the last one.
+ * Decides by rules. Rules for the principal come before rules for everybody, and a narrow rule before a wide one: type,
+ * action, protocol. Of two equally narrow rules about a type the allowing one holds, of others the last one.
  *
  *     new SimpleAuthorisationService([
  *       { protocolId: 101, isAllowed: true },

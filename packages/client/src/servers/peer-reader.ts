@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same identity
- * count as one peer, so a peer gets no more turns by opening more streams (ADR 199). If the thread has the idle strategy `wake`,
- * an image is read only after it has signalled new frames.
+ * Reads the requests that peers send to an archive or a cluster. The peers take turns. All images with the same
+ * identity count as one peer, so a peer gets no more turns by opening more streams (ADR 199). If the thread has the
+ * idle strategy `wake`, an image is read only after it has signalled new frames.
  *
  * @hot
  */
@@ -81,7 +81,8 @@ export class PeerReader {
   /**
    * Use one reader for each subscription.
    *
-   * @param nowNs if it is given, a peer whose many images were all empty rests for a moment while another peer is sending.
+   * @param nowNs if it is given, a peer whose many images were all empty rests for a moment while another peer is
+   * sending.
    * @returns the number of fragments read.
    */
   poll({ images }: { readonly images: readonly Image[] }, fragmentLimit: number, nowNs?: number): number {
@@ -217,10 +218,10 @@ export class PeerReader {
   }
 }
 
-// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity reach their limit,
-// its messages are completed one after the other, and its other images wait. So an honest client is only slowed down.
-// At the limit for all identities together, the identity that holds most loses an image. If images waited there too, a few
-// peers that never finish their messages could stop all long messages.
+// Assembles the requests of clients for an archive or a cluster, in bounded memory. When the buffers of an identity
+// reach their limit, its messages are completed one after the other, and its other images wait. So an honest client is
+// only slowed down. At the limit for all identities together, the identity that holds most loses an image. If images
+// waited there too, a few peers that never finish their messages could stop all long messages.
 
 class PeerAssembler {
   readonly #delegate: ControlledFragmentHandler;

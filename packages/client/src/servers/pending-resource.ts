@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A publication, subscription or counter that was requested from the media driver, for code that polls and never waits. */
+/**
+ * A publication, subscription or counter that was requested from the media driver, for code that polls and never waits.
+ */
 
 import { ErrorCode } from '@aeron/codecs/internal';
 import type { Aeron, CounterDetails } from '../api/aeron.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the clients of archive and cluster share to keep a session open: one attempt to connect after the other, and a new Aeron client
- * if their own has lost its media driver.
+ * What the clients of archive and cluster share to keep a session open: one attempt to connect after the other, and a
+ * new Aeron client if their own has lost its media driver.
  */
 import { toError } from '@aeron/core/internal';
 import { Aeron } from '../api/aeron.ts';
@@ -35,7 +35,10 @@ export function ownAeronOptions(config: Config, signal?: AbortSignal) {
 
 /** It works only while its subclass calls `connect`. */
 export abstract class ReconnectingLink<Opened> {
-  /** The client of the media driver. Unless the options have given it, an attempt to connect replaces one that has closed. */
+  /**
+   * The client of the media driver. Unless the options have given it, an attempt to connect replaces one that has
+   * closed.
+   */
   aeron: Aeron;
   /** No attempt begins or goes on before this time. */
   protected retryAtNs = Number.NEGATIVE_INFINITY;

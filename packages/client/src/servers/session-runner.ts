@@ -73,13 +73,15 @@ export class SessionRunner {
   /**
    * Calls `probe` now and after each poll.
    *
-   * @returns its first result that is not undefined. Rejects with what it throws, the reason of the signal, or `timeoutError`.
+   * @returns its first result that is not undefined. Rejects with what it throws, the reason of the signal, or
+   * `timeoutError`.
    */
   until<T>(probe: () => T | undefined, { signal, timeoutMs }: WaitLimits, timeoutError: () => Error): Promise<T> {
     const { clock } = this.#config.platform;
     const timeout = { clock, deadlineNs: clock.nanoTime() + timeoutMs * NS_PER_MS, error: timeoutError };
     let probeAgain = (): void => undefined;
-    // The wait has no job of its own. So a poll comes before each probe, and an answer that has arrived wins over the deadline.
+    // The wait has no job of its own. So a poll comes before each probe, and an answer that has arrived wins over the
+    // deadline.
     const afterNextPoll = {
       idled: (callback: () => void): boolean => {
         probeAgain = callback;
@@ -147,7 +149,11 @@ export class SessionRunner {
     return this.#idle();
   }
 
-  /** While nothing is awaited, it waits only for its subscription, and lets the process end. @returns whether to poll again at once. */
+  /**
+   * While nothing is awaited, it waits only for its subscription, and lets the process end.
+   *
+   * @returns whether to poll again at once.
+   */
   #idle(): boolean {
     // Both are replaced when the media driver restarts.
     const { aeron, subscription, awaitsOnlyMessages, nextPollNs } = this.#polled;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How fragments become messages, shared by all assemblers. The first fragment starts a new message. A later fragment belongs to the
- * message only if it starts where the previous one has ended. After a gap the incomplete message is dropped silently.
+ * How fragments become messages, shared by all assemblers. The first fragment starts a new message. A later fragment
+ * belongs to the message only if it starts where the previous one has ended. After a gap the incomplete message is
+ * dropped silently.
  *
  * @hot
  */
@@ -27,8 +28,8 @@ export function beginMessage(
 /**
  * Adds a fragment that is not the first.
  *
- * @returns whether the message is complete. Then the builder still expects this same fragment, so that it can be added again after a
- * controlled handler has aborted.
+ * @returns whether the message is complete. Then the builder still expects this same fragment, so that it can be added
+ * again after a controlled handler has aborted.
  */
 export function continueMessage(
   builder: BufferBuilder,

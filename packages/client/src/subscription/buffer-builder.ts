@@ -55,7 +55,8 @@ export class BufferBuilder {
   }
 
   /**
-   * Sets the number of collected bytes: to drop the last ones, or to include bytes that were written directly to `buffer`.
+   * Sets the number of collected bytes: to drop the last ones, or to include bytes that were written directly to
+   * `buffer`.
    *
    * @throws AeronError INVALID_ARGUMENT beyond the capacity.
    */
@@ -112,8 +113,8 @@ export class BufferBuilder {
   }
 
   /**
-   * Builds the header of the whole message from the header of the first fragment: with the total length, and the flags of the first
-   * and the last fragment. Its position is the end of the last fragment.
+   * Builds the header of the whole message from the header of the first fragment: with the total length, and the flags
+   * of the first and the last fragment. Its position is the end of the last fragment.
    *
    * @param header of the last fragment.
    */

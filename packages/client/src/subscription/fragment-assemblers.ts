@@ -13,8 +13,8 @@ import { ControlledAction, type ControlledFragmentHandler, type FragmentHandler 
 import type { Header } from './header.ts';
 import { SessionBuilders } from './session-builders.ts';
 
-// Assembles fragmented messages of any number of sessions. Messages in one frame are passed on without a copy. Fragments are copied
-// until the last one has arrived.
+// Assembles fragmented messages of any number of sessions. Messages in one frame are passed on without a copy.
+// Fragments are copied until the last one has arrived.
 
 /**
  * Assembles fragmented messages. Pass `onFragment` to `poll`; the delegate then receives whole messages.
@@ -66,8 +66,8 @@ export class FragmentAssembler {
   }
 }
 
-// Assembles fragmented messages of any number of sessions for a controlled handler. Messages in one frame are passed on without a
-// copy. Fragments are copied until the last one has arrived.
+// Assembles fragmented messages of any number of sessions for a controlled handler. Messages in one frame are passed on
+// without a copy. Fragments are copied until the last one has arrived.
 
 /** As {@link FragmentAssembler}, for `controlledPoll`. @source aeron-client/ControlledFragmentAssembler */
 export class ControlledFragmentAssembler {
@@ -168,7 +168,8 @@ export class ImageFragmentAssembler {
   }
 }
 
-// Assembles fragmented messages of one image for a controlled handler. As it has a single session, it needs no look-up by session.
+// Assembles fragmented messages of one image for a controlled handler. As it has a single session, it needs no look-up
+// by session.
 
 /**
  * As {@link ControlledFragmentAssembler}, for the fragments of one image.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The handlers that an application passes to a poll. Buffer and header are valid during the call only. If a handler throws, the error
- * goes to the subscriber error handler, the fragment counts as read, and the poll ends.
+ * The handlers that an application passes to a poll. Buffer and header are valid during the call only. If a handler
+ * throws, the error goes to the subscriber error handler, the fragment counts as read, and the poll ends.
  */
 import type { AtomicBuffer } from '@aeron/core';
 import type { Header } from './header.ts';
@@ -14,7 +14,8 @@ import type { Header } from './header.ts';
 export type FragmentHandler = (buffer: AtomicBuffer, offset: number, length: number, header: Header) => void;
 
 /**
- * Receives one fragment and controls the poll. A result that is not a {@link ControlledAction}, such as undefined, means CONTINUE.
+ * Receives one fragment and controls the poll. A result that is not a {@link ControlledAction}, such as undefined,
+ * means CONTINUE.
  *
  * @source aeron-client/ControlledFragmentHandler
  */
@@ -26,7 +27,8 @@ export type ControlledFragmentHandler = (
 ) => ControlledAction;
 
 /**
- * Receives a block of whole frames with their headers. A block can also be a single padding frame: check the type of the first frame.
+ * Receives a block of whole frames with their headers. A block can also be a single padding frame: check the type of
+ * the first frame.
  *
  * @source aeron-client/BlockHandler
  */

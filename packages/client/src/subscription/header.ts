@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The frame header that a handler receives. Each image has one instance, which moves from frame to frame. So its values are valid
- * during the call only.
+ * The frame header that a handler receives. Each image has one instance, which moves from frame to frame. So its values
+ * are valid during the call only.
  *
  * @hot
  */

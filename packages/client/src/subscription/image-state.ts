@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state of an image: its publisher, how far it was read, whether it has ended. Reading is in image.ts. After closing, the
- * properties return the last values, because the log may be unmapped.
+ * The state of an image: its publisher, how far it was read, whether it has ended. Reading is in image.ts. After
+ * closing, the properties return the last values, because the log may be unmapped.
  */
 import {
   activeTransportCount,
@@ -231,8 +231,8 @@ export abstract class ImageState {
 /**
  * Bytes of the stream after `position` that can be read, or can be read as soon as their writers commit them.
  *
- * The log of a publication on this machine has a tail that gives the answer. The log of a received image has none: there the
- * frames are walked up to the first gap.
+ * The log of a publication on this machine has a tail that gives the answer. The log of a received image has none:
+ * there the frames are walked up to the first gap.
  */
 function lagAt(logBuffers: LogBuffers, position: number): number {
   const { metadata, termLength, initialTermId } = logBuffers;

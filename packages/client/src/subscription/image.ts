@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The stream of one publisher as a subscription receives it. Polls read frames from the three terms of the log in order, and publish
- * the subscriber position with one release store per poll.
+ * The stream of one publisher as a subscription receives it. Polls read frames from the three terms of the log in
+ * order, and publish the subscriber position with one release store per poll.
  *
- * Only one thread may use an image. It never reads outside its term: an invalid frame length stops the image with an error.
+ * Only one thread may use an image. It never reads outside its term: an invalid frame length stops the image with an
+ * error.
  *
  * @hot
  */
@@ -49,9 +50,15 @@ export class Image extends ImageState {
   /** The same position as two int32 words. All positions inside a term have the same high word. */
   #termBeginLow = 0;
   #termBeginHigh = 0;
-  /** Frames with another id are not read: the publisher has left this untethered subscriber behind, and has used the memory again. */
+  /**
+   * Frames with another id are not read: the publisher has left this untethered subscriber behind, and has used the
+   * memory again.
+   */
   #termId = 0;
-  /** Bytes of that term that may be read: 0 before the first poll and after the image has stopped, otherwise the term length. */
+  /**
+   * Bytes of that term that may be read: 0 before the first poll and after the image has stopped, otherwise the term
+   * length.
+   */
   #readableLength = 0;
   #isReadable = true;
 
@@ -93,8 +100,9 @@ export class Image extends ImageState {
   }
 
   /**
-   * Passes the new frames of the current term to `handler` as one block with their headers, up to `blockLengthLimit` bytes. A block
-   * ends before padding, and padding is a block of its own. If the first frame is longer than the limit, nothing is read.
+   * Passes the new frames of the current term to `handler` as one block with their headers, up to `blockLengthLimit`
+   * bytes. A block ends before padding, and padding is a block of its own. If the first frame is longer than the limit,
+   * nothing is read.
    *
    * @returns the number of bytes read.
    */
@@ -136,8 +144,8 @@ export class Image extends ImageState {
   }
 
   /**
-   * Finds the next unread data frame and skips padding before it. The frame stays valid until `advanceTo(header.position)`, so a reader
-   * can keep it for longer than a call.
+   * Finds the next unread data frame and skips padding before it. The frame stays valid until
+   * `advanceTo(header.position)`, so a reader can keep it for longer than a call.
    *
    * @internal
    */
@@ -163,7 +171,8 @@ export class Image extends ImageState {
   /**
    * The fast path of `advanceTo` and `peekFrame`, for a reader that goes from one message to the next.
    *
-   * @returns the frame at `position` if it is a whole message in the current term. Otherwise undefined, and nothing has changed.
+   * @returns the frame at `position` if it is a whole message in the current term. Otherwise undefined, and nothing has
+   * changed.
    * @internal
    */
   advanceToMessage(position: number): Header | undefined {
@@ -380,7 +389,10 @@ export class Image extends ImageState {
     }
   }
 
-  /** Publishes a position in a term. Both arguments are small integers: a position would be boxed wherever V8 does not inline this. */
+  /**
+   * Publishes a position in a term. Both arguments are small integers: a position would be boxed wherever V8 does not
+   * inline this.
+   */
   #publishInTerm(termId: number, offset: number): void {
     const words = this.counterValues.int32;
     const word = this.counterOffset >> 2;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `for await` over a subscription. The iterator pulls: it reads a message when the loop asks for it. Messages that were not asked
- * for stay unread in the log, so flow control limits the publisher and memory stays bounded.
+ * `for await` over a subscription. The iterator pulls: it reads a message when the loop asks for it. Messages that were
+ * not asked for stay unread in the log, so flow control limits the publisher and memory stays bounded.
  *
- * Available messages are yielded within the current turn of the event loop for about a millisecond. Then other work of the event
- * loop gets its turn.
+ * Available messages are yielded within the current turn of the event loop for about a millisecond. Then other work of
+ * the event loop gets its turn.
  */
 import { AeronError } from '@aeron/core';
 import type { IdleStrategy } from '@aeron/core/internal';
@@ -19,7 +19,10 @@ const DEFAULT_FRAGMENT_LIMIT = 64;
 
 /** Options of an iteration. */
 export interface MessagesOptions {
-  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
+  /**
+   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
+   * Default false.
+   */
   readonly copy?: boolean;
   /** Assembles fragmented messages. If false, each fragment is yielded on its own. Default true. */
   readonly assemble?: boolean;
@@ -28,12 +31,15 @@ export interface MessagesOptions {
   /** Ends the iteration, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /**
-   * Ends the iteration when all publishers have ended and everything was read. It rejects with IMAGE_LOST if one of them
-   * has gone without ending its stream. By default the iteration waits for new publishers and
-   * ends when the subscription or the client closes.
+   * Ends the iteration when all publishers have ended and everything was read. It rejects with IMAGE_LOST if one of
+   * them has gone without ending its stream. By default the iteration waits for new publishers and ends when the
+   * subscription or the client closes.
    */
   readonly endOnDisconnect?: boolean;
-  /** How to wait for messages. By default the iterator sleeps until it is woken. With a Java or C process on the stream it polls. */
+  /**
+   * How to wait for messages. By default the iterator sleeps until it is woken. With a Java or C process on the stream
+   * it polls.
+   */
   readonly idleStrategy?: IdleStrategy;
 }
 
@@ -91,7 +97,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   /**
    * Waits for the next message. Several calls may be pending; they are answered in order.
    *
-   * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of a failed read.
+   * @returns the message, or `done` at the end of the iteration. Rejects with the signal's reason, or with the error of
+   * a failed read.
    */
   next(): Promise<IteratorResult<Message, undefined>> {
     if (!this.#hasStarted || this.#isDone) {
@@ -263,8 +270,8 @@ export class MessageIterator implements AsyncIterableIterator<Message, undefined
   }
 }
 
-// `for await` over arrays of messages. The wait for a promise takes longer than reading a short message, so one wait for many messages is
-// much faster than one for each.
+// `for await` over arrays of messages. The wait for a promise takes longer than reading a short message, so one wait
+// for many messages is much faster than one for each.
 
 const DEFAULT_MAX_MESSAGES = 256;
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads single messages from a subscription. A message that is handed out as a view counts as read only when the next one is
- * requested or the reading ends. Until then the publisher cannot overwrite it.
+ * Reads single messages from a subscription. A message that is handed out as a view counts as read only when the next
+ * one is requested or the reading ends. Until then the publisher cannot overwrite it.
  *
- * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at any point.
+ * Each subscription has one reader. It keeps the fragments of incomplete messages, so reading can stop and continue at
+ * any point.
  */
 import { alignFrame, DATA_HEADER_BEGIN_FLAG, DATA_HEADER_BLOCK_LENGTH, UNFRAGMENTED } from '@aeron/codecs/internal';
 import { AeronError, type AtomicBuffer } from '@aeron/core';
@@ -64,7 +65,11 @@ export class MessageReader {
     this.#source = source;
   }
 
-  /** Reserves the reader. @throws AeronError AERON while another owner has it, because both would invalidate each other's views. */
+  /**
+   * Reserves the reader.
+   *
+   * @throws AeronError AERON while another owner has it, because both would invalidate each other's views.
+   */
   acquire(owner: object): void {
     if (this.#owner !== undefined && this.#owner !== owner) {
       throw new AeronError('AERON', 'the subscription has an active iteration already: end that one first');

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A message as an iteration yields it: the payload, and the values of its frame header. They stay valid after the iteration has moved
- * on, except for a payload that is a view.
+ * A message as an iteration yields it: the payload, and the values of its frame header. They stay valid after the
+ * iteration has moved on, except for a payload that is a view.
  *
- * Creating a Buffer takes longer than reading a short message. So a message only notes where its payload is, until `data` is used.
+ * Creating a Buffer takes longer than reading a short message. So a message only notes where its payload is, until
+ * `data` is used.
  */
 import {
   DATA_HEADER_RESERVED_VALUE_OFFSET,
@@ -39,7 +40,13 @@ export class Message {
   readonly #reservedHigh: number = 0;
   #data: Buffer | undefined;
 
-  /** For the iteration. @param view holds the payload at `offset`. @param header of the frame; its values are copied. @internal */
+  /**
+   * For the iteration.
+   *
+   * @param view holds the payload at `offset`.
+   * @param header of the frame; its values are copied.
+   * @internal
+   */
   constructor(view: DataView, offset: number, length: number, header: Header, position: number) {
     const words = header.buffer.int32;
     const frameOffset = header.offset;
@@ -55,8 +62,8 @@ export class Message {
   }
 
   /**
-   * The payload. With the option `copy` it belongs to the application. Otherwise it is a view, valid only until the next message is
-   * requested.
+   * The payload. With the option `copy` it belongs to the application. Otherwise it is a view, valid only until the
+   * next message is requested.
    */
   get data(): Buffer {
     if (this.#data === undefined) {
@@ -161,9 +168,12 @@ function copyOf(buffer: AtomicBuffer, offset: number, length: number): Buffer {
   return copy;
 }
 
-// Messages that own their payload. Short payloads share blocks of Node's buffer pool, so that a copy creates no object of its own.
+// Messages that own their payload. Short payloads share blocks of Node's buffer pool, so that a copy creates no object
+// of its own.
 
-/** The most that Node takes from its pool. Memory of the pool can't be transferred away from the other messages in it. */
+/**
+ * The most that Node takes from its pool. Memory of the pool can't be transferred away from the other messages in it.
+ */
 const BLOCK_LENGTH = 4088;
 const MAX_SHARED_LENGTH = 512;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Polls a subscription from the event loop, so that an application needs no loop of its own, which would block the event loop.
+ * Polls a subscription from the event loop, so that an application needs no loop of its own, which would block the
+ * event loop.
  */
 import type { IdleStrategy } from '@aeron/core/internal';
 import { onAbort } from '../waiting/on-abort.ts';
@@ -15,7 +16,9 @@ const DEFAULT_FRAGMENT_LIMIT = 10;
 export interface PollingOptions {
   /** Maximum number of fragments per poll. Default 10. */
   readonly fragmentLimit?: number;
-  /** How to wait for messages. By default it sleeps until it is woken. With a Java or C process on the stream it polls. */
+  /**
+   * How to wait for messages. By default it sleeps until it is woken. With a Java or C process on the stream it polls.
+   */
   readonly idleStrategy?: IdleStrategy;
   /** Whether polling keeps the process alive. Default true. */
   readonly keepAlive?: boolean;
@@ -34,8 +37,8 @@ export interface Pollable {
 /** Active polling, started by `Subscription.startPolling`. */
 export class Polling {
   /**
-   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll throws, that is, when the subscriber error
-   * handler throws. The client's error handler gets that error, too.
+   * Resolves when polling was stopped or the subscription was closed. Rejects when the client fails, and when a poll
+   * throws, that is, when the subscriber error handler throws. The client's error handler gets that error, too.
    */
   readonly finished: Promise<void>;
   readonly #pollable: Pollable;
@@ -83,7 +86,10 @@ export class Polling {
     }
   }
 
-  /** Stops polling. No handler is called after this returns; if called inside a handler, the current poll is completed first. Idempotent. */
+  /**
+   * Stops polling. No handler is called after this returns; if called inside a handler, the current poll is completed
+   * first. Idempotent.
+   */
   stop(): void {
     if (this.#isRunning) {
       this.#finish();

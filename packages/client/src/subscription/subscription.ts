@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A subscription to a stream. Polls read its images in turn. The list of images is replaced, never modified, so a running poll keeps
- * its list.
+ * A subscription to a stream. Polls read its images in turn. The list of images is replaced, never modified, so a
+ * running poll keeps its list.
  *
  * Only the thread that connected the client may use a subscription.
  *
@@ -30,8 +30,8 @@ export type UnavailableImageHandler = (image: Image) => void;
 /** What a subscription needs of its client. */
 export interface SubscriptionPort extends ImagePort {
   /**
-   * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends REMOVE_SUBSCRIPTION
-   * without waiting for the answer. A no-op when it is closed already.
+   * Closes a subscription: calls `closeLocally`, calls the unavailable-image handler for each image, and sends
+   * REMOVE_SUBSCRIPTION without waiting for the answer. A no-op when it is closed already.
    *
    * @throws AeronError REENTRANT_CALL inside an image, counter or close callback.
    */
@@ -54,7 +54,11 @@ const WILDCARD_PORT = ':0';
 const NO_IMAGE_ADVICE =
   'no publisher is connected. Check that a publication uses the same channel and stream id, that its driver runs, and that no firewall is in between';
 
-/** Receives the messages of a stream from all its publishers. Each publisher is an {@link Image}. @source aeron-client/Subscription */
+/**
+ * Receives the messages of a stream from all its publishers. Each publisher is an {@link Image}.
+ *
+ * @source aeron-client/Subscription
+ */
 export class Subscription {
   readonly channel: string;
   readonly streamId: number;
@@ -191,9 +195,10 @@ export class Subscription {
   }
 
   /**
-   * Iterates the messages of all images with `for await`. The iteration ends when the application closes the subscription or the client.
-   * If the client fails, as when its driver has gone, the iteration rejects with that error. Messages that
-   * were not yielded stay unread, and the next iteration or poll continues with them. Only one iteration can be active.
+   * Iterates the messages of all images with `for await`. The iteration ends when the application closes the
+   * subscription or the client. If the client fails, as when its driver has gone, the iteration rejects with that
+   * error. Messages that were not yielded stay unread, and the next iteration or poll continues with them. Only one
+   * iteration can be active.
    *
    * @param options see {@link MessagesOptions}.
    * @example
@@ -208,8 +213,8 @@ export class Subscription {
   }
 
   /**
-   * As `messages`, with an array of messages at a time: those that are available, at most `maxMessages`. For streams with many short
-   * messages this takes less than half the time. The messages are copies.
+   * As `messages`, with an array of messages at a time: those that are available, at most `maxMessages`. For streams
+   * with many short messages this takes less than half the time. The messages are copies.
    *
    * @example
    * for await (const batch of subscription.batches()) {
@@ -230,7 +235,8 @@ export class Subscription {
   }
 
   /**
-   * Polls from the event loop until stopped. To receive whole messages, pass the `onFragment` of a {@link FragmentAssembler}.
+   * Polls from the event loop until stopped. To receive whole messages, pass the `onFragment` of a
+   * {@link FragmentAssembler}.
    *
    * @param options see {@link PollingOptions}.
    * @cold
@@ -326,7 +332,8 @@ export class Subscription {
   }
 
   /**
-   * Replaces a wildcard port (`endpoint=host:0`) in the channel by the port that was bound, so that publishers can use the channel.
+   * Replaces a wildcard port (`endpoint=host:0`) in the channel by the port that was bound, so that publishers can use
+   * the channel.
    *
    * @returns the channel, unchanged if it has no wildcard port; undefined until the port is known.
    */
@@ -358,13 +365,23 @@ export class Subscription {
     );
   }
 
-  /** As `addDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. @cold */
+  /**
+   * As `addDestination`, without waiting for the driver.
+   *
+   * @returns the correlation id, for `aeron.isCommandActive`.
+   * @cold
+   */
   asyncAddDestination(channel: string): number {
     this.#checkOpen();
     return this.#conductor.asyncChangeDestination(['ADD_RCV_DESTINATION', this.registrationId, channel]);
   }
 
-  /** As `removeDestination`, without waiting for the driver. @returns the correlation id, for `aeron.isCommandActive`. @cold */
+  /**
+   * As `removeDestination`, without waiting for the driver.
+   *
+   * @returns the correlation id, for `aeron.isCommandActive`.
+   * @cold
+   */
   asyncRemoveDestination(channel: string): number {
     this.#checkOpen();
     return this.#conductor.asyncChangeDestination(['REMOVE_RCV_DESTINATION', this.registrationId, channel]);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: the driver's side of shared memory in a simulated world, without a driver. The test decides when commands are read and
- * whether they are answered, refused or ignored. It can also send any event, including invalid ones.
+ * For tests: the driver's side of shared memory in a simulated world, without a driver. The test decides when commands
+ * are read and whether they are answered, refused or ignored. It can also send any event, including invalid ones.
  */
 
 import {

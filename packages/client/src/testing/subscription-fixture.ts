@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For tests: a subscription with images over logs in memory, and a port that records its calls. The test controls the time and the
- * turns of the event loop.
+ * For tests: a subscription with images over logs in memory, and a port that records its calls. The test controls the
+ * time and the turns of the event loop.
  */
 
 import { AtomicBuffer } from '@aeron/core';

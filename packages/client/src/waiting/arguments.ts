@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks of arguments that an application passes. Programs in JavaScript have no compiler that would find these mistakes. */
+/**
+ * Checks of arguments that an application passes. Programs in JavaScript have no compiler that would find these
+ * mistakes.
+ */
 import { AeronError, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH, millisecondsOf } from '@aeron/core';
 import type { WaitOptions } from './ports.ts';
 
@@ -34,7 +37,10 @@ export function checkCounter(typeId: number, key: Uint8Array, label: string): vo
   }
 }
 
-/** @returns the timeout in ms, if there is one. @throws AeronError INVALID_ARGUMENT, because a timeout of NaN would wait for ever. */
+/**
+ * @returns the timeout in ms, if there is one.
+ * @throws AeronError INVALID_ARGUMENT, because a timeout of NaN would wait for ever.
+ */
 export function timeoutOf(options: WaitOptions): number | undefined {
   const timeoutMs = millisecondsOf('timeoutMs', options.timeoutMs);
   if (timeoutMs !== undefined && !(timeoutMs >= 0)) {

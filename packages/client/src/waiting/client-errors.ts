@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client's error classes. Check `code` instead of the class: it also works when several versions of the package are installed.
+ * The client's error classes. Check `code` instead of the class: it also works when several versions of the package are
+ * installed.
  */
 
 import { ErrorCode, errorCodeName } from '@aeron/codecs/internal';
@@ -17,14 +18,17 @@ export class RegistrationError extends AeronError {
   override readonly name = 'RegistrationError';
   /** Correlation id of the refused command. */
   readonly correlationId: number;
-  /** Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE for a code that this version does not know. */
+  /**
+   * Name of the driver's error code, such as INVALID_CHANNEL. UNKNOWN_CODE_VALUE for a code that this version does not
+   * know.
+   */
   readonly errorCode: string;
   /** Number of the driver's error code. */
   readonly errorCodeValue: number;
 
   /**
-   * For the conductor, on ON_ERROR. The category prefix is removed from the driver's message. RESOURCE_TEMPORARILY_UNAVAILABLE is a
-   * warning, all other codes are errors.
+   * For the conductor, on ON_ERROR. The category prefix is removed from the driver's message.
+   * RESOURCE_TEMPORARILY_UNAVAILABLE is a warning, all other codes are errors.
    */
   constructor(correlationId: number, errorCodeValue: number, driverMessage: string, options: AeronErrorOptions = {}) {
     const category: ErrorCategory = errorCodeValue === ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE ? 'WARN' : 'ERROR';
@@ -71,7 +75,8 @@ export class ClientTimeoutError extends AeronError {
 }
 
 /**
- * The client could not run for longer than the client liveness timeout: the event loop was blocked or the process was suspended.
+ * The client could not run for longer than the client liveness timeout: the event loop was blocked or the process was
+ * suspended.
  *
  * @source aeron-client/ConductorServiceTimeoutException
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether the application may call the client now: the client must be open, and the call must not come from one of the
- * client's handlers. Also calls these handlers, and passes their errors to the error handler.
+ * Checks whether the application may call the client now: the client must be open, and the call must not come from one
+ * of the client's handlers. Also calls these handlers, and passes their errors to the error handler.
  */
 import { AeronError, isAeronError } from '@aeron/core';
 
@@ -41,7 +41,10 @@ export class ClientGuard {
     }
   }
 
-  /** @returns false while the client is closing, because that closes all resources anyway. @throws AeronError REENTRANT_CALL. */
+  /**
+   * @returns false while the client is closing, because that closes all resources anyway.
+   * @throws AeronError REENTRANT_CALL.
+   */
   mayRelease(): boolean {
     if (this.isActive) {
       this.ensureNotReentrant();
@@ -58,7 +61,8 @@ export class ClientGuard {
   /**
    * Calls a handler of the application.
    *
-   * @throws AeronError TERMINATED when the handler throws it to close the client. All other errors go to the error handler.
+   * @throws AeronError TERMINATED when the handler throws it to close the client. All other errors go to the error
+   * handler.
    */
   callBack(handler: () => unknown): void {
     const wasInCallback = this.#isInCallback;

@@ -5,7 +5,8 @@ import { onAbort } from './on-abort.ts';
 /**
  * Waits on the event loop and keeps the process alive meanwhile.
  *
- * @returns a promise that resolves after `delayMs`, or as soon as the signal fires. It never rejects: the caller checks the signal.
+ * @returns a promise that resolves after `delayMs`, or as soon as the signal fires. It never rejects: the caller checks
+ * the signal.
  */
 export function delay(scheduler: Scheduler, delayMs: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

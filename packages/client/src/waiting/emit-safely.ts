@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Emits an event so that a failing listener affects neither the other listeners nor the client. If a listener throws or its promise
- * rejects, the error goes to `onListenerError`. Unlike `emit`, an `error` event without listeners does not throw.
+ * Emits an event so that a failing listener affects neither the other listeners nor the client. If a listener throws or
+ * its promise rejects, the error goes to `onListenerError`. Unlike `emit`, an `error` event without listeners does not
+ * throw.
  */
 import type { EventEmitter } from 'node:events';
 

@@ -4,8 +4,8 @@ import { setMaxListeners } from 'node:events';
 /**
  * Calls `listener` when the signal fires. Does nothing for a signal that has fired before.
  *
- * An application may use one signal for any number of pending calls. Node would warn of a leak at the eleventh listener, so the limit is
- * removed.
+ * An application may use one signal for any number of pending calls. Node would warn of a leak at the eleventh
+ * listener, so the limit is removed.
  *
  * @returns a function that removes the listener.
  */

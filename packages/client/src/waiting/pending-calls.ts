@@ -33,8 +33,9 @@ export interface PendingCallsOwner<Call> {
 export class PendingCalls<Call extends PendingCall> {
   readonly #owner: PendingCallsOwner<Call>;
   /**
-   * The Map holds only numbers of slots. V8 replaces the table of a Map after many removals, and each old table keeps its values
-   * and the next table alive until a full collection. So calls in a Map would all move to the old generation.
+   * The Map holds only numbers of slots. V8 replaces the table of a Map after many removals, and each old table keeps
+   * its values and the next table alive until a full collection. So calls in a Map would all move to the old
+   * generation.
    */
   readonly #slotByKey = new Map<unknown, number>();
   readonly #slots: (Call | undefined)[] = [];

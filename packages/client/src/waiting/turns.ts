@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A promise that settles at once resumes its caller in a microtask, so a loop of such calls never lets timers and I/O run. Every
- * awaited call therefore passes through here. Once the event loop has been held up for a millisecond, its promise settles in the
- * next turn. The work of the call is not delayed.
+ * A promise that settles at once resumes its caller in a microtask, so a loop of such calls never lets timers and I/O
+ * run. Every awaited call therefore passes through here. Once the event loop has been held up for a millisecond, its
+ * promise settles in the next turn. The work of the call is not delayed.
  */
 import type { Clock, Scheduler } from '@aeron/core/internal';
 
@@ -12,7 +12,11 @@ export const TURN_BUDGET_NS = 1_000_000;
 const MAX_STRIDE = 16;
 const QUICK_STRIDE_NS = TURN_BUDGET_NS / 4;
 
-/** The number of steps until the next reading of the clock. @param elapsedNs what the last `stride` steps have taken. */
+/**
+ * The number of steps until the next reading of the clock.
+ *
+ * @param elapsedNs what the last `stride` steps have taken.
+ */
 export function nextStride(stride: number, elapsedNs: number): number {
   return elapsedNs < QUICK_STRIDE_NS ? Math.min(2 * stride, MAX_STRIDE) : 1;
 }

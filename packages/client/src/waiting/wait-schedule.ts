@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the `Schedule` of one client on the event loop, one pass in a turn (ADR 211). It needs one wake pipe, one immediate and one
- * timer, however much is awaited. The schedule has two stages:
+ * Runs the `Schedule` of one client on the event loop, one pass in a turn (ADR 211). It needs one wake pipe, one
+ * immediate and one timer, however much is awaited. The schedule has two stages:
  *
  *     a wait queue is signalled ─▶ the job of its `WakeSource` ─▶ the job of each `Waiter` that sleeps on this source
  */
@@ -98,7 +98,11 @@ export class WaitSchedule {
     }
   }
 
-  /** Makes a job due. @param keepAlive whether the process stays alive for its visit. If not, the visit can be a millisecond late. */
+  /**
+   * Makes a job due.
+   *
+   * @param keepAlive whether the process stays alive for its visit. If not, the visit can be a millisecond late.
+   */
   visitSoon(job: Job, keepAlive: boolean): void {
     if (this.#isInPass) {
       this.#wantsHeldTurn ||= keepAlive;
@@ -188,7 +192,8 @@ export class WaitSchedule {
 
   #runPass(): void {
     this.#hasYielded = false;
-    // The pass after an exception only completes the one that was cut short, so the jobs that are due may need one more.
+    // The pass after an exception only completes the one that was cut short, so the jobs that are due may need one
+    // more.
     this.#wantsHeldTurn = this.#hasThrown;
     this.#hasThrown = true;
     this.#isInPass = true;
@@ -206,7 +211,10 @@ export class WaitSchedule {
     }
   }
 
-  /** Afterwards either a pass follows at once, or the next signal wakes this thread and the timer covers the next deadline. */
+  /**
+   * Afterwards either a pass follows at once, or the next signal wakes this thread and the timer covers the next
+   * deadline.
+   */
   #planNextPass(): void {
     if (this.#isInPass) {
       return;
@@ -257,8 +265,9 @@ interface Sleeping {
 }
 
 /**
- * What a `Waiter` can sleep on: a subscription, the window of a publication, or anything of a client. Its wait queues belong to one job.
- * They are armed only for a waiter that sleeps, so a producer pays nothing for a consumer that is busy or polls by itself.
+ * What a `Waiter` can sleep on: a subscription, the window of a publication, or anything of a client. Its wait queues
+ * belong to one job. They are armed only for a waiter that sleeps, so a producer pays nothing for a consumer that is
+ * busy or polls by itself.
  */
 export class WakeSource {
   readonly waits: WaitSchedule;
@@ -295,8 +304,8 @@ export class WakeSource {
   }
 
   /**
-   * For an agent that runs the client: makes the wait queues of this source wake a job of the agent. The job of `WaitSchedule.anything`
-   * gets the events of the driver, and the wait queues of all sources without such a job.
+   * For an agent that runs the client: makes the wait queues of this source wake a job of the agent. The job of
+   * `WaitSchedule.anything` gets the events of the driver, and the wait queues of all sources without such a job.
    */
   wakes(job: Job | undefined): void {
     this.agentJob = job;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How code in the application's event loop waits (ADR 211). A `Waiter` is the job of one loop, and decides when that loop polls next.
- * `waitUntil` is the loop of every call that waits for a condition.
+ * How code in the application's event loop waits (ADR 211). A `Waiter` is the job of one loop, and decides when that
+ * loop polls next. `waitUntil` is the loop of every call that waits for a condition.
  */
 
 import { AeronError } from '@aeron/core';
@@ -42,15 +42,18 @@ export interface WaiterOptions {
   readonly idleStrategy?: IdleStrategy | undefined;
   /** Whether a scheduled callback keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
-  /** Turns of the event loop with a poll each before it polls once per millisecond, if nobody wakes it. Default 1000. */
+  /**
+   * Turns of the event loop with a poll each before it polls once per millisecond, if nobody wakes it. Default 1000.
+   */
   readonly eagerTurns?: number;
   /** Whether the loop also waits for something that nobody signals. Default false. */
   readonly mustPoll?: boolean | undefined;
 }
 
 /**
- * Polls may follow each other directly for about a millisecond. Then other work of the event loop gets its turn. An idle loop spins
- * briefly, and then sleeps until its source is notified. The owner must call `cancel` when the loop ends.
+ * Polls may follow each other directly for about a millisecond. Then other work of the event loop gets its turn. An
+ * idle loop spins briefly, and then sleeps until its source is notified. The owner must call `cancel` when the loop
+ * ends.
  */
 export class Waiter {
   readonly #clock: Clock;
@@ -94,7 +97,10 @@ export class Waiter {
     this.#turnStartNs = this.#lastReadNs = clock.nanoTime();
   }
 
-  /** Replaces what ends its sleep. Set it while no callback is scheduled, and before `wakeAt`. The loop then polls once more. */
+  /**
+   * Replaces what ends its sleep. Set it while no callback is scheduled, and before `wakeAt`. The loop then polls once
+   * more.
+   */
   set source(source: WakeSource) {
     if (source !== this.#source) {
       if (source.waits !== this.#source.waits) {
@@ -319,7 +325,8 @@ export interface WaitEnds {
  * Calls `probe` now, and again whenever `waiter` says so, until it returns something other than undefined.
  *
  * @param waiter is cancelled at the end.
- * @returns the result of the probe. Rejects with what the probe throws, the reason of the signal, or the error of the timeout.
+ * @returns the result of the probe. Rejects with what the probe throws, the reason of the signal, or the error of the
+ * timeout.
  */
 export function waitUntil<T>(
   waiter: Pick<Waiter, 'idled' | 'wakeAt' | 'cancel'>,
@@ -348,7 +355,8 @@ export function waitUntil<T>(
         } else {
           waiter.wakeAt(timeout?.deadlineNs ?? Number.POSITIVE_INFINITY);
           if (waiter.idled(attempt)) {
-            queueMicrotask(attempt); // not directly: a later probe may run the client, and the caller may be one of its handlers
+            // Not directly: a later probe may run the client, and the caller may be one of its handlers.
+            queueMicrotask(attempt);
           }
         }
       } catch (error) {

@@ -61,7 +61,9 @@ export class AdminRequests {
     }
   }
 
-  /** A name that is no member's is an error. The removal names the id, so that it can be repeated with the next leader. */
+  /**
+   * A name that is no member's is an error. The removal names the id, so that it can be repeated with the next leader.
+   */
   async remove(target: string, { signal, timeoutMs = MEMBERS_TIMEOUT_MS }: WaitOptions): Promise<void> {
     const { clock } = this.#dependencies;
     const startNs = clock.nanoTime();

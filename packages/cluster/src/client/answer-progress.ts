@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Remembers when requests were answered. A request that waits behind earlier ones of its client makes progress while those
- * are answered. The answer to a later request does not count, so a request that was lost still times out. See ADR 222.
+ * Remembers when requests were answered. A request that waits behind earlier ones of its client makes progress while
+ * those are answered. The answer to a later request does not count, so a request that was lost still times out. See
+ * ADR 222.
  */
 
 /** Answers within this time share a record. */

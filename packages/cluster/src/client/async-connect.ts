@@ -78,7 +78,9 @@ export class AsyncConnect {
   readonly #task: Task<OpenedSession, ConnectStep>;
   #step: ConnectStep = 'ADD_EGRESS_SUBSCRIPTION';
   #deadlineNs = 0;
-  /** What has happened so far. Each thing counts as progress once, so that members can't keep a client busy for ever. */
+  /**
+   * What has happened so far. Each thing counts as progress once, so that members can't keep a client busy for ever.
+   */
   readonly #milestones = new Set<string>();
   /** The time at which the client stops waiting for the member that it asked. */
   #overdueNs = Number.POSITIVE_INFINITY;

@@ -3,6 +3,7 @@
 
 import { resolveConnectOptions } from '@aeron/client/internal';
 import type { ConnectConfig, ConnectDependencies } from '@aeron/client/low-level';
+import type { Duration } from '@aeron/core';
 import type { SettingsOptions } from '@aeron/core/internal';
 import { type ClusterChannels, clusterChannels } from './cluster-channels.ts';
 import { type ClusterClientSettings, clusterClientSettings } from './cluster-client-settings.ts';
@@ -27,4 +28,25 @@ export function resolveClusterClientOptions(options: ClusterClientOptions): Clus
     defaultClientName: 'cluster-client',
     channels: clusterChannels(config.settings, config.platform),
   });
+}
+
+/** The timeout and the abort signal of a call that waits for the cluster. */
+export interface ClusterWaitOptions {
+  /** Ends the wait. The promise rejects with the reason of the signal. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * Default: the message timeout. For a request, that begins anew with each answer to an earlier one of this client.
+   */
+  readonly timeoutMs?: Duration | undefined;
+}
+
+/** The options of a request. */
+export interface ClusterRequestOptions extends ClusterWaitOptions {
+  /**
+   * Whether the service may handle the message twice without harm. Then it is sent again if the leader or the session
+   * has changed before the answer came. Default false: a message that was lost with the old leader ends in a TIMEOUT.
+   */
+  readonly isRepeatable?: boolean | undefined;
+  /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */
+  readonly onSent?: (() => void) | undefined;
 }

@@ -33,6 +33,8 @@ import { AdminRequests } from './admin-requests.ts';
 import {
   type ClusterClientConfig,
   type ClusterClientOptions,
+  type ClusterRequestOptions,
+  type ClusterWaitOptions,
   resolveClusterClientOptions,
 } from './cluster-client-options.ts';
 import type { ClusterClientEvents, ClusterSessionFacts, SessionLossCause } from './cluster-link.ts';
@@ -42,14 +44,6 @@ import { ClusterMessage } from './egress-stream.ts';
 import { MessageQueue } from './message-queue.ts';
 import type { RequestKey } from './pending-requests.ts';
 import { PendingRequests } from './pending-requests.ts';
-
-/** The timeout and the abort signal of a call that waits for the cluster. */
-export interface ClusterWaitOptions {
-  /** Ends the wait. The promise rejects with the reason of the signal. */
-  readonly signal?: AbortSignal | undefined;
-  /** Default: the message timeout. For a request, that begins anew with each answer to an earlier one of this client. */
-  readonly timeoutMs?: Duration | undefined;
-}
 
 /** The options of {@link ClusterClient.connect}. */
 export type ClusterConnectOptions = ClusterClientOptions & {
@@ -63,17 +57,6 @@ export type ClusterConnectOptions = ClusterClientOptions & {
   /** Reads the key from an answer, for requests by key. It returns undefined for any other message. */
   readonly keyOf?: ((message: ClusterMessage) => RequestKey | undefined) | undefined;
 };
-
-/** The options of a request. */
-export interface ClusterRequestOptions extends ClusterWaitOptions {
-  /**
-   * Whether the service may handle the message twice without harm. Then it is sent again if the leader or the session
-   * has changed before the answer came. Default false: a message that was lost with the old leader ends in a TIMEOUT.
-   */
-  readonly isRepeatable?: boolean | undefined;
-  /** Called each time the message was sent. A request that fails without such a call has certainly not been handled. */
-  readonly onSent?: (() => void) | undefined;
-}
 
 /**
  * A client for the event loop. It follows the leader, keeps its session alive, and opens another session if that is
@@ -168,7 +151,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Opens a session with the leader of a cluster. The clients of one thread connect up to 16 at a time, and the others wait.
+   * Opens a session with the leader of a cluster. The clients of one thread connect up to 16 at a time, and the others
+   * wait.
    *
    *     await using client = await ClusterClient.connect({ ingressEndpoints: '0=a:9002,1=b:9102,2=c:9202' });
    *
@@ -300,7 +284,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
    * @param match the key that `keyOf` reads from the answer, or a function that recognises the answer. Functions are
    * asked from the oldest request on, so they are as fast as keys only while all messages are answers in that order.
    * @throws AeronError TIMEOUT, CLUSTER_SESSION_LOST, CLUSTER_HISTORY_CHANGED, CLOSED; the signal's reason. Then it is
-   * unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without `keyOf`.
+   * unknown whether the cluster has handled the message. INVALID_ARGUMENT for a key that is pending, or without
+   * `keyOf`.
    */
   request(
     message: MessageBytes | MessageParts,
@@ -428,7 +413,11 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
     return this.#adminRequests.snapshot(options);
   }
 
-  /** The members, as the leader sees them. @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason. */
+  /**
+   * The members, as the leader sees them.
+   *
+   * @throws AeronError TIMEOUT, by default after 30 s; CLOSED; the signal's reason.
+   */
   async members(options: ClusterWaitOptions = {}): Promise<readonly ClusterMemberInfo[]> {
     return (await this.#adminRequests.members({ action: 'list', target: '', address: '' }, options)).members;
   }
@@ -473,7 +462,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   }
 
   /**
-   * Waits until all that was offered so far has reached the leader's machine. Only an answer confirms that the cluster has handled it.
+   * Waits until all that was offered so far has reached the leader's machine. Only an answer confirms that the cluster
+   * has handled it.
    *
    * @throws AeronError TIMEOUT while the cluster does not take the messages; otherwise as `Publication.flush`.
    */
@@ -491,8 +481,8 @@ export class ClusterClient extends EventEmitter<ClusterClientEvents> {
   /**
    * Ends the session, and the Aeron client if the application has not supplied it. Pending requests fail. Idempotent.
    *
-   * It waits, up to `closeTimeoutNs` of the Aeron client, until the messages without an answer have reached the leader's machine.
-   * Otherwise the error handler gets NOT_DELIVERED.
+   * It waits, up to `closeTimeoutNs` of the Aeron client, until the messages without an answer have reached the
+   * leader's machine. Otherwise the error handler gets NOT_DELIVERED.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close();

@@ -4,7 +4,9 @@
  * media drivers, and none would finish in time. Those that come later ask only the leader. See ADR 206.
  */
 
-/** The first clients ask all members, which costs several times as much. Each success lets one more connect at a time. */
+/**
+ * The first clients ask all members, which costs several times as much. Each success lets one more connect at a time.
+ */
 const FIRST_CONNECTS_AT_ONCE = 2;
 const CONNECTS_AT_ONCE = 16;
 
@@ -24,7 +26,11 @@ interface Crowd {
 export interface ConnectTurn {
   /** The leader that the client before has just found. */
   readonly leaderEndpoint: string | undefined;
-  /** Call it at the first session or error. Idempotent. @param leaderEndpoint undefined after an error; empty if the ingress channel alone reaches the cluster. */
+  /**
+   * Call it at the first session or error. Idempotent.
+   *
+   * @param leaderEndpoint undefined after an error; empty if the ingress channel alone reaches the cluster.
+   */
   end(leaderEndpoint?: string): void;
 }
 

@@ -11,7 +11,10 @@ import { MemberIngress } from './member-ingress.ts';
 
 /** Followers keep redirecting to a dead leader until its heartbeat times out. */
 const REDIRECT_TIMEOUT_NS = 2e9;
-/** A member may refuse a stream for good once that has timed out. So one that does not connect is replaced after this time. */
+/**
+ * A member may refuse a stream for good once that has timed out. So one that does not connect is replaced after this
+ * time.
+ */
 const RENEWAL_NS = 20e9;
 /** A stream that was connected is replaced as soon as it is not. */
 const AT_ONCE = Number.NEGATIVE_INFINITY;
@@ -59,7 +62,9 @@ export class IngressMembers {
     return Math.min(this.#redirectEndNs, ...times);
   }
 
-  /** The member to ask now, if one takes messages. It then comes last, so that one that never answers is passed over. */
+  /**
+   * The member to ask now, if one takes messages. It then comes last, so that one that never answers is passed over.
+   */
   next(): ConnectedMember | undefined {
     const nowNs = this.#config.platform.clock.nanoTime();
     if (nowNs >= this.#redirectEndNs) {

@@ -278,8 +278,9 @@ export class PendingRequests {
 export type RequestKey = number | bigint | string;
 
 /**
- * A class, because V8 moves the allocation of an object literal to the old generation once many of its objects have survived.
- * There an answered request would keep its message, its promise and its answer alive until the next full collection.
+ * A class, because V8 moves the allocation of an object literal to the old generation once many of its objects have
+ * survived. There an answered request would keep its message, its promise and its answer alive until the next full
+ * collection.
  */
 class PendingRequest implements PendingCall {
   readonly key: unknown;

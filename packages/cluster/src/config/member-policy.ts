@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The settings that decide which clients a member admits, and what it lets them do. All members need the same. See ADR 228. */
+/**
+ * The settings that decide which clients a member admits, and what it lets them do. All members need the same. See
+ * ADR 228.
+ */
 
 const AUTHENTICATORS = ['none', 'custom'] as const;
 const AUTHORISATIONS = ['ALLOW_BACKUP_AND_STANDBY', 'ALLOW_ALL', 'DENY_ALL', 'custom'] as const;
@@ -11,7 +14,9 @@ interface PolicyRow {
   readonly names?: readonly string[];
 }
 
-/** Messages between members carry each row as an int32, in this order. Code can't be compared, so only its presence is. */
+/**
+ * Messages between members carry each row as an int32, in this order. Code can't be compared, so only its presence is.
+ */
 export const POLICY_ROWS = {
   authenticator: { what: 'authenticator', property: 'aeron.cluster.authenticator.supplier', names: AUTHENTICATORS },
   authorisation: {

@@ -279,7 +279,8 @@ function meetLeader(member: Member, message: NewLeadershipTerm): void {
       break;
     case 'none':
       if (member.configuration.termId < leadershipTermId) {
-        member.storeConfiguration({ ...member.configuration, termId: leadershipTermId }); // the term came with a snapshot
+        // The term came with a snapshot.
+        member.storeConfiguration({ ...member.configuration, termId: leadershipTermId });
       }
       member.follow(new Follower(message));
       break;

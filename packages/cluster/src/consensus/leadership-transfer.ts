@@ -90,7 +90,10 @@ export function transferToFitFollower(
   }
 }
 
-/** The time for the end of the log to be committed. It may have to wait for a running sync of the leader's disk, and then for its own. */
+/**
+ * The time for the end of the log to be committed. It may have to wait for a running sync of the leader's disk, and
+ * then for its own.
+ */
 export function transferTimeoutMs({ asLeader, settings }: Member): number {
   return settings.electionTimeoutMs + 2 * asLeader.diskRace.ownMs;
 }
@@ -183,7 +186,9 @@ function refusal(member: Member, request: TransferLeadership): string | undefine
     : `the transferee is not an active follower: memberId=${request.transfereeId}`;
 }
 
-/** Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer. */
+/**
+ * Unfit members are the last choice. Reference members are the second choice, because they ignore a LeadershipTransfer.
+ */
 function candidates(member: Member, { transfereeId }: TransferLeadership): Progress[] {
   const { asLeader, peers } = member;
   const active = asLeader.voters.filter(

@@ -101,7 +101,9 @@ export interface Verdict {
   readonly unstoredTerm?: LogTerm;
 }
 
-/** Frames of the reference have no checksum. A term with a flipped bit must not become the term of the whole cluster. */
+/**
+ * Frames of the reference have no checksum. A term with a flipped bit must not become the term of the whole cluster.
+ */
 const MAX_UNSTORED_TERMS = 1024;
 
 const lacks = (kind: RepairCause['kind'], reason: string) => ({ repairCause: { kind, reason } });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The decision at each start of a member: it goes on, founds a history, joins one, is repaired, or refuses. See ADR 217.
+ * The decision at each start of a member: it goes on, founds a history, joins one, is repaired, or refuses. See
+ * ADR 217.
  *
  * `identify` needs only the directory and the settings, and says which member starts. `planStart` adds what that member
  * has heard from the others. In both, the first row that applies decides.
@@ -24,7 +25,9 @@ export interface HistoryOrigin {
 
 /** What the record of a member says about its cluster. */
 export interface StartRecord {
-  /** Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members. */
+  /**
+   * Identifies the cluster; see ADR 181. Undefined until the member has asked the others. 0 beside reference members.
+   */
   readonly historyId?: number | undefined;
   readonly origin?: HistoryOrigin | undefined;
   /** This member, and all members. */
@@ -230,12 +233,14 @@ const NEW_HISTORY_ROWS = {
     const left = readyDiskIds(facts).filter((diskId) => begun !== undefined && !counts(begun, diskId));
     return begun && ((left.length >= quorumOf(facts) && runsRefusal(begun)) || WAIT);
   },
-  // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must copy.
+  // The lowest voter chooses the id, so that there is only one. It waits a little for all, because a late one must
+  // copy.
   MAJORITY: (facts) => {
     const { askingIds, configuration, disks, hasWaited, memberId, origin, randomId } = facts;
     const { ids } = votersOf(configuration, memberId);
     const founderDiskIds = readyDiskIds(facts);
-    // A voter that has just asked for our disk, and is now silent, may be storing a history id. We must not choose a second.
+    // A voter that has just asked for our disk, and is now silent, may be storing a history id. We must not choose a
+    // second.
     const silentIds = askingIds.filter((id) => !disks.some((disk) => disk.memberId === id));
     const restoredIds = disks.filter((disk) => disk.sourceId === origin?.sourceId).map((disk) => disk.memberId);
     const isFirst = [...silentIds, ...restoredIds].every((id) => id > memberId);
@@ -251,7 +256,8 @@ const NO_HISTORY_ROWS = {
   OTHERS_HAVE_HISTORY: (facts) =>
     facts.disks.some(({ historyId }) => historyId !== NO_HISTORY) && withHistory(facts, 'join', facts.diskId),
   LISTENING: ({ hasListened, historyId }) => historyId === undefined && !hasListened && WAIT,
-  // One that the settings name may still answer. A member that has learnt a change from such a one waits for its voters.
+  // One that the settings name may still answer. A member that has learnt a change from such a one waits for its
+  // voters.
   CLAIMED: ({ configuration, hasWaited, historyId, stranger }) =>
     historyId === undefined &&
     stranger !== undefined &&
@@ -284,7 +290,8 @@ export function mayFound(record: StartRecord): boolean {
 
 /**
  * Whether this disk and others are new, and so many that they may have been a quorum of the history that the rest has.
- * A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has all entries.
+ * A disk counts as new until its repair has caught up, unless the leader of the latest term still runs, which has all
+ * entries.
  */
 function hasLostMajority(facts: StartFacts): boolean {
   const { configuration, diskId, disks, hasReferenceMember, historyId, lack, leadershipTermId, memberId } = facts;

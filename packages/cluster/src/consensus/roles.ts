@@ -147,7 +147,9 @@ export class DiskRace {
     return this.#entry !== undefined;
   }
 
-  /** Times the first of the new entries. Flow control may keep the last one from the others until the leader commits. */
+  /**
+   * Times the first of the new entries. Flow control may keep the last one from the others until the leader commits.
+   */
   onAppended(nowMs: number, endPosition: number): void {
     this.#entry ??= { position: Math.min(this.#endPosition + 1, endPosition), appendedMs: nowMs };
     this.#endPosition = endPosition;

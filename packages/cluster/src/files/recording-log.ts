@@ -144,7 +144,9 @@ export class RecordingLog {
     this.#remove((entry) => entry.type === 'SNAPSHOT' && entry.recordingId === recordingId);
   }
 
-  /** Removes the snapshots beyond a log position, and syncs. If they were only invalid, a validation would restore them. */
+  /**
+   * Removes the snapshots beyond a log position, and syncs. If they were only invalid, a validation would restore them.
+   */
   removeSnapshotsAfter(position: number): void {
     for (const { type, logPosition, recordingId } of this.entries) {
       if (type === 'SNAPSHOT' && logPosition > position) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `removed.txt` says that the cluster has committed the removal of the member in this directory. It keeps the member from
- * starting, and tells a supervisor that it may delete the data. An exit status can't, because a shutdown is a clean end too.
+ * `removed.txt` says that the cluster has committed the removal of the member in this directory. It keeps the member
+ * from starting, and tells a supervisor that it may delete the data. An exit status can't, because a shutdown is a
+ * clean end too.
  */
 import { type Files, replaceFile } from '@aeron/core/internal';
 

@@ -35,7 +35,10 @@ export interface KeyFileOptions {
 /** The options of {@link connect}. It also takes those of a `ClusterClient`. */
 export type ConnectOptions = Omit<ClusterConnectOptions, 'keyOf' | 'readsStandby'> &
   KeyFileOptions & {
-    /** The addresses of some or all members, as given to `serve`. The client learns the others. Default: `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`. */
+    /**
+     * The addresses of some or all members, as given to `serve`. The client learns the others. Default:
+     * `aeron.cluster.ingress.endpoints`, or else `['localhost:9000']`.
+     */
     readonly peers?: readonly string[] | undefined;
     /** The time to keep trying while the cluster starts or elects a leader; default 30 s. */
     readonly connectTimeoutMs?: Duration | undefined;

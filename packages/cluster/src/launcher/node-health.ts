@@ -28,8 +28,8 @@ import type { Part } from './start-parts.ts';
 const READY_STATES: readonly (ModuleState | undefined)[] = ['ACTIVE', 'SNAPSHOT', 'SUSPENDED'];
 
 /**
- * A member is healthy also without a quorum: a restart would not bring the other members back. It is ready if it leads, or has caught up
- * with a leader, and reports no problem.
+ * A member is healthy also without a quorum: a restart would not bring the other members back. It is ready if it leads,
+ * or has caught up with a leader, and reports no problem.
  */
 export interface NodeHealth extends Health {
   readonly role?: string | undefined;
@@ -108,7 +108,10 @@ function memberLines({ isHealthy, isReady, role, leadershipTermId, commitPositio
   ].flat();
 }
 
-/** The names of the callers are left out, because anybody may read the metrics. Of several services, the newest is shown. */
+/**
+ * The names of the callers are left out, because anybody may read the metrics. Of several services, the newest is
+ * shown.
+ */
 export const MEMBER_METRICS = [
   { name: 'elections_total', counter: 'ELECTION_COUNT', type: 'counter', divisor: 1 },
   { name: 'snapshots_total', counter: 'SNAPSHOT_COUNT', type: 'counter', divisor: 1 },

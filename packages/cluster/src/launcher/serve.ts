@@ -61,13 +61,15 @@ export interface ServeOptions extends MemberCredentials, KeyFileOptions {
   /** `host:port` of this member; default `localhost:9000`. It uses the five UDP ports above that port. */
   readonly self?: string | undefined;
   /**
-   * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this member
-   * alone. A member with data takes the members from its directory.
+   * The addresses of the members that found the cluster, with `self`, in the same order everywhere. Default: this
+   * member alone. A member with data takes the members from its directory.
    */
   readonly peers?: readonly string[] | undefined;
   /** The address of one or more members of a running cluster. A member with an empty directory asks them to add it. */
   readonly join?: string | readonly string[] | undefined;
-  /** Whether a member that joins stays a standby, which does not vote. Otherwise it votes as soon as it has caught up. */
+  /**
+   * Whether a member that joins stays a standby, which does not vote. Otherwise it votes as soon as it has caught up.
+   */
   readonly standby?: boolean | undefined;
   /** Settings of driver, archive, consensus module and service, by their property names. */
   readonly properties?: Readonly<Record<string, string | undefined>> | undefined;
@@ -96,7 +98,8 @@ export interface ServedMember<S extends Shape> extends AsyncDisposable {
   /** For a founder, the index of `self` in `peers`. */
   readonly memberId: number;
   /**
-   * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the process unless you handle it.
+   * Resolves when the member has ended cleanly, also after its removal. Rejects if it has failed, which ends the
+   * process unless you handle it.
    */
   readonly closed: Promise<void>;
   /** Connects a client through the media driver of this member. */
@@ -223,7 +226,9 @@ function ingressEndpointsOf(addresses: readonly string[]): string {
   return addresses.map((address) => memberAt(0, String(address)).ingressEndpoint).join();
 }
 
-/** The driver closes only with the member's thread. The service may notice that first, but the thread has the reason. */
+/**
+ * The driver closes only with the member's thread. The service may notice that first, but the thread has the reason.
+ */
 function followsFromShutdown(error: unknown): boolean {
   return error instanceof DriverShutdownError || (error instanceof Error && error.cause instanceof DriverShutdownError);
 }
@@ -247,10 +252,12 @@ async function startMember(sources: NodeSources, onError: ErrorHandler, launch: 
     await closeInReverse(services);
     const service = await launch();
     services = [service];
-    service.closed.catch((error) => followsFromShutdown(error) || onFailure(error)); // it also ends cleanly, with its module
+    // It also ends cleanly, with its module.
+    service.closed.catch((error) => followsFromShutdown(error) || onFailure(error));
   };
   const close = async (parts: readonly Part[]): Promise<void> => {
-    // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a failure.
+    // The node goes first: a leader needs its service for the leadership transfer, and would take its end for a
+    // failure.
     await closeInReverse(parts);
     await replacing;
     await closeInReverse(services);

@@ -6,7 +6,9 @@ import type { ClientSession } from '../service/client-session.ts';
 
 const identities = new WeakMap<ClientSession, string>();
 
-/** The principal of a session as text. One that is no plain name is in hexadecimal, so different ones never look alike. */
+/**
+ * The principal of a session as text. One that is no plain name is in hexadecimal, so different ones never look alike.
+ */
 export function identityOf(session: ClientSession): string {
   let identity = identities.get(session);
   if (identity === undefined) {
@@ -21,7 +23,10 @@ export function identityOf(session: ClientSession): string {
 
 const MEMBER_PRINCIPAL = 'member';
 
-/** Whether the session has the rights of a member. In a cluster with keys, a client without one needs the principal for that. */
+/**
+ * Whether the session has the rights of a member. In a cluster with keys, a client without one needs the principal for
+ * that.
+ */
 export function isMember(session: ClientSession): boolean {
   return session.isKeyless ? identityOf(session) === MEMBER_PRINCIPAL : mayBeMember(session);
 }

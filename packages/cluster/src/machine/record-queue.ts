@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records of bytes that are found by a key, and dropped in the order in which they were added. They lie in pages outside
- * the object heap, so the garbage collector does not visit them. No step takes longer as the queue grows. See ADR 234.
+ * Records of bytes that are found by a key, and dropped in the order in which they were added. They lie in pages
+ * outside the object heap, so the garbage collector does not visit them. No step takes longer as the queue grows. See
+ * ADR 234.
  *
- * The pages are one stream of bytes, and a position counts from its start. The index is a linear hash table: it grows and
- * shrinks by one bucket at a time. A bucket has the position of its newest record, and each record that of the one before.
- * A position before the oldest record ends a chain, so dropping a record changes no chain.
- * The newest records enter the index only when one is looked for. Most answers are dropped before that.
+ * The pages are one stream of bytes, and a position counts from its start. The index is a linear hash table: it grows
+ * and shrinks by one bucket at a time. A bucket has the position of its newest record, and each record that of the one
+ * before. A position before the oldest record ends a chain, so dropping a record changes no chain. The newest records
+ * enter the index only when one is looked for. Most answers are dropped before that.
  */
 import { fail } from '@aeron/core/internal';
 
@@ -115,7 +116,10 @@ class Pages {
 
 export class RecordQueue {
   size = 0;
-  /** What the records take in memory, with their share of pages and index. It depends only on them, so it is the same on all members. */
+  /**
+   * What the records take in memory, with their share of pages and index. It depends only on them, so it is the same on
+   * all members.
+   */
   memoryLength = 0;
   /** No record has had a higher rank. */
   highestRank = Number.NEGATIVE_INFINITY;
@@ -308,7 +312,9 @@ function behind(position: number, length: number): number {
   return restLength < HEADER_LENGTH ? end + restLength : end;
 }
 
-/** A page costs an eighth more than its bytes, and a record has about one bucket. `heap.slow.test.ts` checks the sum. */
+/**
+ * A page costs an eighth more than its bytes, and a record has about one bucket. `heap.slow.test.ts` checks the sum.
+ */
 function memoryOf(length: number): number {
   return length + (length >> 3) + 16;
 }

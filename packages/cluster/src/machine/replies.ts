@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Collects what an entry has to say, and says it when the entry has ended. So a failure is reported before any answer,
- * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be skipped.
+ * which makes the answers wait for the members' vote. And an entry that hangs has confirmed nothing, so it can be
+ * skipped.
  */
 import { AeronError } from '@aeron/core';
 import { answerFields, encode, type Outcome, PackedWriter } from '@aeron/services/internal';

@@ -21,8 +21,9 @@ export type Pieces = AsyncIterable<{ readonly data: Uint8Array }> | Iterable<{ r
 export type RowLoader<Key, Value> = (key: Key, value: Value) => unknown;
 
 /**
- * Encodes the rows as the result is read. The values are: the format, for each section that has rows `{ section: name }`
- * and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a whole value.
+ * Encodes the rows as the result is read. The values are: the format, for each section that has rows
+ * `{ section: name }` and its rows as `[key, value]`, and nil. The first byte of a piece tells whether it ends with a
+ * whole value.
  */
 export function* writeSections(sections: readonly Section[]): Iterable<Uint8Array> {
   const piece = new Uint8Array(MAX_PIECE_LENGTH);

@@ -49,7 +49,9 @@ export class Shares {
     return used >= limit - (this.#total - used) / 2;
   }
 
-  /** Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep. */
+  /**
+   * Whether a new identity would get less than a quarter of the limit. Then all lose what they are not sure to keep.
+   */
   isCrowded(limit: number): boolean {
     return this.#total > 1.5 * limit;
   }

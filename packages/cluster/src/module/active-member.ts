@@ -367,7 +367,9 @@ interface HousekeepingDependencies extends EffectTargets {
   readonly actions: EffectActions;
 }
 
-/** The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status. */
+/**
+ * The work that a member needs only every few milliseconds: timeouts, requests of operators, and reports of its status.
+ */
 class Housekeeping {
   /** Whether a client has sent something since the last report to the rules. */
   hasHeardClient = false;

@@ -142,7 +142,8 @@ async function assemble(given: ConsensusModulePlan, resources: Resources, aeron:
     resources.membership ?? (await joinCluster(given, { aeron, consensusSubscription, markFile, onError }));
   if (resources.membership === undefined) {
     const { historyId, repairCause, latestTermId, memberId } = memberFiles.record;
-    // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised nothing.
+    // A record that is lost proves nothing, and the repair replaces all that it says. An unused one has promised
+    // nothing.
     const isOwned = repairCause?.kind !== 'LOST' && (historyId !== undefined || latestTermId >= 0);
     const refusal = ownerRefusal(isOwned ? memberId : undefined, membership.memberId);
     if (refusal !== undefined) {

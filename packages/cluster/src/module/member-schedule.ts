@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when the parts of an active member run. Each source of inputs is a job. After any of them has worked, the
- * member advances in the same pass. A member that is in the middle of something, such as an election, polls all of them.
+ * member advances in the same pass. A member that is in the middle of something, such as an election, polls all of
+ * them.
  */
 import type { CycleTime, Job } from '@aeron/core/internal';
 

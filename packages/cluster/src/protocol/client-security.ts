@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A driver with keys admits only members to a channel, unless the channel says otherwise. In a cluster, only ingress
- * and egress also admit clients, and the consensus channel admits replicas. A driver without keys is not affected. See ADR 120.
+ * and egress also admit clients, and the consensus channel admits replicas. A driver without keys is not affected. See
+ * ADR 120.
  */
 import type { Aeron } from '@aeron/client';
 import { ChannelUri, hasTransportSecurity } from '@aeron/codecs/internal';

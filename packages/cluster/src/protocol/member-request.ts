@@ -11,8 +11,9 @@ const MAX_REQUEST_LENGTH = 3000;
 const MEMBER_ACTIONS = ['list', 'add', 'addStandby', 'promote', 'move', 'remove', 'find', 'withdraw'] as const;
 
 /**
- * It names a goal, so it may be repeated. The leader keeps no request, so it can't tell a finished removal from a mistyped
- * name. Whoever removes a member therefore asks for its id with `find` first. A tool takes back its request with `withdraw`.
+ * It names a goal, so it may be repeated. The leader keeps no request, so it can't tell a finished removal from a
+ * mistyped name. Whoever removes a member therefore asks for its id with `find` first. A tool takes back its request
+ * with `withdraw`.
  */
 export interface MemberRequest {
   readonly action: (typeof MEMBER_ACTIONS)[number];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives a directory the files that a set of snapshots names. Repairs, standby snapshots, backups and restores all use it.
- * See ADR 238. For each file, the first step that gives the right checksum counts:
+ * Gives a directory the files that a set of snapshots names. Repairs, standby snapshots, backups and restores all use
+ * it. See ADR 238. For each file, the first step that gives the right checksum counts:
  *
  *     the local bytes ─▶ the local bytes and the rest from a source ─▶ all bytes from a source ─▶ the next source
  */
@@ -64,7 +64,10 @@ export class FileCopier {
   #askedNs = 0;
   #copied = { fileCount: 0, length: 0 };
 
-  /** @param known the lists of snapshots that count in this directory. Their bytes are not read again, unless they are suspect. */
+  /**
+   * @param known the lists of snapshots that count in this directory. Their bytes are not read again, unless they are
+   * suspect.
+   */
   constructor(platform: Pick<Platform, 'clock' | 'files'>, clusterDirectory: string, known: FileLists = []) {
     this.#platform = platform;
     this.#clusterDirectory = clusterDirectory;
@@ -74,10 +77,12 @@ export class FileCopier {
   }
 
   /**
-   * Ends when the files are verified and durable. Without sources it changes no file, so the services may run meanwhile.
+   * Ends when the files are verified and durable. Without sources it changes no file, so the services may run
+   * meanwhile.
    *
    * @param sources in the order in which to try them. They are closed at the end.
-   * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source has delivered; Error if the local disk fails.
+   * @throws AeronError SNAPSHOT_UNUSABLE for the first file that no source has delivered; Error if the local disk
+   * fails.
    */
   *copy(wanted: FileLists, sources: readonly FileSource[]): Task<CopiedFiles> {
     const { files } = this.#platform;
@@ -224,7 +229,9 @@ export class FileCopier {
     }
   }
 
-  /** Appends the rest in place. The mark keeps a crash from leaving bytes of the right length that nobody has verified. */
+  /**
+   * Appends the rest in place. The mark keeps a crash from leaving bytes of the right length that nobody has verified.
+   */
   *#extend(target: Target, source: FileSource, local: Prefix): Task<boolean> {
     const { files } = this.#platform;
     const { directory, file } = target;
@@ -241,7 +248,8 @@ export class FileCopier {
         }
       }
     } catch (error) {
-      // Bytes that a snapshot names were not read again, so their last sector can be bad. A whole copy gets new sectors.
+      // Bytes that a snapshot names were not read again, so their last sector can be bad. A whole copy gets new
+      // sectors.
       if ((error as { readonly code?: unknown }).code !== 'EIO') {
         throw error;
       }

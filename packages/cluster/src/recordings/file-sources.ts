@@ -22,7 +22,11 @@ export interface FileRange {
 export interface FileSource {
   /** Names it in errors. */
   readonly label: string;
-  /** Does what is due. The first call begins to connect. @returns whether it can be read; the reason if it never can. */
+  /**
+   * Does what is due. The first call begins to connect.
+   *
+   * @returns whether it can be read; the reason if it never can.
+   */
   poll(): boolean | string;
   /** @returns the whole range. @throws Error. */
   read(range: FileRange): Task<Uint8Array>;

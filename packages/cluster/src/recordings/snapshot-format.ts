@@ -87,7 +87,10 @@ export interface NewSnapshot extends Omit<SnapshotLabel, 'timeUnit'> {
   readonly writeBody: (writer: SnapshotWriter) => Task<void>;
 }
 
-/** @returns the id of the recording, when all is recorded. @throws Error if the snapshot failed, whatever the reason. */
+/**
+ * @returns the id of the recording, when all is recorded.
+ * @throws Error if the snapshot failed, whatever the reason.
+ */
 export function* writeSnapshot(archive: ArchiveSession, snapshot: NewSnapshot): Task<number> {
   const { owner, leadershipTermId, logPosition, appVersion, timeUnit } = snapshot;
   const marker = {

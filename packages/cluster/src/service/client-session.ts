@@ -108,7 +108,9 @@ export class ClientSession {
 /** A session that the service closes waits this long for a client that reads nothing. */
 const CLOSE_TIMEOUT_NS = 10e9;
 
-/** What a message that waits takes on the heap besides its bytes: a record, a view, its buffer, and a place in an array. */
+/**
+ * What a message that waits takes on the heap besides its bytes: a record, a view, its buffer, and a place in an array.
+ */
 export const WAITING_OVERHEAD_LENGTH = 320;
 /** All sessions of one caller together may hold as much as this many. */
 const SESSIONS_PER_CALLER = 4;

@@ -232,7 +232,8 @@ export class Cluster {
 
   /**
    * Goes on with the current entry after its callback has returned, for work that grows with the state. Each duty cycle
-   * runs one step, so the member stays alive. The steps may do all that the callback may. Later entries and queries wait.
+   * runs one step, so the member stays alive. The steps may do all that the callback may. Later entries and queries
+   * wait.
    *
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries, and if the entry has steps already.
    */
@@ -241,8 +242,8 @@ export class Cluster {
   }
 
   /**
-   * Runs `act` at once, and in the same way as `onQuery`: only on the leader, and the members compare neither its answers
-   * nor its failure. So it must not change the state. Use it for a query that has come through the log.
+   * Runs `act` at once, and in the same way as `onQuery`: only on the leader, and the members compare neither its
+   * answers nor its failure. So it must not change the state. Use it for a query that has come through the log.
    */
   asQuery(act: () => unknown): void {
     if (this.#state.role === 'LEADER') {
@@ -260,14 +261,18 @@ export class Cluster {
   }
 
   /**
-   * Says that the present message was junk, or that its caller may not send it. The leader then asks `onScreen` about the
-   * next messages of that caller, before they enter the log. It changes nothing that the members share.
+   * Says that the present message was junk, or that its caller may not send it. The leader then asks `onScreen` about
+   * the next messages of that caller, before they enter the log. It changes nothing that the members share.
    */
   markRefused(): void {
     this.#meter.onRefused();
   }
 
-  /** For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared. @internal */
+  /**
+   * For a service with `hasTypedCalls`: a handler has taken this time. Pass only names that the service has declared.
+   *
+   * @internal
+   */
   noteCall(name: string, durationNs: number): void {
     this.#meter.onCall(name, durationNs);
   }

@@ -33,7 +33,9 @@ export type SnapshotContents =
   | AsyncIterable<MessageBytes | MessageParts>
   | MessageBytes;
 
-/** A snapshot whose messages are made while the service goes on with the log. Clients wait only for `onTakeSnapshot`. */
+/**
+ * A snapshot whose messages are made while the service goes on with the log. Clients wait only for `onTakeSnapshot`.
+ */
 export interface BackgroundSnapshot {
   /**
    * Must be made from a copy of the state, taken in `onTakeSnapshot`. The body of a generator runs too late for that.
@@ -72,8 +74,8 @@ export interface StandbyQuery {
  */
 export interface ClusteredService {
   /**
-   * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and prices
-   * each call by its name, as `cluster.noteCall` tells it.
+   * Whether its messages follow the envelope of typed services. Then the leader may divide lists of commands, and
+   * prices each call by its name, as `cluster.noteCall` tells it.
    * @internal
    */
   readonly hasTypedCalls?: boolean;
@@ -115,15 +117,16 @@ export interface ClusteredService {
    */
   onQuery?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number): void;
   /**
-   * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the state
-   * and answer. It is called only for callers whose messages the service has lately marked with `cluster.markRefused`, and
-   * only if the member has one service and the cluster no member of the reference. So `onSessionMessage` must still check
-   * each message.
+   * Decides whether a message may enter the log. Like `onQuery`, it runs on the leader alone, and may only read the
+   * state and answer. It is called only for callers whose messages the service has lately marked with
+   * `cluster.markRefused`, and only if the member has one service and the cluster no member of the reference. So
+   * `onSessionMessage` must still check each message.
    *
-   * With `hasTypedCalls` it is also called for every message while the leader is below its storage reserve. If it admits a
-   * list then, it is asked again for each call of the list.
+   * With `hasTypedCalls` it is also called for every message while the leader is below its storage reserve. If it
+   * admits a list then, it is asked again for each call of the list.
    *
-   * @param isDiskFull whether the leader is below its storage reserve. Then admit only what frees space, or needs next to none.
+   * @param isDiskFull whether the leader is below its storage reserve. Then admit only what frees space, or needs next
+   * to none.
    * @returns false to drop the message.
    */
   onScreen?(session: ClientSession, buffer: AtomicBuffer, offset: number, length: number, isDiskFull: boolean): boolean;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Measures what each session costs the service, and tells the consensus module, whose admission waits for it. See ADR 220. */
+/**
+ * Measures what each session costs the service, and tells the consensus module, whose admission waits for it. See
+ * ADR 220.
+ */
 import { CallPriceFlyweight } from '@aeron/codecs/cluster';
 import { NS_PER_MS } from '@aeron/core/internal';
 import { kindOf } from '@aeron/services/internal';
@@ -8,7 +11,10 @@ import type { LogState } from '../state/service-log-state.ts';
 import type { ClientSession } from './client-session.ts';
 import type { ModuleLink } from './module-link.ts';
 
-/** A report wakes the module, so one covers several cheap calls, unless the module waits for it. The first of these limits makes it due. */
+/**
+ * A report wakes the module, so one covers several cheap calls, unless the module waits for it. The first of these
+ * limits makes it due.
+ */
 const REPORT_MESSAGE_COUNT = 8;
 const REPORT_WORK_NS = 5 * NS_PER_MS;
 const REPORT_LENGTH = 64 * 1024;
@@ -18,7 +24,9 @@ const AWAITED_WORK_NS = NS_PER_MS;
 /** So many fit a message at the shortest term length. */
 const MAX_SESSION_COUNT = 256;
 
-/** A price is the average of calls that together reach one of these limits. So one pause of the thread hardly moves it. */
+/**
+ * A price is the average of calls that together reach one of these limits. So one pause of the thread hardly moves it.
+ */
 const PRICE_WORK_NS = 20 * NS_PER_MS;
 const PRICE_CALL_COUNT = 256;
 /** So many calls that are far cheaper lower it early. */

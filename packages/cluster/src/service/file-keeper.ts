@@ -132,7 +132,9 @@ export class FileKeeper {
     }
   }
 
-  /** The entries by which a snapshot names the files. Call it before the next entry of the log, and then `makeDurable`. */
+  /**
+   * The entries by which a snapshot names the files. Call it before the next entry of the log, and then `makeDurable`.
+   */
   list(): SnapshotEntry[] {
     const listed: ListedFile[] = [];
     this.#changed = [];
@@ -230,7 +232,11 @@ export class FileKeeper {
     return count;
   }
 
-  /** The bytes wait in their buffers meanwhile, and the log waits when those are full. @returns whether writes work again. */
+  /**
+   * The bytes wait in their buffers meanwhile, and the log waits when those are full.
+   *
+   * @returns whether writes work again.
+   */
   #retry(nowNs: number, { file, error }: NonNullable<FileStore['failure']>): boolean {
     const { onError, readiness } = this.#dependencies;
     const { store } = this;
@@ -324,7 +330,8 @@ export class FileKeeper {
     for (const running of this.#syncs) {
       const { file, length, sync } = running;
       if (sync.state === 'failed' && !file.isDiscarded) {
-        // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them again.
+        // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them
+        // again.
         this.onDamage(file.name, `a sync has failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {

@@ -13,8 +13,8 @@ export interface ServiceFilesDependencies {
 }
 
 /**
- * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot names
- * them and does not copy them. Repairs, standbys and backups carry them.
+ * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot
+ * names them and does not copy them. Repairs, standbys and backups carry them.
  *
  * A name has 1 to 100 characters: ASCII letters, digits, `_`, `.` and `-`.
  */
@@ -64,8 +64,8 @@ export class ServiceFiles {
   }
 
   /**
-   * Returns a new copy of a range. Any callback may call it. The bytes are not verified, so give your records a checksum.
-   * If the disk fails or has lost the range, it does what `reportDamage` does.
+   * Returns a new copy of a range. Any callback may call it. The bytes are not verified, so give your records a
+   * checksum. If the disk fails or has lost the range, it does what `reportDamage` does.
    *
    * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within its replicated length.
    */
@@ -85,8 +85,9 @@ export class ServiceFiles {
   }
 
   /**
-   * Says that what was read from a file is wrong. The service then applies no further entry and sends nothing more, even
-   * if it catches the error. The member restarts within its process, and repairs the file from its log or from another member.
+   * Says that what was read from a file is wrong. The service then applies no further entry and sends nothing more,
+   * even if it catches the error. The member restarts within its process, and repairs the file from its log or from
+   * another member.
    *
    * @throws AgentTerminationError; AeronError INVALID_ARGUMENT if there is no such file.
    */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gives queries and screenings to the service. They are not log entries, so they can't act on the cluster, and no digest
- * has their answers.
+ * Gives queries and screenings to the service. They are not log entries, so they can't act on the cluster, and no
+ * digest has their answers.
  */
 import {
   type ScreeningRequestFlyweight,
@@ -14,9 +14,9 @@ import type { LogEntriesDependencies } from './log-entries.ts';
 export type QueryDependencies = Pick<LogEntriesDependencies, 'service' | 'callbacks' | 'meter' | 'sessions' | 'state'>;
 
 /**
- * The position of a query is committed, so a leading service reaches it without another message of the module. Each method
- * returns false if it has to wait for that. On any other member it drops the query, and the client repeats it with the
- * next leader.
+ * The position of a query is committed, so a leading service reaches it without another message of the module. Each
+ * method returns false if it has to wait for that. On any other member it drops the query, and the client repeats it
+ * with the next leader.
  */
 export class ServiceQueries {
   readonly #dependencies: QueryDependencies & Pick<LogEntriesDependencies, 'link'>;

@@ -7,7 +7,10 @@ import type { MessageBytes, MessageParts } from '@aeron/client';
 import { type Clock, settledPromise, type Task, until } from '@aeron/core/internal';
 import { copyOf } from '../protocol/copy-of.ts';
 
-/** The copy may be this far ahead of the archive. With a larger state, the log waits for the archive to store the excess. */
+/**
+ * The copy may be this far ahead of the archive. With a larger state, the log waits for the archive to store the
+ * excess.
+ */
 const MAX_COPY_LENGTH = 64 * 1024 ** 2;
 /** What a message takes in the heap besides its bytes. */
 const MESSAGE_OVERHEAD = 64;
@@ -70,7 +73,11 @@ export class SnapshotCopy {
     }
   }
 
-  /** Each wait of the task costs a turn of the event loop, which is too much for a single message. @returns true at the end. */
+  /**
+   * Each wait of the task costs a turn of the event loop, which is too much for a single message.
+   *
+   * @returns true at the end.
+   */
   async #addSome(iterator: AsyncIterator<SnapshotMessage>): Promise<boolean> {
     for (;;) {
       const { done, value } = await iterator.next();

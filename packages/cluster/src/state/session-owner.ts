@@ -7,8 +7,8 @@ import { ChannelUri, type Identity, keyNameOf, parseIdentity } from '@aeron/code
 import { NULL_VALUE } from '../consensus/messages.ts';
 import type { SessionIdentity } from './session-table.ts';
 
-// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the reference
-// have.
+// How a new leader knows whose a session is (ADR 190). Both proofs lie in fields that log and snapshots of the
+// reference have.
 //
 // - The secret is the correlation id of the request that opened the session. Our client chooses it at random, from a
 //   range that counters do not reach. It repeats the id in a `ChallengeResponse` to each new leader.
@@ -38,7 +38,10 @@ export function withOwner(responseChannel: string, owner: Identity): string {
   return uri.toString();
 }
 
-/** A leader with keys marks the sessions of clients that have none. A replay must not depend on whether its member has keys. */
+/**
+ * A leader with keys marks the sessions of clients that have none. A replay must not depend on whether its member has
+ * keys.
+ */
 export function asKeyless(responseChannel: string): string {
   const uri = ChannelUri.parse(responseChannel);
   uri.put(KEYLESS_PARAMETER, 'true');
@@ -110,7 +113,9 @@ export function isReaderId(clusterSessionId: number): boolean {
   return clusterSessionId >= FIRST_READER_ID;
 }
 
-/** It is random, because readers of several standbys, or of one before and after a restart, may share an egress stream. */
+/**
+ * It is random, because readers of several standbys, or of one before and after a restart, may share an egress stream.
+ */
 export function firstReaderId(host: { randomInt32(): number }): number {
   return FIRST_READER_ID + (host.randomInt32() >>> 0) * ID_SPACING;
 }
@@ -121,8 +126,8 @@ export function firstReaderId(host: { randomInt32(): number }): number {
 // The client names its old session, and the leader closes that at once. Otherwise dead sessions use up the limit until
 // they time out. It also names its history, and a member of another history opens no session for it.
 //
-// A member introduces itself to our clients with `0=host:port,1=host:port,historyId=…`. A leader that opens a session adds
-// the first term since its start. From that the client learns whether the cluster was restarted.
+// A member introduces itself to our clients with `0=host:port,1=host:port,historyId=…`. A leader that opens a session
+// adds the first term since its start. From that the client learns whether the cluster was restarted.
 
 /** The id alone is not enough: a cluster that starts from nothing gives it to another client. */
 export type SessionName = Pick<SessionIdentity, 'clusterSessionId' | 'correlationId'>;
@@ -136,7 +141,9 @@ export function withReplacedSession(clientInfo: string, { clusterSessionId, corr
   return `${clientInfo} replaces session ${clusterSessionId}/${correlationId}`;
 }
 
-/** @returns the open session that the client information names with its secret. Other correlation ids are easy to guess. */
+/**
+ * @returns the open session that the client information names with its secret. Other correlation ids are easy to guess.
+ */
 export function replacedSession(
   clientInfo: string,
   sessions: { get(clusterSessionId: number): SessionIdentity | undefined },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The timers of the services, in cluster time. All members keep them; only the leader lets them expire. They are in a binary
- * heap, which is exact, and whose cost grows with the logarithm of their number.
+ * The timers of the services, in cluster time. All members keep them; only the leader lets them expire. They are in a
+ * binary heap, which is exact, and whose cost grows with the logarithm of their number.
  *
  * @source aeron-cluster/PriorityHeapTimerService
  */

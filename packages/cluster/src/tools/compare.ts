@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows. */
+/**
+ * `compare`: whether new code gives the results of a real history, and whether its migrations work on the real rows.
+ */
 import { AeronError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { type Rules, versionsOf } from '@aeron/services/internal';
 import { Replies } from '../machine/replies.ts';

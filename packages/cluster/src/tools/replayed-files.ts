@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files of a replayed service. It reads what its snapshot names from the member, and appends to a scratch directory. */
+/**
+ * The files of a replayed service. It reads what its snapshot names from the member, and appends to a scratch
+ * directory.
+ */
 import { AeronError, AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
 import { fileDamageText, filePath, type ListedFile } from '../files/service-file-list.ts';
 import { FileStore } from '../service/file-store.ts';

@@ -62,7 +62,9 @@ export async function importRules(call: ClusterToolCall, path: string): Promise<
   return newest;
 }
 
-/** Whether `other` is an earlier link of the chain that has led to `rules`, or the same. Modules may export those, too. */
+/**
+ * Whether `other` is an earlier link of the chain that has led to `rules`, or the same. Modules may export those, too.
+ */
 function follows(rules: Rules, other: Rules): boolean {
   if (rules.version > other.version) {
     return true;

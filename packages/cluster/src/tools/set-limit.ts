@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key. */
+/**
+ * `set-limit`. The tool is a client of the typed service, through the media driver of the member, and so has its key.
+ */
 import { EXIT_SUCCESS, isAeronError, NS_PER_MS } from '@aeron/core/internal';
 import { CallError, Calls, MAX_LIST_LENGTH, neededHeap, setLimit } from '@aeron/services/internal';
 import { ClusterClient } from '../client/cluster-client.ts';

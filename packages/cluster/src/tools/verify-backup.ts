@@ -72,7 +72,8 @@ async function runServices(
         markFileDirectoryName: node.scratch,
         errorHandler: (error) =>
           isAeronError(error) && error.category === 'WARN' ? call.print(error.message) : failure.abort(error),
-        // The service replays a whole log, so it is behind on purpose. No client waits for it, so its pauses do not matter.
+        // The service replays a whole log, so it is behind on purpose. No client waits for it, so its pauses do not
+        // matter.
         notice: (text) => (/behind the committed log| has paused for /.test(text) ? undefined : call.print(text)),
       });
       container.closed.catch((error) => failure.abort(error));

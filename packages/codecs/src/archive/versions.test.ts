@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Messages of older clients and archives, whose blocks are shorter. @source aeron-archive/ControlSessionAdapterV6Test */
+/**
+ * Messages of older clients and archives, whose blocks are shorter.
+ *
+ * @source aeron-archive/ControlSessionAdapterV6Test
+ */
 import { AtomicBuffer } from '@aeron/core/internal';
 import type { SbeFlyweight } from '../sbe/flyweight.ts';
 import { AuthConnectRequestFlyweight } from './generated/auth-connect-request.ts';
@@ -12,7 +16,10 @@ const HEADER_LENGTH = 8;
 const FILLER = 0x7f;
 const STREAM_ID = 1001;
 
-/** A message with the header of an older sender, a block full of the same byte, and then text in each variable-length field. */
+/**
+ * A message with the header of an older sender, a block full of the same byte, and then text in each variable-length
+ * field.
+ */
 function received<F extends SbeFlyweight>(message: F, version: number, blockLength: number, ...texts: string[]) {
   const block = Buffer.alloc(HEADER_LENGTH + blockLength, FILLER);
   block.writeUInt16LE(blockLength, 0);

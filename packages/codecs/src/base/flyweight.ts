@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The interface of all generated flyweights, and the operations on variable-length fields that they share. A flyweight reads and writes a
- * message in place. It owns no memory, and is wrapped again for each message. It must not trust any length in the message.
+ * The interface of all generated flyweights, and the operations on variable-length fields that they share. A flyweight
+ * reads and writes a message in place. It owns no memory, and is wrapped again for each message. It must not trust any
+ * length in the message.
  */
 import { AtomicBuffer } from '@aeron/core/portable';
 
@@ -19,8 +20,8 @@ export interface Flyweight {
   /** Sets the location of the message. Reads and checks nothing. @param offset in bytes. */
   wrap(buffer: AtomicBuffer, offset: number): this;
   /**
-   * Checks that the received message has room for all of its fields, including those of variable length. Call it before reading any field
-   * of a message from another process.
+   * Checks that the received message has room for all of its fields, including those of variable length. Call it before
+   * reading any field of a message from another process.
    *
    * @param length of the received message in bytes.
    * @returns the problem in the words of the reference, or undefined.

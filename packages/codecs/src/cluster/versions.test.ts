@@ -31,7 +31,10 @@ const FIELDS: BackupResponseFields = {
   clusterMembers: '0,a:1,b:2',
 };
 
-/** The message as a newer member sends it, with more bytes behind the fields that we know, in the block and in each element. */
+/**
+ * The message as a newer member sends it, with more bytes behind the fields that we know, in the block and in each
+ * element.
+ */
 function newerMessage(): AtomicBuffer {
   const buffer = AtomicBuffer.allocate(1024);
   const { encodedLength } = new BackupResponseFlyweight().wrapAndApplyHeader(buffer, 0).set(FIELDS);

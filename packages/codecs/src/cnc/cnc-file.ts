@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command-and-control file (CnC file), mapped and divided into its sections. The driver creates it, clients and tools map it. All
- * lengths in it are validated before they are used.
+ * The command-and-control file (CnC file), mapped and divided into its sections. The driver creates it, clients and
+ * tools map it. All lengths in it are validated before they are used.
  *
  *     +----------+----------------+-----------------+-------------------+-----------------+-----------+- - - -+
  *     | metadata | to-driver ring | to-clients      | counters metadata | counters values | error log | pad   |
@@ -99,7 +99,8 @@ export class CncFile {
   }
 
   /**
-   * Id of the PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of the reference implementation.
+   * Id of the PID namespace in which `pid` is valid. 0 on platforms without namespaces, and in files of the reference
+   * implementation.
    */
   get pidNamespace(): number {
     return this.#start.getInt32(CNC_PID_NAMESPACE_OFFSET) >>> 0;
@@ -149,8 +150,8 @@ export interface MapCncOptions {
 /**
  * Maps the CnC file of a driver.
  *
- * @throws AeronError CNC_NOT_READY when the file is missing or incomplete; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS or MAPPING when it
- * can't be mapped.
+ * @throws AeronError CNC_NOT_READY when the file is missing or incomplete; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS or
+ * MAPPING when it can't be mapped.
  * @source aeron-client/CncFileDescriptor
  */
 export function mapCncFile(
@@ -183,7 +184,9 @@ export function mapCncFile(
   }
 }
 
-/** The process that has created a CnC file, also one that is not ready. Its `pid` is 0 until the driver has written it. */
+/**
+ * The process that has created a CnC file, also one that is not ready. Its `pid` is 0 until the driver has written it.
+ */
 export function readCncCreator(
   mapper: FileMapper,
   path: string,

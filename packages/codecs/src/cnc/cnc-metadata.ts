@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The metadata at the start of the command-and-control file (CnC file): its version, and the offsets and lengths of its sections.
+ * The metadata at the start of the command-and-control file (CnC file): its version, and the offsets and lengths of its
+ * sections.
  */
 import {
   AeronError,
@@ -142,8 +143,8 @@ export function writeCncMetadata(buffer: AtomicBuffer, metadata: CncMetadata): v
 }
 
 /**
- * Reads and validates the metadata. The caller must also compare `cncSections(metadata).minFileLength` with the length of the file,
- * because the driver may not have extended it yet.
+ * Reads and validates the metadata. The caller must also compare `cncSections(metadata).minFileLength` with the length
+ * of the file, because the driver may not have extended it yet.
  *
  * @throws AeronError CNC_CORRUPT when a length or an alignment is invalid.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether a driver is running in a directory, and asks it to shut down. As in the reference, the heartbeat in the CnC file
- * decides. If its process has provably ended, nobody has to wait until the heartbeat is too old.
+ * Checks whether a driver is running in a directory, and asks it to shut down. As in the reference, the heartbeat in
+ * the CnC file decides. If its process has provably ended, nobody has to wait until the heartbeat is too old.
  */
 import {
   AeronError,
@@ -39,8 +39,8 @@ export interface DriverLookOptions {
 /**
  * Whether a driver is running in the directory: see `isDriverRunning`. Without a CnC file there is no driver.
  *
- * @throws AeronError DRIVER_TIMEOUT when a living process has created the file and is not ready within `driverTimeoutMs`; CNC_VERSION;
- * CNC_CORRUPT; the signal's reason.
+ * @throws AeronError DRIVER_TIMEOUT when a living process has created the file and is not ready within
+ * `driverTimeoutMs`; CNC_VERSION; CNC_CORRUPT; the signal's reason.
  * @source aeron-client/CommonContext
  */
 export async function isDriverActive(
@@ -60,7 +60,8 @@ export async function isDriverActive(
 /**
  * Maps the CnC file of a directory. Waits while a driver is still creating it.
  *
- * @returns the file, which the caller closes; undefined when there is none, or its driver has ended before it was ready.
+ * @returns the file, which the caller closes; undefined when there is none, or its driver has ended before it was
+ * ready.
  * @throws AeronError as `isDriverActive`.
  */
 export async function mapExistingCncFile(
@@ -107,7 +108,10 @@ export async function mapExistingCncFile(
   }
 }
 
-/** The process of a driver that is not ready. One with our own id can be a predecessor, because containers repeat their ids. */
+/**
+ * The process of a driver that is not ready. One with our own id can be a predecessor, because containers repeat their
+ * ids.
+ */
 function findCreator(
   { files, host, mapper }: DriverActivityPorts,
   path: string,
@@ -138,8 +142,8 @@ export function heartbeatAgeMs(heartbeatTimestampMs: number, nowMs: number): num
 }
 
 /**
- * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID namespace, and the
- * reference implementation does not store the namespace.
+ * Whether the process of a driver has ended. False also if that is unknown: the process can be in another PID
+ * namespace, and the reference implementation does not store the namespace.
  */
 export function hasDriverProcessEnded(
   { pid, pidNamespace }: Pick<CncFile, 'pid' | 'pidNamespace'>,
@@ -161,7 +165,8 @@ export function isDriverRunning(
 }
 
 /**
- * Asks the driver of a directory to shut down. Its termination validator decides whether it does. The driver sends no answer.
+ * Asks the driver of a directory to shut down. Its termination validator decides whether it does. The driver sends no
+ * answer.
  *
  * @param token passed to the validator.
  * @returns false when there is no CnC file, or the driver's command buffer is full.

@@ -79,7 +79,10 @@ export function commandById(id: number): Rows | undefined {
 
 // The version of the control protocol, and what older drivers do not support.
 
-/** The driver publishes it in the system counter CONTROL_PROTOCOL_VERSION. Older drivers publish nothing, which reads as 0. */
+/**
+ * The driver publishes it in the system counter CONTROL_PROTOCOL_VERSION. Older drivers publish nothing, which reads as
+ * 0.
+ */
 export const CONTROL_PROTOCOL_VERSION: number = composeVersion(1, 0, 0);
 
 /** Whether a driver with this control protocol version supports GET_NEXT_AVAILABLE_SESSION_ID. */
@@ -94,12 +97,15 @@ export interface DriverVersions {
   readonly aeron: number;
 }
 
-/** Since this release REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Control protocol 1.0.0 came later. */
+/**
+ * Since this release REJECT_IMAGE and REMOVE_DESTINATION_BY_ID have their current ids. Control protocol 1.0.0 came
+ * later.
+ */
 const COMMANDS_RENUMBERED: number = composeVersion(1, 47, 0);
 
 /**
- * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 take the first for the removal
- * of a destination, and do not answer the second.
+ * Checks whether a driver understands REJECT_IMAGE and REMOVE_DESTINATION_BY_ID. Drivers before 1.47.0 take the first
+ * for the removal of a destination, and do not answer the second.
  *
  * @returns the problem, or undefined.
  */

@@ -36,7 +36,8 @@ export class EventCatalogue {
   }
 
   /**
-   * Finds the event for the type id of a record: type code in the high half, event id in the low half. Undefined if no table has it.
+   * Finds the event for the type id of a record: type code in the high half, event id in the low half. Undefined if no
+   * table has it.
    */
   find(typeId: number): EventDefinition | undefined {
     return this.#byTypeId.get((typeCodeOf(typeId) << 16) | eventIdOf(typeId));

@@ -14,7 +14,10 @@ export interface CompiledField {
   readonly mayBeCut: boolean;
 }
 
-/** A part of a record of releases up to 1.52. We write no such records, but the lines of those releases show their length. */
+/**
+ * A part of a record of releases up to 1.52. We write no such records, but the lines of those releases show their
+ * length.
+ */
 export type ClassicPart =
   | { readonly form: 'value'; readonly field: string; readonly kind: FieldKind }
   | { readonly form: 'transition'; readonly from: string; readonly to: string }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The memory that all threads of a process share for event logging: the enabled events, the ring buffer for records, and the signals
- * between the threads and the reader. Each thread creates its own `EventMemory` for the same memory.
+ * The memory that all threads of a process share for event logging: the enabled events, the ring buffer for records,
+ * and the signals between the threads and the reader. Each thread creates its own `EventMemory` for the same memory.
  *
  *     ┌─────────┬────────────────────────┬───────────────────────┬───────────────────────────────┐
  *     │ header  │ components: code, mask │ directories of drivers│ many-to-one ring with trailer │
@@ -220,7 +220,11 @@ export class EventMemory {
     Atomics.notify(this.#words.int32, STOPPED_OFFSET >> 2);
   }
 
-  /** Makes the reader write the remaining records and stop. Blocks until it has stopped. @returns false after the timeout. */
+  /**
+   * Makes the reader write the remaining records and stop. Blocks until it has stopped.
+   *
+   * @returns false after the timeout.
+   */
   stopReader(timeoutMs: number): boolean {
     this.#words.putInt32Release(STOP_OFFSET, 1);
     this.wake();

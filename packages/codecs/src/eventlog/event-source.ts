@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Logs the events of a component. Each thread has its own event source. Check `isOn` before logging, so that a disabled event costs
- * nothing. An enabled event is encoded and copied into the ring buffer. If that is full, the event is dropped and counted. Logging never
- * waits, and by default it never throws.
+ * Logs the events of a component. Each thread has its own event source. Check `isOn` before logging, so that a disabled
+ * event costs nothing. An enabled event is encoded and copied into the ring buffer. If that is full, the event is
+ * dropped and counted. Logging never waits, and by default it never throws.
  *
  *     if (events.isOn.NAK_SENT) {
  *       events.log('NAK_SENT', { … });
@@ -49,7 +49,8 @@ export class EventSource<R extends EventRows> {
     this.#table = table;
     this.#memory = memory;
     this.#clock = clock;
-    // Created in one step: properties that are added one by one under computed names end up in a hash table, which is ten times slower to read.
+    // Created in one step: properties that are added one by one under computed names end up in a hash table, which is
+    // ten times slower to read.
     this.#switches = Object.fromEntries(Object.keys(table.rows).map((name) => [name, false]));
     this.isOn = this.#switches as Switches<R>;
     this.refresh();
@@ -69,7 +70,8 @@ export class EventSource<R extends EventRows> {
   }
 
   /**
-   * Logs an event. It is dropped and counted if the ring buffer is full. Throws only if the option THROW_EXCEPTIONS is set.
+   * Logs an event. It is dropped and counted if the ring buffer is full. Throws only if the option THROW_EXCEPTIONS is
+   * set.
    */
   log<K extends keyof R & string>(name: K, values: EventValues<R[K]>): void {
     this.#write(name, values as Readonly<Record<string, unknown>>, undefined);

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tables of log events, one row per event. The encoder, the decoder, all text formats, types and documentation follow from the rows. Ids are
- * permanent: a retired id is never used again.
+ * Tables of log events, one row per event. The encoder, the decoder, all text formats, types and documentation follow
+ * from the rows. Ids are permanent: a retired id is never used again.
  *
  * @source aeron-client/EventCode
  */
 
 /**
- * The type of a field. `i8`, `i32` and `i64` are the same in CBOR, and count differently in the lengths that lines of releases up to 1.52 show. `frame`, `command`
- * and `sbe` are complete messages: a UDP frame, a message between client and driver, an SBE message.
+ * The type of a field. `i8`, `i32` and `i64` are the same in CBOR, and count differently in the lengths that lines of
+ * releases up to 1.52 show. `frame`, `command` and `sbe` are complete messages: a UDP frame, a message between client
+ * and driver, an SBE message.
  */
 export type FieldKind =
   | 'i8'
@@ -46,8 +47,8 @@ export interface EventFields {
 /** The format of an event in releases of the reference up to 1.52. */
 export interface ClassicForm {
   /**
-   * Fields in the order of the record: `name`, `from>to` for a transition of states in one string, `address:port` for a socket
-   * address. The length at the start of the text line is computed from it.
+   * Fields in the order of the record: `name`, `from>to` for a transition of states in one string, `address:port` for a
+   * socket address. The length at the start of the text line is computed from it.
    */
   readonly body: string;
   /** The text line. A field name becomes `name=value`, and `{field}` only its value. All other text is copied. */

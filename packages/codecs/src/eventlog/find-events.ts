@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Connects a component to the event log. A process that loaded `@aeron/agent` offers memory for events, which every thread of it
- * finds. In any other process all events stay off.
+ * Connects a component to the event log. A process that loaded `@aeron/agent` offers memory for events, which every
+ * thread of it finds. In any other process all events stay off.
  */
 import type { Platform } from '@aeron/core/internal';
 import { EVENT_MEMORY_NAME, EventMemory } from './event-memory.ts';
 import { EventSource } from './event-source.ts';
 import type { EventRows, EventTable } from './event-table.ts';
 
-/** The memory for events of this process, if it has any. @throws AeronError INVALID_ARGUMENT if another version made it. */
+/**
+ * The memory for events of this process, if it has any.
+ *
+ * @throws AeronError INVALID_ARGUMENT if another version made it.
+ */
 function findEventMemory({ host }: Pick<Platform, 'host'>): EventMemory | undefined {
   const shared = host.sharedMemory(EVENT_MEMORY_NAME);
   return shared === undefined ? undefined : new EventMemory(shared);
@@ -26,7 +30,10 @@ export function findEvents<R extends EventRows>(
   return new EventSource(table, findEventMemory(platform), platform.clock);
 }
 
-/** Registers the directory of a driver or archive in the event memory. The event reader serves requests to switch events there. */
+/**
+ * Registers the directory of a driver or archive in the event memory. The event reader serves requests to switch events
+ * there.
+ */
 export class ServedDirectory {
   readonly #memory: EventMemory | undefined;
   #index = -1;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The messages between clients and driver that log events contain. As in the reference, newer messages have no log event. */
+/**
+ * The messages between clients and driver that log events contain. As in the reference, newer messages have no log
+ * event.
+ */
 import { COMMANDS, type CommandRow } from '../command/commands.ts';
 import { EVENTS, type EventRow } from '../command/events.ts';
 import { driverEvents } from './driver-events.ts';

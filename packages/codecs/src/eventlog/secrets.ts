@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps credentials and tokens out of the event log, by overwriting them with zeros in the record. Schema id and template id of an SBE
- * message tell which field contains them. If a message can't be parsed, everything up to its end is overwritten. Later fragments of a
- * message are always overwritten, because they have no SBE header.
+ * Keeps credentials and tokens out of the event log, by overwriting them with zeros in the record. Schema id and
+ * template id of an SBE message tell which field contains them. If a message can't be parsed, everything up to its end
+ * is overwritten. Later fragments of a message are always overwritten, because they have no SBE header.
  */
 
 import type { AtomicBuffer } from '@aeron/core/internal';

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Appends to a log with several writers in any number of threads and processes. A writer claims space by one atomic addition to the
- * low word of the active term's tail. It then owns those bytes until it commits them.
+ * Appends to a log with several writers in any number of threads and processes. A writer claims space by one atomic
+ * addition to the low word of the active term's tail. It then owns those bytes until it commits them.
  *
- * Why the low word is enough: the high word, the term id, changes only when the partition is reused three terms later. That can't
- * happen while a claim in the term is not committed, because subscribers stop there and the publisher limit stops half a term later.
- * So a writer reads the right term id after its addition. Only a writer that found the term full may read the id of a later term. It
- * has claimed nothing then and must not rotate the log.
+ * Why the low word is enough: the high word, the term id, changes only when the partition is reused three terms later.
+ * That can't happen while a claim in the term is not committed, because subscribers stop there and the publisher limit
+ * stops half a term later. So a writer reads the right term id after its addition. Only a writer that found the term
+ * full may read the id of a later term. It has claimed nothing then and must not rotate the log.
  *
  * ```
  *   seekTail ────► caller checks the limit  ───► append… ──► position
@@ -39,8 +39,8 @@ const TAILS_WORD = LOG_METADATA_TERM_TAIL_COUNTERS_OFFSET >> 2;
 /**
  * Finds the offset of the next message, and stores the active term and `tailOffset` in the log's registers.
  *
- * Plain loads are enough, because the atomic addition decides. A stale value costs an ADMIN_ACTION, or lets a message pass that was
- * within the limit a moment ago.
+ * Plain loads are enough, because the atomic addition decides. A stale value costs an ADMIN_ACTION, or lets a message
+ * pass that was within the limit a moment ago.
  *
  * @returns 0, or ADMIN_ACTION while the log changes to the next term.
  */
@@ -67,7 +67,8 @@ export function tailPosition(log: PublicationLog): number {
 }
 
 /**
- * Claims `alignedLength` bytes in the term that `seekTail` has found. On success the registers of the log hold the claim.
+ * Claims `alignedLength` bytes in the term that `seekTail` has found. On success the registers of the log hold the
+ * claim.
  *
  * @returns APPENDED. If the term is full: ADMIN_ACTION or MAX_POSITION_EXCEEDED, after padding it and rotating the log.
  */
@@ -156,8 +157,8 @@ export function tryAppendParts(
 }
 
 /**
- * Claims one frame for a payload of `length` bytes. The caller checks the length with `checkPayloadLength` before. Then it writes the
- * payload at `frameOffset` of `termBuffer`, and commits by storing the frame length with release order.
+ * Claims one frame for a payload of `length` bytes. The caller checks the length with `checkPayloadLength` before. Then
+ * it writes the payload at `frameOffset` of `termBuffer`, and commits by storing the frame length with release order.
  *
  * @returns APPENDED, or a negative result.
  */

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Appends to a log with a single writer. The writer keeps its state in the log object (`termId`, `termOffset`, `termBeginPosition`), and
- * publishes the tail for observers.
+ * Appends to a log with a single writer. The writer keeps its state in the log object (`termId`, `termOffset`,
+ * `termBeginPosition`), and publishes the tail for observers.
  *
- * On success each function returns the stream position after what it has appended, or APPENDED if its name starts with `try`. When
- * the term is full, it pads the rest of the term, rotates the log, and returns ADMIN_ACTION or MAX_POSITION_EXCEEDED.
+ * On success each function returns the stream position after what it has appended, or APPENDED if its name starts with
+ * `try`. When the term is full, it pads the rest of the term, rotates the log, and returns ADMIN_ACTION or
+ * MAX_POSITION_EXCEEDED.
  *
  * @hot
  * @source aeron-client/ExclusivePublication
@@ -61,10 +62,10 @@ export function exclusivePosition(log: PublicationLog): number {
 /**
  * Claims `alignedLength` bytes of the term. `frameOffset` of the log is the start of the claim.
  *
- * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing the low word
- * is enough, because the high word is constant within a term. A plain store is enough, and saves a quarter of the time of a short
- * message: readers check frame lengths, and the release store that commits the frame also publishes the tail. Others that only read
- * the tail may see it a moment later.
+ * The tail is published before the bytes are written, so that the driver can repair the log if the writer dies. Storing
+ * the low word is enough, because the high word is constant within a term. A plain store is enough, and saves a quarter
+ * of the time of a short message: readers check frame lengths, and the release store that commits the frame also
+ * publishes the tail. Others that only read the tail may see it a moment later.
  */
 function takeTail(log: PublicationLog, alignedLength: number): number {
   const termOffset = log.termOffset;
@@ -182,8 +183,8 @@ export function prepareBlockExclusive(log: PublicationLog): void {
 /**
  * Appends a block of complete frames with their headers. Call `prepareBlockExclusive` first.
  *
- * @throws AeronError INVALID_ARGUMENT when the block does not fit into the rest of the term, does not consist of whole frames, or does
- * not continue the stream at this position.
+ * @throws AeronError INVALID_ARGUMENT when the block does not fit into the rest of the term, does not consist of whole
+ * frames, or does not continue the stream at this position.
  */
 export function appendBlockExclusive(
   log: PublicationLog,
@@ -199,8 +200,8 @@ export function appendBlockExclusive(
 }
 
 /**
- * Makes a block of complete frames visible that the caller has written behind the tail, where `prepareBlockExclusive` has put it, except
- * for the length of the first frame. So readers see nothing of the block before all of it is there.
+ * Makes a block of complete frames visible that the caller has written behind the tail, where `prepareBlockExclusive`
+ * has put it, except for the length of the first frame. So readers see nothing of the block before all of it is there.
  *
  * @param length bytes; must not exceed what is left of the term.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Frames in a term: flags, lengths, alignment and access to the header. A writer stores the frame length last, with release order. A
- * reader loads it first, with acquire order. The length is 0 before a frame is written and negative while it is being written.
+ * Frames in a term: flags, lengths, alignment and access to the header. A writer stores the frame length last, with
+ * release order. A reader loads it first, with acquire order. The length is 0 before a frame is written and negative
+ * while it is being written.
  *
  * ```
  *   0        4        5        6        8            12          16         20        24              32

@@ -33,8 +33,8 @@ import {
 import { FRAME_ALIGNMENT } from './frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from './log-buffer-descriptor.ts';
 
-// Further checks of the values in a received frame, after `isFrameValid`. They protect streams from forged and damaged frames. Must not
-// allocate.
+// Further checks of the values in a received frame, after `isFrameValid`. They protect streams from forged and damaged
+// frames. Must not allocate.
 
 const FRAME_ALIGNMENT_MASK = FRAME_ALIGNMENT - 1;
 
@@ -56,8 +56,8 @@ export function isStatusMessageValid(statusMessage: StatusMessageFlyweight, term
 }
 
 /**
- * Whether the fixed fields of a status message are followed by a group tag or by nothing. Only flow control with group tags needs this
- * check; other data may follow for other purposes.
+ * Whether the fixed fields of a status message are followed by a group tag or by nothing. Only flow control with group
+ * tags needs this check; other data may follow for other purposes.
  */
 export function isGroupTagValid(statusMessage: StatusMessageFlyweight): boolean {
   const frameLength = statusMessage.frameLength;
@@ -79,7 +79,11 @@ export function isSetupValid(setup: SetupFlyweight): boolean {
   );
 }
 
-/** Whether the message of an error frame fits into the frame and is not too long. @source aeron-client/ErrorFlyweight */
+/**
+ * Whether the message of an error frame fits into the frame and is not too long.
+ *
+ * @source aeron-client/ErrorFlyweight
+ */
 export function isErrorFrameValid(error: ErrorFrameFlyweight): boolean {
   const messageLength = error.messageLength;
   return (
@@ -113,7 +117,8 @@ export function isFrameValid(buffer: AtomicBuffer, offset: number, length: numbe
   }
   const type = buffer.view.getUint16(offset + FRAME_HEADER_TYPE_OFFSET, true);
   if (type === FrameType.DATA || type === FrameType.PAD) {
-    // The frame length of a heartbeat is 0, and that of padding exceeds the datagram. So the length of the datagram is checked.
+    // The frame length of a heartbeat is 0, and that of padding exceeds the datagram. So the length of the datagram is
+    // checked.
     return length >= DATA_HEADER_BLOCK_LENGTH && (length & FRAME_ALIGNMENT_MASK) === 0;
   }
   return length >= minimumFrameLength(type) && frameLength <= length;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes frames into space that the caller has claimed: the registers `termBuffer`, `termId` and `frameOffset` of the log. The stores
- * of a frame happen in this order:
+ * Writes frames into space that the caller has claimed: the registers `termBuffer`, `termId` and `frameOffset` of the
+ * log. The stores of a frame happen in this order:
  *
  * 1. first word: the negative length, which means "being written"
  * 2. the rest of the header, the payload, the flags, the reserved value
  * 3. first word: the length, with release order; from now on readers see the frame
  *
- * Step 1 is for the driver: if the process dies in step 2, the driver finds the length of the claim seconds later. Readers treat zero
- * and negative lengths alike, so this store needs no memory order. The reserved value stays 0, as the cleaned term has it, unless the
- * application supplies one.
+ * Step 1 is for the driver: if the process dies in step 2, the driver finds the length of the claim seconds later.
+ * Readers treat zero and negative lengths alike, so this store needs no memory order. The reserved value stays 0, as
+ * the cleaned term has it, unless the application supplies one.
  *
  * @hot
  */
@@ -25,8 +25,8 @@ import { copyPayload, type PayloadSource } from './payload-copy.ts';
 import { framedLength, type PublicationLog } from './publication-log.ts';
 
 /**
- * Returns the reserved value of a frame: a 64-bit value in the header that subscribers can read. Called once per frame, after header
- * and payload are written and before the frame becomes visible.
+ * Returns the reserved value of a frame: a 64-bit value in the header that subscribers can read. Called once per frame,
+ * after header and payload are written and before the frame becomes visible.
  *
  * @param frameOffset start of the frame in `termBuffer`, in bytes.
  * @param frameLength in bytes with the header, without alignment.
@@ -95,7 +95,11 @@ function writeFragments(
   } while (remaining > 0);
 }
 
-/** Writes a message in parts into the claimed space, as one frame or as fragments. @param length total length of the parts. */
+/**
+ * Writes a message in parts into the claimed space, as one frame or as fragments.
+ *
+ * @param length total length of the parts.
+ */
 export function writeParts(
   log: PublicationLog,
   parts: readonly MessagePart[],
@@ -137,8 +141,8 @@ export function writeParts(
 }
 
 /**
- * Asks the application's supplier for the reserved value of the current frame. If the supplier throws, the rest of the claim becomes
- * padding, so that no subscriber waits for it, and the caller of the offer gets the error.
+ * Asks the application's supplier for the reserved value of the current frame. If the supplier throws, the rest of the
+ * claim becomes padding, so that no subscriber waits for it, and the caller of the offer gets the error.
  */
 function supplyReservedValue(
   termBuffer: AtomicBuffer,
@@ -160,9 +164,9 @@ function supplyReservedValue(
   }
 }
 
-// Writes the fragments of a long message in groups. The first frame of a group is committed last, so that subscribers do not take cache
-// lines that are still being written. Until then its negative length covers the rest of the claim, and the driver pads all of that if the
-// process dies.
+// Writes the fragments of a long message in groups. The first frame of a group is committed last, so that subscribers
+// do not take cache lines that are still being written. Until then its negative length covers the rest of the claim,
+// and the driver pads all of that if the process dies.
 
 /** Takes about 10 µs to write. Subscribers read one group while the next is written. */
 const GROUP_LENGTH = 64 * 1024;

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who publishes a stream. The driver decides it when it creates the log, and notes it in a part of the metadata that the
- * reference does not use. See ADR 190.
+ * Who publishes a stream. The driver decides it when it creates the log, and notes it in a part of the metadata that
+ * the reference does not use. See ADR 190.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { LOG_METADATA_IDENTITY_LENGTH_OFFSET, LOG_METADATA_IDENTITY_OFFSET } from './generated/log-metadata.ts';
 
-/** The roles of keys. A member may do everything. A replica may read what members have. A client may use what is opened to clients. */
+/**
+ * The roles of keys. A member may do everything. A replica may read what members have. A client may use what is opened
+ * to clients.
+ */
 export const KEY_ROLES = ['member', 'replica', 'client'] as const;
 
 /** The role of a key in the peers file. */
@@ -45,7 +48,9 @@ export function putIdentity(metadata: AtomicBuffer, identity: Identity): void {
   metadata.putAscii(LOG_METADATA_IDENTITY_OFFSET, text);
 }
 
-/** A driver of the reference notes no identity and names no client. There, each local publication is a party of its own. */
+/**
+ * A driver of the reference notes no identity and names no client. There, each local publication is a party of its own.
+ */
 export function identityOfImage(metadata: AtomicBuffer, sourceIdentity: string, correlationId: number): Identity {
   const length = metadata.getInt32(LOG_METADATA_IDENTITY_LENGTH_OFFSET);
   const text = length > 0 && length <= LENGTH_MAX ? metadata.getAscii(LOG_METADATA_IDENTITY_OFFSET, length) : undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout of a log buffer file: three terms, and 4096 bytes of metadata at the end of the file (see generated/log-metadata.ts). If the
- * page size exceeds 4 KiB, there is a gap between the last term and the metadata.
+ * Layout of a log buffer file: three terms, and 4096 bytes of metadata at the end of the file (see
+ * generated/log-metadata.ts). If the page size exceeds 4 KiB, there is a gap between the last term and the metadata.
  */
 import { AeronError, isPowerOfTwo } from '@aeron/core/internal';
 import { LOG_METADATA_BLOCK_LENGTH } from './generated/log-metadata.ts';

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A mapped log buffer file: three terms and the metadata. The metadata is validated before anything else in the file is used.
+ * A mapped log buffer file: three terms and the metadata. The metadata is validated before anything else in the file is
+ * used.
  *
- * A log belongs to one thread. After `close` the buffers are empty, and the memory may be unmapped. Other references to the buffers
- * must no longer be used then: the linger times of client and driver ensure that.
+ * A log belongs to one thread. After `close` the buffers are empty, and the memory may be unmapped. Other references to
+ * the buffers must no longer be used then: the linger times of client and driver ensure that.
  */
 import { AeronError, AtomicBuffer, type FileMapper, type MappedFile } from '@aeron/core/internal';
 import { MAX_UDP_PAYLOAD_LENGTH } from '../protocol/frame-type.ts';

@@ -26,7 +26,10 @@ export interface LogParameters extends Partial<NumberFields>, Partial<BooleanFie
   /** Registration id of the publication, or correlation id of the image. */
   readonly correlationId: number;
   readonly initialTermId: number;
-  /** Id of the term at which the log starts. Differs from the initial term id if the publication starts at a given position. */
+  /**
+   * Id of the term at which the log starts. Differs from the initial term id if the publication starts at a given
+   * position.
+   */
   readonly termId: number;
   /** Offset in that term, in bytes. */
   readonly termOffset: number;
@@ -76,8 +79,8 @@ const BOOLEAN_FIELDS = [
 ] as const;
 
 /**
- * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release order: when it is not 0, all
- * other fields are valid.
+ * Initialises the metadata of a new, zeroed log. The end-of-stream position is written last, with release order: when
+ * it is not 0, all other fields are valid.
  */
 export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters): void {
   for (const [field, offset] of INT32_FIELDS) {
@@ -99,7 +102,9 @@ export function initialiseLog(metadata: AtomicBuffer, parameters: LogParameters)
   putEndOfStreamPosition(metadata, INT64_MAX_AS_NUMBER);
 }
 
-/** Reads the parameters that `initialiseLog` has written. `termId` and `termOffset` come from the default frame header. */
+/**
+ * Reads the parameters that `initialiseLog` has written. `termId` and `termOffset` come from the default frame header.
+ */
 export function readLogParameters(metadata: AtomicBuffer): Required<LogParameters> {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
   const fields: Record<string, number | boolean> = {};
@@ -123,7 +128,8 @@ export function readLogParameters(metadata: AtomicBuffer): Required<LogParameter
   };
 }
 
-// As in the reference, the header contains the initial term id and the start offset. Writers replace both in each frame.
+// As in the reference, the header contains the initial term id and the start offset. Writers replace both in each
+// frame.
 function putDefaultFrameHeader(metadata: AtomicBuffer, parameters: LogParameters): void {
   const header = offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_OFFSET;
   metadata.putInt32(offsets.LOG_METADATA_DEFAULT_FRAME_HEADER_LENGTH_OFFSET, DATA_HEADER_LENGTH);

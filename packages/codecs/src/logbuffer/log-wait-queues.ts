@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The wait queues of a log. They lie at the end of its metadata, which the reference does not use. Only our driver has them. */
+/**
+ * The wait queues of a log. They lie at the end of its metadata, which the reference does not use. Only our driver has
+ * them.
+ */
 import { type AtomicBuffer, NO_WAIT_QUEUE, WAIT_QUEUE_LENGTH, WaitQueue, type WakeFile } from '@aeron/core/internal';
 import {
   LOG_METADATA_CORRELATION_ID_OFFSET,
@@ -29,8 +32,8 @@ export function logWaitQueue(
 }
 
 /**
- * A subscriber signals `consumed` when it passes a multiple of this length: a power of two, and at most an eighth of the
- * window. The driver would not move the window for less.
+ * A subscriber signals `consumed` when it passes a multiple of this length: a power of two, and at most an eighth of
+ * the window. The driver would not move the window for less.
  */
 export function consumedStepLength(metadata: AtomicBuffer): number {
   const windowLength =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Access to the metadata fields that are needed while a log is in use. The driver writes them, clients read them. The constant
- * parameters are in log-parameters.ts.
+ * Access to the metadata fields that are needed while a log is in use. The driver writes them, clients read them. The
+ * constant parameters are in log-parameters.ts.
  *
  * @hot
  */

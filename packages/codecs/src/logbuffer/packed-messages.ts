@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as any other batch.
- * Types and ranges are checked once, not per message.
+ * A batch of messages that have the same length and follow each other in one buffer. Readers and the driver see it as
+ * any other batch. Types and ranges are checked once, not per message.
  *
  * @hot
  */
@@ -111,14 +111,16 @@ function writePacked(
   }
 }
 
-// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it was offered alone.
+// Appends several messages with one claim and one commit. Each message is a frame of its own, as if it was offered
+// alone.
 //
-// All frames but the first are complete when the first one is committed. Readers go from frame to frame, so they see all of them at
-// that moment. If the process dies before, no reader sees a part of the batch: the first frame has the negative length of all of them, so
-// the driver replaces them by padding.
+// All frames but the first are complete when the first one is committed. Readers go from frame to frame, so they see
+// all of them at that moment. If the process dies before, no reader sees a part of the batch: the first frame has the
+// negative length of all of them, so the driver replaces them by padding.
 //
-// A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return TRY_OTHERWISE before
-// anything has changed, and the caller offers the first message alone. A batch ends before an element that is not a valid `BatchMessage`.
+// A batch is only appended to a term with an open window (see window.ts). Otherwise these functions return
+// TRY_OTHERWISE before anything has changed, and the caller offers the first message alone. A batch ends before an
+// element that is not a valid `BatchMessage`.
 //
 // The loops keep what they need in local variables, and check the type of a buffer only when it changes.
 
@@ -163,8 +165,8 @@ export function tryAppendBatch(log: PublicationLog, messages: readonly unknown[]
 }
 
 /**
- * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only when all frames
- * are written.
+ * As `tryAppendBatch`, for a log with a single writer. The driver does not unblock such a log, so the tail moves only
+ * when all frames are written.
  *
  * @returns the number of appended messages, or TRY_OTHERWISE.
  */

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Copies the bytes of a message into a term, without allocating. The source is an AtomicBuffer, a Uint8Array or a Buffer.
+ * Copies the bytes of a message into a term, without allocating. The source is an AtomicBuffer, a Uint8Array or a
+ * Buffer.
  *
- * The fastest way depends on the length and the type (measured by bench/micro/payload-copy.ts): word by word for short messages, one
- * `set` for a whole array, and a block copy for the rest.
+ * The fastest way depends on the length and the type (measured by bench/micro/payload-copy.ts): word by word for short
+ * messages, one `set` for a whole array, and a block copy for the rest.
  *
  * @hot
  */

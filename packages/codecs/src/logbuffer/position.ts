@@ -2,8 +2,8 @@
 /**
  * Converts between stream positions, term ids, term offsets and partitions. Pure functions.
  *
- * Positions are numbers. They are multiples of 32, so they are exact up to 2^58. Term ids wrap around like int32 values, so the number
- * of terms since the first one is always an int32 difference.
+ * Positions are numbers. They are multiples of 32, so they are exact up to 2^58. Term ids wrap around like int32
+ * values, so the number of terms since the first one is always an int32 difference.
  *
  * @hot
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state that is needed to append to a log. Each publication object has its own. The functions in concurrent-append.ts,
- * exclusive-append.ts and frame-writer.ts work on it. Fields marked as registers pass additional results between these functions.
+ * The state that is needed to append to a log. Each publication object has its own. The functions in
+ * concurrent-append.ts, exclusive-append.ts and frame-writer.ts work on it. Fields marked as registers pass additional
+ * results between these functions.
  *
  * @hot
  */
@@ -68,7 +69,10 @@ export class PublicationLog {
   endTermId = 0;
   /** State of an exclusive writer: term offset of the next frame. */
   termOffset = 0;
-  /** State of an exclusive writer: stream position at which its term begins. The initial value makes it a double from the start. */
+  /**
+   * State of an exclusive writer: stream position at which its term begins. The initial value makes it a double from
+   * the start.
+   */
   termBeginPosition = -0.5;
   /** Location of the publisher limit: memory and index of the low word. See window.ts. */
   limitWords: Int32Array = NO_LIMIT;
@@ -110,14 +114,18 @@ export class PublicationLog {
 export const APPENDED = 1;
 
 /**
- * Stream position after the last claim. The append functions do not return it, because a number above 2^31 is allocated on the heap
- * when a call returns it that is not inlined.
+ * Stream position after the last claim. The append functions do not return it, because a number above 2^31 is allocated
+ * on the heap when a call returns it that is not inlined.
  */
 export function positionBehind(log: PublicationLog): number {
   return ((log.endTermId - log.initialTermId) | 0) * log.termLength + log.endOffset;
 }
 
-/** Restores the end of a claim after a supplier was called, which may have appended to the same log. @returns APPENDED. */
+/**
+ * Restores the end of a claim after a supplier was called, which may have appended to the same log.
+ *
+ * @returns APPENDED.
+ */
 export function restoreEnd(log: PublicationLog, endTermId: number, endOffset: number): number {
   log.endTermId = endTermId;
   log.endOffset = endOffset;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How a publisher learns that its receivers have a stream: it asks the sender, and the sender answers with a position. The fields
- * lie in a part of the log's metadata that the reference does not use. See ADR 176.
+ * How a publisher learns that its receivers have a stream: it asks the sender, and the sender answers with a position.
+ * The fields lie in a part of the log's metadata that the reference does not use. See ADR 176.
  */
 import type { AtomicBuffer } from '@aeron/core/internal';
 import {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The fast path for messages: one frame without a reserved value, appended to a term with an open window (see window.ts). Nearly all
- * messages of a busy publication are like this. For all others, and for invalid arguments, these functions return TRY_OTHERWISE
- * before anything has changed, and the caller uses the slow path.
+ * The fast path for messages: one frame without a reserved value, appended to a term with an open window (see
+ * window.ts). Nearly all messages of a busy publication are like this. For all others, and for invalid arguments, these
+ * functions return TRY_OTHERWISE before anything has changed, and the caller uses the slow path.
  *
- * Each function is straight-line code that the compiler can inline. The stores are the same as in the slow path, in the same order: see
- * frame-writer.ts and concurrent-append.ts.
+ * Each function is straight-line code that the compiler can inline. The stores are the same as in the slow path, in the
+ * same order: see frame-writer.ts and concurrent-append.ts.
  *
  * @hot
  */
@@ -25,8 +25,8 @@ export const TRY_OTHERWISE = 0;
 /**
  * Appends a message of at most `maxShortLength` bytes to a log with several writers. `offset` must be a multiple of 8.
  *
- * The function is not split further, so that the compiler can inline it into the caller's loop. Each remaining call would cost as much
- * as the copy.
+ * The function is not split further, so that the compiler can inline it into the caller's loop. Each remaining call
+ * would cost as much as the copy.
  *
  * @returns APPENDED, TRY_OTHERWISE, or a negative result.
  */
@@ -112,7 +112,11 @@ export function tryAppendArrayExclusive(log: PublicationLog, source: Uint8Array)
   return result;
 }
 
-/** Appends a message that fits one frame, from any offset, to a log with several writers. @returns as `tryAppendShort`. */
+/**
+ * Appends a message that fits one frame, from any offset, to a log with several writers.
+ *
+ * @returns as `tryAppendShort`.
+ */
 export function tryAppendFrame(log: PublicationLog, source: PayloadSource, offset: number, length: number): number {
   if (!(length <= log.maxPayloadLength) || !isInside(source, offset, length)) {
     return TRY_OTHERWISE;
@@ -143,7 +147,12 @@ export function tryAppendFrameExclusive(
   return result;
 }
 
-/** Appends a message in parts to a log with several writers. @param length total length; the parts were checked. @returns as `tryAppendShort`. */
+/**
+ * Appends a message in parts to a log with several writers.
+ *
+ * @param length total length; the parts were checked.
+ * @returns as `tryAppendShort`.
+ */
 export function tryAppendShortParts(log: PublicationLog, parts: readonly MessagePart[], length: number): number {
   const result = length <= log.maxPayloadLength ? tryClaimShort(log, length) : TRY_OTHERWISE;
   if (result > 0) {

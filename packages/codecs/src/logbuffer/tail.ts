@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The three tail counters and the active term count. They determine the position of the next frame and the rotation to the next term.
+ * The three tail counters and the active term count. They determine the position of the next frame and the rotation to
+ * the next term.
  *
- * A tail is an int64: the term id in the high word, the offset in the low word. The low word can exceed the term length, by one message
- * for each writer that has found the term full.
+ * A tail is an int64: the term id in the high word, the offset in the low word. The low word can exceed the term
+ * length, by one message for each writer that has found the term full.
  *
  * Claiming is in concurrent-append.ts and exclusive-append.ts. This file has the rotation, and the reads for observers.
  */
@@ -27,8 +28,9 @@ export function tailTermId(metadata: AtomicBuffer, partitionIndex: number): numb
 }
 
 /**
- * Whether the log belongs to an image, so that a receiver fills it and its tails stay 0. Drivers before 1.50 do not store the type of a
- * log. Then the tails decide: those of a publication start with different term ids, so they are never all 0.
+ * Whether the log belongs to an image, so that a receiver fills it and its tails stay 0. Drivers before 1.50 do not
+ * store the type of a log. Then the tails decide: those of a publication start with different term ids, so they are
+ * never all 0.
  */
 export function isImageLog(metadata: AtomicBuffer): boolean {
   if (metadata.getUint8(LOG_METADATA_TYPE_OFFSET) === LogBufferType.PUBLICATION_IMAGE) {
@@ -49,8 +51,8 @@ export class RawTail {
   claimedLength = 0;
 
   /**
-   * Reads both words of a tail consistently: the low word between two equal reads of the high word. The high word changes only once per
-   * three terms, so the loop ends.
+   * Reads both words of a tail consistently: the low word between two equal reads of the high word. The high word
+   * changes only once per three terms, so the loop ends.
    */
   read(metadata: AtomicBuffer, partitionIndex: number): this {
     const offset = tailOffset(partitionIndex);
@@ -97,8 +99,8 @@ function putTail(metadata: AtomicBuffer, partitionIndex: number, termId: number,
 }
 
 /**
- * Initialises the tails of a new log that starts at `termOffset` of `termId`. The other two partitions get the ids of the previous
- * terms, as a rotation expects.
+ * Initialises the tails of a new log that starts at `termOffset` of `termId`. The other two partitions get the ids of
+ * the previous terms, as a rotation expects.
  */
 export function initialiseTails(
   metadata: AtomicBuffer,
@@ -116,8 +118,8 @@ export function initialiseTails(
 }
 
 /**
- * Rotates the log after a full term. Any number of threads and processes may call this for the same term; only the first call has an
- * effect.
+ * Rotates the log after a full term. Any number of threads and processes may call this for the same term; only the
+ * first call has an effect.
  *
  * @returns whether this call has incremented the active term count.
  * @source aeron-client/LogBufferDescriptor

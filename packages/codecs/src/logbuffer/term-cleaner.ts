@@ -2,8 +2,9 @@
 /**
  * Clears the part of a term that all subscribers have consumed, before the term is reused. For drivers.
  *
- * The order depends on who reads the memory at the same time. In a publication, writers reach the start of the cleared range first, so
- * its first word is cleared last. An image is scanned for gaps towards its end, so the last word is cleared last.
+ * The order depends on who reads the memory at the same time. In a publication, writers reach the start of the cleared
+ * range first, so its first word is cleared last. An image is scanned for gaps towards its end, so the last word is
+ * cleared last.
  *
  * ```
  *   publication:  [ 2 ][ 1 ················· ]        image:  [ 1 ················· ][ 2 ]

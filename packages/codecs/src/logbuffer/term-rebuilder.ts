@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Inserts complete frames into a term: a received packet, or a block of a recording. The first word of the first frame is stored last,
- * so that subscribers see the whole packet or nothing.
+ * Inserts complete frames into a term: a received packet, or a block of a recording. The first word of the first frame
+ * is stored last, so that subscribers see the whole packet or nothing.
  *
  * @hot
  * @source aeron-client/TermRebuilder

@@ -8,22 +8,23 @@ import type { AtomicBuffer } from '@aeron/core/internal';
 import { DATA_HEADER_BLOCK_LENGTH as DATA_HEADER_LENGTH } from '../protocol/generated/data-header.ts';
 import { alignFrame, FRAME_ALIGNMENT, isPaddingFrame } from './frame-descriptor.ts';
 
-// Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term, even for
-// invalid frame lengths.
+// Finds the whole committed frames that can be sent in one datagram. For the sender. The result never exceeds the term,
+// even for invalid frame lengths.
 //
 // @source aeron-client/TermScanner
 
 export class TermScanner {
   /**
-   * Bytes of padding after the available bytes, from the last `scan`. They are not sent, but the stream position includes them. Only the
-   * header of a padding frame counts as available. Padding ends the scan.
+   * Bytes of padding after the available bytes, from the last `scan`. They are not sent, but the stream position
+   * includes them. Only the header of a padding frame counts as available. Padding ends the scan.
    */
   padding = 0;
 
   /**
    * @param offset of the first frame to send, in bytes.
    * @param maxLength maximum number of bytes to send, at least one header.
-   * @returns the number of available bytes; 0 when no frame is committed. If the first frame exceeds `maxLength`: its negative length.
+   * @returns the number of available bytes; 0 when no frame is committed. If the first frame exceeds `maxLength`: its
+   * negative length.
    */
   scan(termBuffer: AtomicBuffer, offset: number, maxLength: number): number {
     const capacity = termBuffer.capacity;
@@ -57,7 +58,8 @@ export class TermScanner {
   }
 }
 
-// Finds the end of a block of committed frames, for block polls. The result never exceeds the limit, even for invalid frame lengths.
+// Finds the end of a block of committed frames, for block polls. The result never exceeds the limit, even for invalid
+// frame lengths.
 //
 // @source aeron-client/TermBlockScanner
 
@@ -93,8 +95,8 @@ export function scanTermBlock(termBuffer: AtomicBuffer, termOffset: number, limi
   return offset;
 }
 
-// Finds the first gap in a received term, between the contiguous part and the highest received byte. For loss detection. The result
-// never exceeds the term, even for invalid frame lengths.
+// Finds the first gap in a received term, between the contiguous part and the highest received byte. For loss
+// detection. The result never exceeds the term, even for invalid frame lengths.
 //
 // @source aeron-client/TermGapScanner
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Unblocks a log after a writer has died between claiming and committing. For drivers. They call this when nothing has changed for the
- * unblock timeout, which is longer than any running writer needs.
+ * Unblocks a log after a writer has died between claiming and committing. For drivers. They call this when nothing has
+ * changed for the unblock timeout, which is longer than any running writer needs.
  *
  * What the dead writer has left at the blocked offset, and how it is repaired:
  *
@@ -135,8 +135,8 @@ export function unblockLog(
 }
 
 /**
- * As `unblockLog`, for a log that will never be written to again. Claims without a header are padded up to the tail, even if no frame
- * follows.
+ * As `unblockLog`, for a log that will never be written to again. Claims without a header are padded up to the tail,
+ * even if no frame follows.
  */
 export function unblockAbandonedLog(
   terms: readonly AtomicBuffer[],

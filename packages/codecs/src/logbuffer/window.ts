@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The window of a publication: the active term, and the term offset up to which flow control allows messages to start. The slow path
- * opens it. As long as nothing has changed, the fast path only compares a few values.
+ * The window of a publication: the active term, and the term offset up to which flow control allows messages to start.
+ * The slow path opens it. As long as nothing has changed, the fast path only compares a few values.
  *
- * The publisher limit is kept as the two int32 words of its counter. Comparing them is much cheaper than building a 64-bit value for each
- * message. A change of the limit, in either direction, closes the window for the next message.
+ * The publisher limit is kept as the two int32 words of its counter. Comparing them is much cheaper than building a
+ * 64-bit value for each message. A change of the limit, in either direction, closes the window for the next message.
  *
  * @hot
  */
@@ -28,7 +28,11 @@ export function shutWindow(log: PublicationLog): void {
   log.windowOffset = SHUT;
 }
 
-/** Opens the window for the term in the log's registers. @param limit the publisher limit in element 0, greater than the tail. */
+/**
+ * Opens the window for the term in the log's registers.
+ *
+ * @param limit the publisher limit in element 0, greater than the tail.
+ */
 export function openWindow(log: PublicationLog, limit: Float64Array): void {
   const position = limit[0] as number;
   const high = Math.floor(position / TWO_POW_32);

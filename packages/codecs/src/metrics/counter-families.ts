@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assigns counters to metrics. There is one metric (family) for each system counter, one for each type of counter of streams, channels,
- * clients and archives, one for each type that the application names, and one for all other counters.
+ * Assigns counters to metrics. There is one metric (family) for each system counter, one for each type of counter of
+ * streams, channels, clients and archives, one for each type that the application names, and one for all other
+ * counters.
  */
 import { ARCHIVE_COUNTERS, type ArchiveCounterRow } from '../status/archive-counters.ts';
 import type { CounterKind, CounterUnit } from '../status/counter-kinds.ts';

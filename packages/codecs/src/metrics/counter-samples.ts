@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads all counters of a driver as samples with labels. The counters are written by other processes: a sample gets fewer labels if its
- * key is invalid, but never causes an error.
+ * Reads all counters of a driver as samples with labels. The counters are written by other processes: a sample gets
+ * fewer labels if its key is invalid, but never causes an error.
  */
 
 import { type CountersReader, isAeronError, NULL_COUNTER_ID } from '@aeron/core';
@@ -169,7 +169,10 @@ function labelsOf(counters: CountersReader, id: number, { typeId, label, row }: 
   return { type_id: String(typeId), registration_id, counter_id: String(id), label };
 }
 
-/** Stream and channel, which are only in the label: `rec-pos: <recording id> <session id> <stream id> <channel> - archiveId=<id>`. */
+/**
+ * Stream and channel, which are only in the label: `rec-pos: <recording id> <session id> <stream id> <channel> -
+ * archiveId=<id>`.
+ */
 function recordedStream(label: string): CounterLabels {
   const [, streamId, channel] = /^\S+ \S+ \S+ (\S+) (\S+)/.exec(label) ?? [];
   return streamId === undefined || channel === undefined ? {} : { stream_id: streamId, channel };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Exports counters as metrics of a Prometheus registry, with the interface of prom-client. Counters are only read when the registry is
- * scraped, and each driver is read once per scrape. Any number of drivers can share a registry: their samples differ in their labels.
+ * Exports counters as metrics of a Prometheus registry, with the interface of prom-client. Counters are only read when
+ * the registry is scraped, and each driver is read once per scrape. Any number of drivers can share a registry: their
+ * samples differ in their labels.
  */
 import { AeronError } from '@aeron/core';
 import { COUNTER_FAMILIES, type CounterFamily, type OwnMetric, ownFamilies } from './counter-families.ts';
@@ -68,8 +69,8 @@ const registries = new WeakMap<PrometheusRegistry, Map<string, SharedMetric>>();
  * Adds the counters of a driver to a registry.
  *
  * @returns a function that removes them.
- * @throws AeronError INVALID_ARGUMENT when another driver in the registry has the same labels; an error of the registry when it has other
- * metrics with these names.
+ * @throws AeronError INVALID_ARGUMENT when another driver in the registry has the same labels; an error of the registry
+ * when it has other metrics with these names.
  */
 export function registerPrometheusMetrics(
   registry: PrometheusRegistry,

@@ -13,7 +13,8 @@ import { STATUS_MESSAGE_LAYOUT } from './generated/status-message.ts';
 /**
  * The `type` field of a frame, an unsigned 16-bit number.
  *
- * The values of ATS_SM and ATS_SETUP are those of the Java driver. The C driver has them swapped, so do not rely on them.
+ * The values of ATS_SM and ATS_SETUP are those of the Java driver. The C driver has them swapped, so do not rely on
+ * them.
  *
  * @source aeron-client/HeaderFlyweight
  */
@@ -43,7 +44,10 @@ export interface FrameRow {
   readonly layout: MessageLayout;
 }
 
-/** The frames that this version sends and receives. The entries of a RES frame follow its header: see resolution-entry.ts. */
+/**
+ * The frames that this version sends and receives. The entries of a RES frame follow its header: see
+ * resolution-entry.ts.
+ */
 export const FRAMES = [
   { type: FrameType.PAD, name: 'PAD', layout: DATA_HEADER_LAYOUT },
   { type: FrameType.DATA, name: 'DATA', layout: DATA_HEADER_LAYOUT },

@@ -86,7 +86,10 @@ function groupAt(bytes: Uint8Array, index: number): number {
   return ((bytes[2 * index] ?? 0) << 8) | (bytes[2 * index + 1] ?? 0);
 }
 
-/** Finds the longest run of zero groups, which `::` replaces in the text of an IPv6 address. Its length is 0 if there is none. */
+/**
+ * Finds the longest run of zero groups, which `::` replaces in the text of an IPv6 address. Its length is 0 if there is
+ * none.
+ */
 function longestZeroRun(groups: readonly number[]): { readonly start: number; readonly length: number } {
   let best = { start: 0, length: 0 };
   let start = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks of the values that generated code writes. Each returns what goes on the wire, or throws a RangeError that names
- * field and value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value" on the
- * wire, so it is refused as a value.
+ * Checks of the values that generated code writes. Each returns what goes on the wire, or throws a RangeError that
+ * names field and value. `owner` is the message, group or composite of the field. `nullValue` stands for "no value" on
+ * the wire, so it is refused as a value.
  */
 import type { FixedTextEncoding } from './values.ts';
 

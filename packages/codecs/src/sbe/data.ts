@@ -103,7 +103,10 @@ export function putAsciiData(
   return offset + value.length;
 }
 
-/** Writes bytes, or one byte for each character, behind their length. `offset` and the result are those of {@link putAsciiData}. */
+/**
+ * Writes bytes, or one byte for each character, behind their length. `offset` and the result are those of
+ * {@link putAsciiData}.
+ */
 export function putByteData(
   buffer: AtomicBuffer,
   offset: number,

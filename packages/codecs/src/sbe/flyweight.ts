@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Everything that generated SBE messages share. A message is a window on a buffer. It owns nothing, and it is moved to the next
- * message by wrapping again.
+ * Everything that generated SBE messages share. A message is a window on a buffer. It owns nothing, and it is moved to
+ * the next message by wrapping again.
  */
 import type { AtomicBuffer } from '@aeron/core/portable';
 import { toHex } from '../base/flyweight.ts';
@@ -22,13 +22,17 @@ export interface SbeFlyweight {
   /** Schema version of the sender. */
   readonly actingVersion: number;
   /**
-   * Starts a new message at `offset` and writes its header. Then set all fixed fields, and the groups and variable-length fields
-   * in the order of the schema. A variable-length field that is not set is empty.
+   * Starts a new message at `offset` and writes its header. Then set all fixed fields, and the groups and
+   * variable-length fields in the order of the schema. A variable-length field that is not set is empty.
    */
   wrapAndApplyHeader(buffer: AtomicBuffer, offset: number): this;
-  /** Moves to a message that begins with a header at `offset`. Call `validate` before reading a message from outside. */
+  /**
+   * Moves to a message that begins with a header at `offset`. Call `validate` before reading a message from outside.
+   */
   wrap(buffer: AtomicBuffer, offset: number): this;
-  /** Moves to a message without a header, as files have it. The sender's block length and version are ours by default. */
+  /**
+   * Moves to a message without a header, as files have it. The sender's block length and version are ours by default.
+   */
   wrapWithoutHeader(buffer: AtomicBuffer, offset: number, blockLength?: number, version?: number): this;
   /**
    * Checks that all fields lie inside the message.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads messages as JSON that loses no digit: 64-bit integers and decimals are strings, and enumerations have names. */
+/**
+ * Reads messages as JSON that loses no digit: 64-bit integers and decimals are strings, and enumerations have names.
+ */
 import type { AtomicBuffer } from '@aeron/core/portable';
 import { toHex } from '../base/flyweight.ts';
 import type {

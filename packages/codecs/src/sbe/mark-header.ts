@@ -5,8 +5,8 @@ import { formatVersion, majorVersion } from '../base/semantic-version.ts';
 import type { SbeFlyweight } from './flyweight.ts';
 
 /**
- * Wraps the start of a mark file. Releases up to 1.46 write no message header, and so no schema version. Their block has
- * the same length, and the fields that they lack are zeros.
+ * Wraps the start of a mark file. Releases up to 1.46 write no message header, and so no schema version. Their block
+ * has the same length, and the fields that they lack are zeros.
  */
 export function wrapMarkHeader<F extends SbeFlyweight>(message: F, schemaId: number, buffer: AtomicBuffer): F {
   return buffer.getUint16(SCHEMA_ID_OFFSET) === schemaId

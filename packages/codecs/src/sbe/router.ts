@@ -69,7 +69,8 @@ export class SbeRouter<M extends SbeMessages, Context = void, Result = void> {
    *
    * @param length bytes of the message as received, with its header.
    * @param context passed on to the handler.
-   * @returns what the handler returned; undefined for a message without a handler, such as one of a newer schema version.
+   * @returns what the handler returned; undefined for a message without a handler, such as one of a newer schema
+   * version.
    * @throws AeronError INVALID_MESSAGE for a message of another schema, or one that is shorter than its fields.
    */
   route(buffer: AtomicBuffer, offset: number, length: number, context: Context): Result | undefined {

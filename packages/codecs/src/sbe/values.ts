@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reading and writing of fixed fields for which AtomicBuffer has no method: 64-bit numbers of either byte order, text, and arrays. */
+/**
+ * Reading and writing of fixed fields for which AtomicBuffer has no method: 64-bit numbers of either byte order, text,
+ * and arrays.
+ */
 import type { AtomicBuffer } from '@aeron/core/portable';
 
 const TWO_32 = 2 ** 32;

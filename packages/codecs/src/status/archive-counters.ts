@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The counters of archives and of their clients: one row each. Type ids, labels and keys are those of the reference. */
+/**
+ * The counters of archives and of their clients: one row each. Type ids, labels and keys are those of the reference.
+ */
 
 import type { AtomicBuffer } from '@aeron/core/internal';
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
 
 /**
- * What the key has: the archive's id; that and a recording; that and a control session; or nothing. The counters of agents begin their
- * label with the name of the agent.
+ * What the key has: the archive's id; that and a recording; that and a control session; or nothing. The counters of
+ * agents begin their label with the name of the agent.
  */
 export type ArchiveCounterKeyKind = 'archive' | 'agent' | 'recording' | 'controlSession' | 'none';
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a driver notice at once that a client has ended without closing: killed, crashed, or terminated as a worker thread.
+ * Lets a driver notice at once that a client has ended without closing: killed, crashed, or terminated as a worker
+ * thread.
  *
- * The client stores the id of its thread, and the PID namespace in which that id is valid, in the reference id of its heartbeat
- * counter. The reference implementation leaves the field 0, so a driver that finds 0 relies on the heartbeat alone.
+ * The client stores the id of its thread, and the PID namespace in which that id is valid, in the reference id of its
+ * heartbeat counter. The reference implementation leaves the field 0, so a driver that finds 0 relies on the heartbeat
+ * alone.
  *
  *     reference id (int64):  | PID namespace (high word) | thread id (low word) |
  */
@@ -26,7 +28,8 @@ export function putClientThread(
  * Whether the thread of a client has ended.
  *
  * @param host of the driver.
- * @returns false also when the driver can't know: the client did not store its thread, or runs in another PID namespace.
+ * @returns false also when the driver can't know: the client did not store its thread, or runs in another PID
+ * namespace.
  */
 export function hasClientThreadEnded(
   counters: CountersReader,

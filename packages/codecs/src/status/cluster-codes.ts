@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The codes of a cluster's counters. Observers must work without the cluster package. A test compares these with its tables. */
+/**
+ * The codes of a cluster's counters. Observers must work without the cluster package. A test compares these with its
+ * tables.
+ */
 
 export const MEMBER_COUNTERS = {
   CONSENSUS_MODULE_STATE: { typeId: 200 },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Builds the keys and labels of the driver's counters. They are identical to those of the reference, so that tools of both
- * implementations find them. Text that does not fit is cut off.
+ * Builds the keys and labels of the driver's counters. They are identical to those of the reference, so that tools of
+ * both implementations find them. Text that does not fit is cut off.
  */
 import { AtomicBuffer, MAX_COUNTER_KEY_LENGTH, MAX_COUNTER_LABEL_LENGTH } from '@aeron/core/internal';
 import type { DRIVER_COUNTERS, DriverCounterRow } from './driver-counters.ts';
@@ -84,8 +84,8 @@ export function channelCounter(row: RowsWithKey<'channel'>, channel: string): Co
 }
 
 /**
- * For the counter of a channel's local address. Once the channel is bound, the driver writes the address into the key and appends it to
- * the label: see {@link checkBoundAddress}.
+ * For the counter of a channel's local address. Once the channel is bound, the driver writes the address into the key
+ * and appends it to the label: see {@link checkBoundAddress}.
  *
  * @source aeron-client/LocalSocketAddressStatus
  */
@@ -99,7 +99,8 @@ export function localSocketAddressCounter(
 }
 
 /**
- * For the heartbeat counter of a client. The client appends its name and version to the label: see {@link heartbeatLabelSuffix}.
+ * For the heartbeat counter of a client. The client appends its name and version to the label: see
+ * {@link heartbeatLabelSuffix}.
  *
  * @source aeron-client/HeartbeatTimestamp
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters of streams, channels and clients, one row each. Several counters can share a type id; then the label distinguishes them.
- * The system counters are in system-counters.ts.
+ * The counters of streams, channels and clients, one row each. Several counters can share a type id; then the label
+ * distinguishes them. The system counters are in system-counters.ts.
  */
 
 import type { CounterKind, CounterUnit } from './counter-kinds.ts';
@@ -180,8 +180,8 @@ export function channelEndpointStatusName(status: number): string {
 }
 
 /**
- * Status of the channel of a publication or subscription. A channel without a status counter is always active. A channel whose counter
- * is not known yet is initialising.
+ * Status of the channel of a publication or subscription. A channel without a status counter is always active. A
+ * channel whose counter is not known yet is initialising.
  *
  * @param counterValue returns the value of a counter.
  */

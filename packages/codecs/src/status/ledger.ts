@@ -17,14 +17,17 @@ export interface LedgerBounds {
 }
 
 /**
- * The bounds for places of which there is a fixed number. By default one identity leaves a tenth to the others. The clients on
- * the loopback interface may take all, because they have one address.
+ * The bounds for places of which there is a fixed number. By default one identity leaves a tenth to the others. The
+ * clients on the loopback interface may take all, because they have one address.
  */
 export function shareOf(placeCount: number, each: number | undefined): LedgerBounds {
   return each === undefined ? { each: Math.ceil(placeCount * DEFAULT_SHARE), exemptsLoopback: true } : { each };
 }
 
-/** For how many ordinary streams one with this term length counts. Mapping a log causes garbage collections by its length (ADR 189). */
+/**
+ * For how many ordinary streams one with this term length counts. Mapping a log causes garbage collections by its
+ * length (ADR 189).
+ */
 export function streamWeight(termLength: number): number {
   return Math.max(Math.ceil(termLength / ORDINARY_TERM_LENGTH), 1);
 }
@@ -70,7 +73,11 @@ export class Ledger {
     return refusal;
   }
 
-  /** For a row with a period: takes one, which is released when the period ends. @returns whether the limit allows it. */
+  /**
+   * For a row with a period: takes one, which is released when the period ends.
+   *
+   * @returns whether the limit allows it.
+   */
   spend(identity: string, nowMs: number): boolean {
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + (this.#row.periodMs ?? 0);
@@ -81,8 +88,8 @@ export class Ledger {
   }
 
   /**
-   * Judges amounts that the caller has counted itself, and counts a refusal. The text leaves out what changes, so that the error
-   * log has it only once.
+   * Judges amounts that the caller has counted itself, and counts a refusal. The text leaves out what changes, so that
+   * the error log has it only once.
    *
    * @param wanted what the identity would hold afterwards.
    * @returns undefined if the limit allows it.

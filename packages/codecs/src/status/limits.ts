@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md` is generated from the rows, and
- * each row has a counter of refusals. A `Ledger` enforces a row. See ADR 193.
+ * What a peer can make a process spend, one row for each limit. `docs/reference/LIMITS.md` is generated from the rows,
+ * and each row has a counter of refusals. A `Ledger` enforces a row. See ADR 193.
  */
 
 /** The reference has no such counters. */
@@ -30,7 +30,10 @@ export type LimitValue = number | { readonly setting: string; readonly fallback?
 /** See `shareOf`. */
 const SHARE = 'nine tenths of all, but all for 127.0.0.1 and ::1';
 
-/** Archive and cluster keep the `clientInfo` of a connect request. The clients of both implementations send at most about 300 characters. */
+/**
+ * Archive and cluster keep the `clientInfo` of a connect request. The clients of both implementations send at most
+ * about 300 characters.
+ */
 export const MAX_CLIENT_INFO_LENGTH = 1024;
 
 export const LIMITS = {

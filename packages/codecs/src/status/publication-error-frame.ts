@@ -11,7 +11,11 @@ export interface SourceAddress {
   readonly port: number;
 }
 
-/** An error that a receiver has reported to a publication. Frozen, so it may be kept. @source aeron-client/PublicationErrorFrame */
+/**
+ * An error that a receiver has reported to a publication. Frozen, so it may be kept.
+ *
+ * @source aeron-client/PublicationErrorFrame
+ */
 export interface PublicationErrorFrame {
   /** Registration id of the publication. */
   readonly registrationId: number;

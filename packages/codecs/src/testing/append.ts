@@ -19,7 +19,11 @@ import { ADMIN_ACTION } from '../logbuffer/offer-result.ts';
 import type { PayloadSource } from '../logbuffer/payload-copy.ts';
 import { type PublicationLog, positionBehind } from '../logbuffer/publication-log.ts';
 
-/** `seekTail` and `tailPosition` in one call. @returns the stream position, or ADMIN_ACTION while the log changes to the next term. */
+/**
+ * `seekTail` and `tailPosition` in one call.
+ *
+ * @returns the stream position, or ADMIN_ACTION while the log changes to the next term.
+ */
 export function locateTail(log: PublicationLog): number {
   return seekTail(log) === 0 ? tailPosition(log) : ADMIN_ACTION;
 }

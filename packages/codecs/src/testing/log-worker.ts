@@ -21,7 +21,10 @@ import { messageLength, putMessage, wrapTestLog } from './test-log.ts';
 /** The data of such a thread. */
 export interface LogWorkerData {
   readonly memory: SharedArrayBuffer;
-  /** int32 0: position limit in units of 32 bytes. int32 1: set to stop the thread. int32 2: threads that are ready to start. */
+  /**
+   * int32 0: position limit in units of 32 bytes. int32 1: set to stop the thread. int32 2: threads that are ready to
+   * start.
+   */
   readonly control: SharedArrayBuffer;
   readonly producerCount: number;
   readonly termLength: number;

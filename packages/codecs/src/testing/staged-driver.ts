@@ -54,7 +54,11 @@ export class StagedDriver {
     return this.#counters.allocateFromBytes(typeId, key, new TextEncoder().encode(label));
   }
 
-  /** Adds a counter of a stream. Its owner is the client with the counter's id. @param sourceId of the publication or image. */
+  /**
+   * Adds a counter of a stream. Its owner is the client with the counter's id.
+   *
+   * @param sourceId of the publication or image.
+   */
   addToStream(name: keyof typeof DRIVER_COUNTERS, sourceId: number, streamId = 10, channel = 'aeron:ipc'): number {
     const id = this.add(
       streamCounter(DRIVER_COUNTERS[name], { registrationId: sourceId, sessionId: 7, streamId, channel }),

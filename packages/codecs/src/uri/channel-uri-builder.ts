@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Creates channel URIs from typed values: `channelUri({...})`, and a builder like that of the reference. Both follow from `URI_PARAMETERS`. */
+/**
+ * Creates channel URIs from typed values: `channelUri({...})`, and a builder like that of the reference. Both follow
+ * from `URI_PARAMETERS`.
+ */
 import { AeronError } from '@aeron/core/internal';
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { checkTermLength } from '../logbuffer/log-buffer-descriptor.ts';
@@ -45,7 +48,10 @@ export function channelUri(options: ChannelUriOptions): string {
   return write(checkedPrefix(options.prefix ?? ''), checkedMedia(options.media), values);
 }
 
-/** Returns the parameter if called without an argument. Otherwise sets it, removes it (null), or copies it from a ChannelUri. */
+/**
+ * Returns the parameter if called without an argument. Otherwise sets it, removes it (null), or copies it from a
+ * ChannelUri.
+ */
 export interface ParameterMethod<K extends UriParameterKey, Self> {
   (): UriParameterValue<K> | undefined;
   (value: UriParameterInput<K> | ChannelUri | null | undefined): Self;
@@ -207,8 +213,9 @@ for (const key of URI_PARAMETER_KEYS) {
 }
 
 /**
- * Creates channel URIs step by step. Each parameter has a method, which returns the value if called without an argument. Otherwise it sets the
- * value, removes it (null), or copies it from a ChannelUri. The order of the parameters in the URI is fixed.
+ * Creates channel URIs step by step. Each parameter has a method, which returns the value if called without an
+ * argument. Otherwise it sets the value, removes it (null), or copies it from a ChannelUri. The order of the parameters
+ * in the URI is fixed.
  *
  * @source aeron-client/ChannelUriStringBuilder
  */
@@ -234,14 +241,15 @@ export interface ChannelUriStringBuilder extends Omit<ParameterMethods<ChannelUr
   /** Changes whether the session id is a tag. */
   isSessionIdTagged(isTagged: boolean): this;
   /**
-   * Sets `fc=tagged`: the slowest receiver with `groupTag` limits the sender. The publication is connected if there are `minGroupSize` of them.
-   * For null, the driver uses its settings.
+   * Sets `fc=tagged`: the slowest receiver with `groupTag` limits the sender. The publication is connected if there are
+   * `minGroupSize` of them. For null, the driver uses its settings.
    *
    * @param timeout such as `5s`, or null.
    */
   taggedFlowControl(groupTag: bigint | number | null, minGroupSize: number | null, timeout: string | null): this;
   /**
-   * Sets `fc=min`: the slowest receiver limits the sender. The publication is connected if there are `minGroupSize` receivers.
+   * Sets `fc=min`: the slowest receiver limits the sender. The publication is connected if there are `minGroupSize`
+   * receivers.
    *
    * @param timeout such as `5s`, or null.
    */

@@ -44,8 +44,8 @@ export class ChannelUri {
   }
 
   /**
-   * If a parameter occurs twice, the last value is used. As in the reference, unknown media are only refused if there are no parameters. Use
-   * `isUdp` or `isIpc` to check them.
+   * If a parameter occurs twice, the last value is used. As in the reference, unknown media are only refused if there
+   * are no parameters. Use `isUdp` or `isIpc` to check them.
    *
    * @throws AeronError INVALID_URI for a malformed URI.
    */
@@ -129,7 +129,10 @@ export class ChannelUri {
     return tag;
   }
 
-  /** Returns a destination with another endpoint. It has the media and the interface of the channel, but no other parameters. */
+  /**
+   * Returns a destination with another endpoint. It has the media and the interface of the channel, but no other
+   * parameters.
+   */
   static createDestinationUri(channel: string, endpoint: string): string {
     const uri = ChannelUri.parse(channel);
     const networkInterface = uri.get('interface');
@@ -278,8 +281,8 @@ export class ChannelUri {
   }
 
   /**
-   * Replaces port 0 of the endpoint with the port of `resolvedEndpoint`. Does not change another port. A missing endpoint becomes
-   * `resolvedEndpoint`.
+   * Replaces port 0 of the endpoint with the port of `resolvedEndpoint`. Does not change another port. A missing
+   * endpoint becomes `resolvedEndpoint`.
    *
    * @throws AeronError INVALID_URI if `resolvedEndpoint` has no port, or port 0.
    */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of values that channel parameters have. A kind parses text, accepts values from a program, checks bounds, and formats values.
+ * The kinds of values that channel parameters have. A kind parses text, accepts values from a program, checks bounds,
+ * and formats values.
  */
 import { AeronError, formatDurationNs, formatSize, INT32_MAX, parseDurationNs, parseSize } from '@aeron/core/internal';
 
@@ -209,7 +210,9 @@ export function sessionId(): ParameterKind<SessionIdValue, SessionIdValue | stri
   };
 }
 
-/** @returns NaN unless the text is a whole number. A number too large to be exact is rounded; the bounds then refuse it. */
+/**
+ * @returns NaN unless the text is a whole number. A number too large to be exact is rounded; the bounds then refuse it.
+ */
 function wholeNumber(given: string): number {
   const value = WHOLE_NUMBER.test(given) ? Number(given) : Number.NaN;
   return value === 0 ? 0 : value; // not -0

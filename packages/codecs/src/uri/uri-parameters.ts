@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The table of all parameters of channel URIs, in the order in which they are written. The typed options, the builder, the validation in client
- * and driver, and the documentation follow from it. The defaults are settings of the driver.
+ * The table of all parameters of channel URIs, in the order in which they are written. The typed options, the builder,
+ * the validation in client and driver, and the documentation follow from it. The defaults are settings of the driver.
  */
 import { FRAME_ALIGNMENT } from '../logbuffer/frame-descriptor.ts';
 import { TERM_MAX_LENGTH, TERM_MIN_LENGTH } from '../logbuffer/log-buffer-descriptor.ts';

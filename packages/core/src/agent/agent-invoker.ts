@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs one duty cycle of an agent per call of `invoke`. All runners use it, so errors and termination are handled the same way
- * everywhere.
+ * Runs one duty cycle of an agent per call of `invoke`. All runners use it, so errors and termination are handled the
+ * same way everywhere.
  *
  * @source agrona/AgentInvoker
  */

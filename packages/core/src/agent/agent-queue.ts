@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents of one thread, the ring queue in
- * agent-queues.ts connects agents of different threads. Commands must be plain data, so that both work.
+ * Queues that carry commands from one agent to another. `ThreadLocalQueue` connects agents of one thread, the ring
+ * queue in agent-queues.ts connects agents of different threads. Commands must be plain data, so that both work.
  */
 import type { Job } from './schedule.ts';
 
@@ -25,7 +25,9 @@ export interface AgentInbox<Command> {
   drain(handler: (command: Command) => void, limit: number): number;
 }
 
-/** A queue between agents of one thread. Commands wait here, so that an agent is never called during its own duty cycle. */
+/**
+ * A queue between agents of one thread. Commands wait here, so that an agent is never called during its own duty cycle.
+ */
 export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbox<Command> {
   readonly #commands: Command[] = [];
   readonly #capacity: number;
@@ -70,8 +72,8 @@ export class ThreadLocalQueue<Command> implements AgentProxy<Command>, AgentInbo
   }
 }
 
-// Sends commands to another agent and never loses or blocks on one. If the queue is full the command is kept, in order, and
-// offered again by `flush` in later duty cycles.
+// Sends commands to another agent and never loses or blocks on one. If the queue is full the command is kept, in order,
+// and offered again by `flush` in later duty cycles.
 //
 // The list of kept commands has no limit of its own. The sending agent bounds it: it accepts no further work while
 // `isApplyingBackPressure`, or it uses `offer` for commands that others can trigger.

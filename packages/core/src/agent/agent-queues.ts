@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All queues between the agents of a server, by name. Each queue has one sending and one receiving agent. The agents get an AgentQueues
- * and do not know whether the other end is in their thread.
+ * All queues between the agents of a server, by name. Each queue has one sending and one receiving agent. The agents
+ * get an AgentQueues and do not know whether the other end is in their thread.
  *
  *     interface Queues { 'to-recorder': RecorderCommand; 'from-recorder': RecorderReply }
  *     new ThreadLocalQueues<Queues>()                                    // all agents in one thread
@@ -76,12 +76,15 @@ export class RingQueues<Contents> implements AgentQueues<Contents> {
   }
 }
 
-// A queue between agents of two threads: JSON in a one-to-one ring buffer on a SharedArrayBuffer. Commands are rare (a few per
-// resource), so JSON is fast enough. A bigint is written as `{"$bigint":"…"}`.
+// A queue between agents of two threads: JSON in a one-to-one ring buffer on a SharedArrayBuffer. Commands are rare (a
+// few per resource), so JSON is fast enough. A bigint is written as `{"$bigint":"…"}`.
 
 const COMMAND_TYPE_ID = 1;
 const RECORDS_LENGTH = 1024 * 1024;
-/** `isFull` leaves this much room: enough for the longest ordinary command, which has two channel URIs of 4095 characters. */
+/**
+ * `isFull` leaves this much room: enough for the longest ordinary command, which has two channel URIs of 4095
+ * characters.
+ */
 const RESERVED_LENGTH = 16 * 1024;
 
 /** Allocates the memory of one queue. Pass it to both threads. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an agent on the event loop of the calling thread without blocking it: duty cycles run in short slices, and idle times become
- * timers.
+ * Runs an agent on the event loop of the calling thread without blocking it: duty cycles run in short slices, and idle
+ * times become timers.
  *
  * @source agrona/AgentRunner
  */
@@ -12,7 +12,10 @@ import type { Agent } from './agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from './agent-invoker.ts';
 import { IDLE_CONTINUE, IDLE_YIELD, type IdleStrategy } from './idle-strategy.ts';
 
-/** Limits of a slice, after which the event loop gets a turn. The clock is read every few duty cycles only, because that takes time. */
+/**
+ * Limits of a slice, after which the event loop gets a turn. The clock is read every few duty cycles only, because that
+ * takes time.
+ */
 const SLICE_PASSES = 128;
 const SLICE_NS = 200_000;
 const PASSES_PER_CLOCK_READ = 8;
@@ -20,8 +23,8 @@ const PASSES_PER_CLOCK_READ = 8;
 /** Shortest timer of an event loop. */
 const TIMER_RESOLUTION_NS = 1_000_000;
 /**
- * Parks shorter than a timer: this many in a row become yields, so that an agent that has just become idle reacts fast. The next ones
- * become the shortest timer, so that an idle agent does not keep its core busy.
+ * Parks shorter than a timer: this many in a row become yields, so that an agent that has just become idle reacts fast.
+ * The next ones become the shortest timer, so that an idle agent does not keep its core busy.
  */
 const SHORT_PARKS_AS_YIELDS = 12;
 
@@ -159,7 +162,8 @@ export class AgentRunner {
         return answer;
       }
       if (pass === 1) {
-        startNs = clock.nanoTime(); // not earlier: the slice of an idle agent has only one duty cycle, which saves the call
+        // Not earlier: the slice of an idle agent has only one duty cycle, which saves the call.
+        startNs = clock.nanoTime();
       } else if (pass % PASSES_PER_CLOCK_READ === 0 && clock.nanoTime() - startNs >= SLICE_NS) {
         break;
       }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Returns the last updated time. An agent reads the real clock once per duty cycle, and everything it calls uses this one, which is
- * consistent and costs nothing.
+ * Returns the last updated time. An agent reads the real clock once per duty cycle, and everything it calls uses this
+ * one, which is consistent and costs nothing.
  *
  * @source agrona/CachedEpochClock, agrona/CachedNanoClock
  */
@@ -10,7 +10,10 @@ import type { DutyCycleTracker } from './duty-cycle-tracker.ts';
 
 const COARSE_STEP_NS = 1_000_000;
 
-/** The time of the current duty cycle, for calls in hot loops. V8 would allocate the bare number for each call. Do not keep it: it changes. */
+/**
+ * The time of the current duty cycle, for calls in hot loops. V8 would allocate the bare number for each call. Do not
+ * keep it: it changes.
+ */
 export interface CycleTime {
   readonly ns: number;
 }
@@ -23,7 +26,10 @@ class MutableTime implements CycleTime {
 export class CachedClock implements Clock {
   readonly #now = new MutableTime();
   #epochMs = 0;
-  /** Initially undefined, so that V8 stores a reference to the number, and does not allocate a new one for each call that takes it. */
+  /**
+   * Initially undefined, so that V8 stores a reference to the number, and does not allocate a new one for each call
+   * that takes it.
+   */
   #coarseNs: number | undefined = undefined;
 
   get now(): CycleTime {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Combines several agents into one. Its duty cycle runs the duty cycle of each, in order. If one throws, the next duty cycle starts
- * with the agent after it, so an agent that always fails does not stop the others.
+ * Combines several agents into one. Its duty cycle runs the duty cycle of each, in order. If one throws, the next duty
+ * cycle starts with the agent after it, so an agent that always fails does not stop the others.
  *
  * @source agrona/CompositeAgent, aeron-driver/FixedNameCompositeAgent
  */

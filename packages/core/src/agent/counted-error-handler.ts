@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Handles errors that can't be thrown to a caller: counts them, records them in the error log, and passes them to a delegate. Never throws. An error
- * that can't be recorded is printed.
+ * Handles errors that can't be thrown to a caller: counts them, records them in the error log, and passes them to a
+ * delegate. Never throws. An error that can't be recorded is printed.
  *
  * @source agrona/CountedErrorHandler, agrona/LoggingErrorHandler
  */

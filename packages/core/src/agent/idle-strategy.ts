@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a runner does between two duty cycles. A strategy only decides. The runner acts, because a worker thread may be parked and an
- * event loop may not.
+ * What a runner does between two duty cycles. A strategy only decides. The runner acts, because a worker thread may be
+ * parked and an event loop may not.
  *
  * @hot
  */

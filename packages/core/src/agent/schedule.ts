@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs only the parts of an agent that have work (ADR 203). Each part is a job. A pass visits the due jobs, stage by stage.
- * A job that is woken for a later stage runs in the same pass, so a message can cross all stages at once.
+ * Runs only the parts of an agent that have work (ADR 203). Each part is a job. A pass visits the due jobs, stage by
+ * stage. A job that is woken for a later stage runs in the same pass, so a message can cross all stages at once.
  *
  *     wake(), a wait queue, a socket, a deadline ─▶ due ─▶ visit ─┬─ it has worked, or was woken again ─▶ due
  *                                                            ├─ it polls ─▶ visited in each pass, between short parks
  *                                                            └─ else ─────▶ rests, and costs nothing
  *
- * The wait queues of a job are armed before each visit. So whatever the visit misses is signalled, and no second look is needed.
+ * The wait queues of a job are armed before each visit. So whatever the visit misses is signalled, and no second look
+ * is needed.
  *
  * @hot
  */
@@ -42,7 +43,9 @@ export interface JobWork {
 export interface JobOptions {
   /** Jobs of lower stages run first; default 0. Use small numbers. */
   readonly stage?: number;
-  /** Whether it stays due after a visit with work; default true. If not, it must wake itself when it leaves work behind. */
+  /**
+   * Whether it stays due after a visit with work; default true. If not, it must wake itself when it leaves work behind.
+   */
   readonly repeats?: boolean;
   /** Whether only a thread with the strategy `wake` learns of its work, as with a socket. In other threads it polls. */
   readonly needsWakeUps?: boolean;
@@ -77,7 +80,10 @@ class Stage {
 
 /** A part of an agent. It is due when it is new. Apart from the first, the fields are for its schedule. */
 export class Job {
-  /** While this is false, its wait queues are not armed again, do not wake it, and do not make it poll. `hasUnarmed` tells what it has missed. */
+  /**
+   * While this is false, its wait queues are not armed again, do not wake it, and do not make it poll. `hasUnarmed`
+   * tells what it has missed.
+   */
   isWatching = true;
   /** The earliest time that `wakeAt` was given and that has not come yet. */
   deadlineNs = NEVER;
@@ -137,8 +143,8 @@ export class Job {
   }
 
   /**
-   * Asks for a visit at this time. Only the earliest time is kept, so ask again in each visit. On a hot path, compare with
-   * `deadlineNs` first, because the argument can allocate.
+   * Asks for a visit at this time. Only the earliest time is kept, so ask again in each visit. On a hot path, compare
+   * with `deadlineNs` first, because the argument can allocate.
    *
    * @param slackNs how late the visit may be. Deadlines with the same slack share their wake-ups.
    */
@@ -231,7 +237,9 @@ export class Schedule implements JobWork {
   onWake: (() => void) | undefined = undefined;
   /** Set by the runner after a long park, which is no part of a duty cycle. */
   hasRested = true;
-  /** The number of visits in which only the sweep has found work. Each stands for a wake-up that was lost or forgotten. */
+  /**
+   * The number of visits in which only the sweep has found work. Each stands for a wake-up that was lost or forgotten.
+   */
   sweptWorkCount = 0;
   /** These three are for its jobs. `counts` has their number in each state. */
   outer: Job | undefined = undefined;
@@ -243,7 +251,9 @@ export class Schedule implements JobWork {
   readonly #onError: ScheduleOptions['onError'];
   readonly #stages: Stage[] = [];
   readonly #jobs = new Set<Job>();
-  /** A binary heap. Only the first `#timerCount` are valid, because an array that shrinks allocates when it grows again. */
+  /**
+   * A binary heap. Only the first `#timerCount` are valid, because an array that shrinks allocates when it grows again.
+   */
   readonly #timers: Job[] = [];
   #timerCount = 0;
   #visited: Job | undefined = undefined;
@@ -294,8 +304,8 @@ export class Schedule implements JobWork {
   }
 
   /**
-   * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread (ADR 210). Call it for
-   * each agent that can have a thread of its own. It has no effect on a real platform.
+   * Lets a simulation stop the passes of this agent between two stages, as an operating system stops a thread
+   * (ADR 210). Call it for each agent that can have a thread of its own. It has no effect on a real platform.
    *
    * @cold
    */
@@ -359,7 +369,11 @@ export class Schedule implements JobWork {
     return workCount;
   }
 
-  /** For the runner, after a pass. @returns the time until the next deadline in ns, at most a second, or a `REST_` constant. */
+  /**
+   * For the runner, after a pass.
+   *
+   * @returns the time until the next deadline in ns, at most a second, or a `REST_` constant.
+   */
   restNs(): number {
     const { counts } = this;
     if (counts[DUE] !== 0) {
@@ -376,7 +390,11 @@ export class Schedule implements JobWork {
       : REST_DUE;
   }
 
-  /** For the runner, after a rest that nothing has cut short. @returns how long it may go on without a pass, in ns; 0 if not at all. */
+  /**
+   * For the runner, after a rest that nothing has cut short.
+   *
+   * @returns how long it may go on without a pass, in ns; 0 if not at all.
+   */
   prolongRest(): number {
     const probe = this.watches?.probe;
     if (probe === undefined || probe.look()) {

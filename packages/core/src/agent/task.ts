@@ -5,8 +5,9 @@ import { formatDurationNs } from '../base/quantities.ts';
 import type { Clock } from '../platform/ports.ts';
 
 /**
- * Work of many steps that is polled and never waits. It is written as a generator, which yields the name of its step whenever it has
- * nothing to do at the moment. So the code reads like the sequence that it is, and runs in any duty cycle.
+ * Work of many steps that is polled and never waits. It is written as a generator, which yields the name of its step
+ * whenever it has nothing to do at the moment. So the code reads like the sequence that it is, and runs in any duty
+ * cycle.
  */
 export type Task<Result, Step extends string = string> = Generator<Step, Result, void>;
 
@@ -57,7 +58,10 @@ export function* within<Result>(clock: Clock, timeoutNs: number, problem: string
   }
 }
 
-/** @returns a function to call with a position again and again. It throws AeronError TIMEOUT if the position stays the same for too long. */
+/**
+ * @returns a function to call with a position again and again. It throws AeronError TIMEOUT if the position stays the
+ * same for too long.
+ */
 export function watchProgress(clock: Clock, timeoutNs: number, problem: string): (position: number) => void {
   let lastPosition: number | undefined;
   let deadlineNs = 0;

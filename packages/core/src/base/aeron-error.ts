@@ -181,7 +181,9 @@ export class AeronError extends Error {
   }
 }
 
-/** Whether `error` is an AeronError, with this code if one is given. Also works for errors from another installed copy. */
+/**
+ * Whether `error` is an AeronError, with this code if one is given. Also works for errors from another installed copy.
+ */
 export function isAeronError(error: unknown, code?: AeronErrorCode): error is AeronError {
   if (!(error instanceof Error) || !('code' in error) || !('category' in error)) {
     return false;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again. See ADR 248. */
+/**
+ * Clients and drivers that belong to the process instead of a module, so that a hot reload does not open them again.
+ * See ADR 248.
+ */
 import { AeronError } from './aeron-error.ts';
 
 /** A client, a driver or anything else that {@link openOnce} can close. */
@@ -8,13 +11,17 @@ export type OpenResource = AsyncDisposable & { readonly isClosed?: boolean };
 /** What {@link openOnce} returns. */
 export interface OpenOnce<Value> {
   /**
-   * Gives the value, and opens it first if it is not open. If a resource of the value has closed, for example because its driver was lost,
-   * this call closes the other resources and opens the value again.
+   * Gives the value, and opens it first if it is not open. If a resource of the value has closed, for example because
+   * its driver was lost, this call closes the other resources and opens the value again.
    *
    * @throws what the function that opens has thrown. The next call tries again.
    */
   get(): Promise<Value>;
-  /** Closes the resources, the last one first. A later `get` opens them again. @throws the first error of a resource, after all were closed. */
+  /**
+   * Closes the resources, the last one first. A later `get` opens them again.
+   *
+   * @throws the first error of a resource, after all were closed.
+   */
   close(): Promise<void>;
 }
 
@@ -30,8 +37,8 @@ interface Entry {
 const ENTRIES = Symbol.for('aeron.open-once.1');
 
 /**
- * Opens clients or drivers once in a process, however often a hot reload evaluates the calling module. All calls with the same name share one
- * value. A worker thread has its own.
+ * Opens clients or drivers once in a process, however often a hot reload evaluates the calling module. All calls with
+ * the same name share one value. A worker thread has its own.
  *
  * @example
  * export const orders = openOnce('orders', async (use) => {
@@ -39,7 +46,8 @@ const ENTRIES = Symbol.for('aeron.open-once.1');
  *   return await aeron.addPublication('aeron:ipc', 1001);
  * });
  * await (await orders.get()).offerAsync('order 17');
- * @param open runs at the first `get`. It passes each client and driver to `use`, which returns its argument. If `open` throws, those are closed.
+ * @param open runs at the first `get`. It passes each client and driver to `use`, which returns its argument. If `open`
+ * throws, those are closed.
  * @throws AeronError INVALID_ARGUMENT.
  */
 export function openOnce<Value>(

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The only parsers of sizes and durations (ADR 249). Options, settings, command lines and channel URIs all take a whole number with a unit, such as
- * `64k` or `7d`. Parsing returns undefined for a malformed text, so that the caller can name it in an error.
+ * The only parsers of sizes and durations (ADR 249). Options, settings, command lines and channel URIs all take a whole
+ * number with a unit, such as `64k` or `7d`. Parsing returns undefined for a malformed text, so that the caller can
+ * name it in an error.
  */
 import { AeronError } from './aeron-error.ts';
 
-/** A number in the unit that the name of the option has, or else in ms. Or a text with a unit: `'500ms'`, `'30s'`, `'15m'`, `'12h'`, `'7d'`. */
+/**
+ * A number in the unit that the name of the option has, or else in ms. Or a text with a unit: `'500ms'`, `'30s'`,
+ * `'15m'`, `'12h'`, `'7d'`.
+ */
 export type Duration = number | string;
 
 /** A number of bytes, or a text such as `'64k'`, `'8m'` or `'10g'`. */
@@ -45,7 +49,8 @@ const INT64_LIMIT = 2 ** 63;
 /**
  * Reads a size as the settings have it, such as `64k`.
  *
- * @returns bytes; undefined unless `text` is digits with an optional `k`, `m` or `g` (of 1024), or if the value is above 2^53.
+ * @returns bytes; undefined unless `text` is digits with an optional `k`, `m` or `g` (of 1024), or if the value is
+ * above 2^53.
  * @source agrona/SystemUtil
  */
 export function parseSize(text: string): number | undefined {
@@ -57,8 +62,8 @@ export function parseSize(text: string): number | undefined {
 /**
  * Reads a duration as the settings have it, such as `500ms` or `7d`.
  *
- * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`, or if the value does not fit into an int64. The default
- * unit is ns. Above 2^53 ns (104 days) the value is rounded.
+ * @returns ns; undefined unless `text` is digits with an optional `ns`, `us`, `ms`, `s`, `m`, `h` or `d`, or if the
+ * value does not fit into an int64. The default unit is ns. Above 2^53 ns (104 days) the value is rounded.
  * @source agrona/SystemUtil
  */
 export function parseDurationNs(text: string): number | undefined {
@@ -67,7 +72,10 @@ export function parseDurationNs(text: string): number | undefined {
   return value !== undefined && value <= INT64_LIMIT ? value : undefined;
 }
 
-/** As `parseDurationNs`, but the result and a number without a unit are ms. A part of a ms counts as a whole one, so that no limit becomes 0. */
+/**
+ * As `parseDurationNs`, but the result and a number without a unit are ms. A part of a ms counts as a whole one, so
+ * that no limit becomes 0.
+ */
 export function parseDurationMs(text: string): number | undefined {
   const durationNs = parseDurationNs(/^\d+$/.test(text) ? `${text}ms` : text);
   return durationNs === undefined ? undefined : Math.ceil(durationNs / 1e6);

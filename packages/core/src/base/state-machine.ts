@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A state with a table of allowed transitions. The resource that owns the state changes it only through `transition`, so a
- * forbidden step fails where it happens.
+ * A state with a table of allowed transitions. The resource that owns the state changes it only through `transition`,
+ * so a forbidden step fails where it happens.
  */
 import { assert } from './aeron-error.ts';
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The class for all access to shared memory: bytes with plain, ordered and atomic access. All fields are set once, in the same order, so that
- * all instances have the same shape for V8.
+ * The class for all access to shared memory: bytes with plain, ordered and atomic access. All fields are set once, in
+ * the same order, so that all instances have the same shape for V8.
  *
- * Integers are little-endian, as on the wire and in shared files. Plain access uses a DataView, which checks bounds and needs no alignment. Ordered
- * and atomic access needs a naturally aligned address, and throws a RangeError without it.
+ * Integers are little-endian, as on the wire and in shared files. Plain access uses a DataView, which checks bounds and
+ * needs no alignment. Ordered and atomic access needs a naturally aligned address, and throws a RangeError without it.
  *
  * @hot
  */
@@ -45,7 +45,11 @@ export type BytesLike = ArrayBufferView | ArrayBufferLike;
 export class AtomicBuffer implements Int64Views, CopyViews {
   /** Length in bytes. */
   readonly capacity: number = 0;
-  /** Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8. @internal */
+  /**
+   * Number of bytes that ordered access can reach: all, or none if the memory does not start at a multiple of 8.
+   *
+   * @internal
+   */
   readonly wordCapacity: number = 0;
   /** The same as `bytes.buffer`, which V8 reads by a call. @internal */
   readonly memory: ArrayBufferLike = NO_BYTES;
@@ -361,7 +365,11 @@ export class AtomicBuffer implements Int64Views, CopyViews {
     return decodeLatin1(this.bytes, offset, length);
   }
 
-  /** Writes a string as ASCII, with `?` for other characters, as the reference does. @returns number of bytes written. */
+  /**
+   * Writes a string as ASCII, with `?` for other characters, as the reference does.
+   *
+   * @returns number of bytes written.
+   */
   putAscii(offset: number, value: string): number {
     this.boundsCheck(offset, value.length);
     for (let i = 0; i < value.length; i++) {
@@ -385,8 +393,8 @@ export class AtomicBuffer implements Int64Views, CopyViews {
   }
 }
 
-// The test for alignment is written out in each method, because a call costs much until V8 has optimised it. It also rejects offsets
-// that the shift would wrap into range: fractions, and values beyond 31 bits.
+// The test for alignment is written out in each method, because a call costs much until V8 has optimised it. It also
+// rejects offsets that the shift would wrap into range: fractions, and values beyond 31 bits.
 function throwUnaligned(offset: number, alignment: number): never {
   throw new RangeError(`offset is not aligned: offset=${offset} alignment=${alignment}`);
 }

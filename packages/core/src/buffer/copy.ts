@@ -95,8 +95,8 @@ export function copyArray(
 }
 
 /**
- * Copies a fragment of a long message into or out of a log. Another core has used that memory last, and `memcpy` fetches more cache lines
- * at a time than a loop over words. The caller has checked both ranges.
+ * Copies a fragment of a long message into or out of a log. Another core has used that memory last, and `memcpy`
+ * fetches more cache lines at a time than a loop over words. The caller has checked both ranges.
  */
 export function copyFragment(
   target: CopyViews,

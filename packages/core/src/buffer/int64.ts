@@ -2,11 +2,13 @@
 /**
  * Converts between 64-bit fields of shared memory and JavaScript values. Only this module knows how (ADR 0001).
  *
- * Positions, ids and times are numbers, exact up to 2^53. They are read with one aligned 8-byte access, through a Float64Array, so that they can't
- * tear. The bits are then split into two words without any arithmetic on the double. Bit patterns that are NaNs as doubles (all negative
- * values, and the largest int64) could change in a double. They are read as BigInts, which is slower, but rare.
+ * Positions, ids and times are numbers, exact up to 2^53. They are read with one aligned 8-byte access, through a
+ * Float64Array, so that they can't tear. The bits are then split into two words without any arithmetic on the double.
+ * Bit patterns that are NaNs as doubles (all negative values, and the largest int64) could change in a double. They are
+ * read as BigInts, which is slower, but rare.
  *
- * `loadInt64Volatile` acquires and `storeInt64Release` releases on every processor, because both include an atomic access to the low word.
+ * `loadInt64Volatile` acquires and `storeInt64Release` releases on every processor, because both include an atomic
+ * access to the low word.
  *
  * @hot
  */
@@ -47,8 +49,8 @@ export function loadInt64(views: Int64Views, index: number): number {
 }
 
 /**
- * As `loadInt64`, but stores the result in `target[0]`. A large number that is returned from a call that V8 does not inline is allocated; one in a
- * typed array is not.
+ * As `loadInt64`, but stores the result in `target[0]`. A large number that is returned from a call that V8 does not
+ * inline is allocated; one in a typed array is not.
  */
 export function loadInt64Into(views: Int64Views, index: number, target: Float64Array): void {
   scratchFloat[0] = views.float64[index] as number;
@@ -63,9 +65,10 @@ export function loadInt64Into(views: Int64Views, index: number, target: Float64A
 /**
  * Load with acquire order.
  *
- * The value comes from one 8-byte load. An atomic load of its low word follows. If both have the same low word, the atomic load has seen the
- * store that wrote the value, so everything that the writer stored before is visible after this call. (Or a later store with the same low word, for
- * which the field must have changed by a multiple of 2^32 in between.) If they differ, the field has changed, and is read again.
+ * The value comes from one 8-byte load. An atomic load of its low word follows. If both have the same low word, the
+ * atomic load has seen the store that wrote the value, so everything that the writer stored before is visible after
+ * this call. (Or a later store with the same low word, for which the field must have changed by a multiple of 2^32 in
+ * between.) If they differ, the field has changed, and is read again.
  */
 export function loadInt64Volatile(views: Int64Views, index: number): number {
   const lowIndex = index << 1;
@@ -84,7 +87,8 @@ export function loadInt64Volatile(views: Int64Views, index: number): number {
 
 /** Plain store. Does not tear. */
 export function storeInt64(views: Int64Views, index: number, value: number): void {
-  // The negated test also catches NaN and an index out of range, which a typed array would ignore. The other path throws for them.
+  // The negated test also catches NaN and an index out of range, which a typed array would ignore. The other path
+  // throws for them.
   if (!(value >= 0 && value <= MAX_EXACT && index >= 0 && index < views.float64.length)) {
     store(views.bigInt64, index, toBigInt(value));
     return;
@@ -98,8 +102,8 @@ export function storeInt64(views: Int64Views, index: number, value: number): voi
 /**
  * Store with release order, for a field that has one writer at a time.
  *
- * If the high word does not change, an atomic store of the low word changes the whole value without tearing. The high word changes once in
- * 4 GiB; then the value is written with one 64-bit atomic store.
+ * If the high word does not change, an atomic store of the low word changes the whole value without tearing. The high
+ * word changes once in 4 GiB; then the value is written with one 64-bit atomic store.
  */
 export function storeInt64Release(views: Int64Views, index: number, value: number): void {
   const high = (value / TWO_POW_32) | 0;
@@ -111,8 +115,8 @@ export function storeInt64Release(views: Int64Views, index: number, value: numbe
 }
 
 /**
- * Carries a position or a count into and out of calls. V8 allocates a number above 2^31 that is an argument or a result, unless it inlines
- * the call. A field that has only ever held numbers is changed in place.
+ * Carries a position or a count into and out of calls. V8 allocates a number above 2^31 that is an argument or a
+ * result, unless it inlines the call. A field that has only ever held numbers is changed in place.
  */
 export class Int64Cell {
   /** The number, exact up to 2^53. */
@@ -152,8 +156,9 @@ export function storeInt64Volatile(views: Int64Views, index: number, value: numb
 /**
  * Atomic addition.
  *
- * If the addition does not carry into the high word, a compare-and-exchange of the low word is enough. It succeeds only if the low word has not
- * changed, and the high word does not matter. Otherwise, and for negative values and values beyond 2^53, one 64-bit addition is used.
+ * If the addition does not carry into the high word, a compare-and-exchange of the low word is enough. It succeeds only
+ * if the low word has not changed, and the high word does not matter. Otherwise, and for negative values and values
+ * beyond 2^53, one 64-bit addition is used.
  *
  * @returns the previous value.
  */

@@ -2,12 +2,12 @@
 /**
  * Ordered access to int32 fields that are used for every message (ADR 0001): loads that acquire, stores that release.
  *
- * `Atomics` would do on every processor, but V8 does not inline its loads, and its store is a full barrier. On x86-64 every load acquires
- * and every store releases. There these functions are plain accesses: V8 does not remove, duplicate or reorder accesses to typed arrays, which
- * litmus tests check. On other processors they are `Atomics`.
+ * `Atomics` would do on every processor, but V8 does not inline its loads, and its store is a full barrier. On x86-64
+ * every load acquires and every store releases. There these functions are plain accesses: V8 does not remove, duplicate
+ * or reorder accesses to typed arrays, which litmus tests check. On other processors they are `Atomics`.
  *
- * Indexes are in words and must be checked by the caller. For memory that is out of range or was unmapped, a plain load returns undefined and an
- * atomic one throws.
+ * Indexes are in words and must be checked by the caller. For memory that is out of range or was unmapped, a plain load
+ * returns undefined and an atomic one throws.
  *
  * @hot
  */
@@ -36,9 +36,9 @@ export const storeInt32Release: (words: Int32Array, index: number, value: number
   ? storePlain
   : store;
 
-// Memory fences, which JavaScript does not have (ADR 0001). `Atomics` operations are sequentially consistent, but on a weakly ordered processor
-// that holds only among themselves: a plain store can overtake an atomic store before it, and a plain load can be delayed past an atomic load
-// after it. An atomic store followed by an atomic load prevents both.
+// Memory fences, which JavaScript does not have (ADR 0001). `Atomics` operations are sequentially consistent, but on a
+// weakly ordered processor that holds only among themselves: a plain store can overtake an atomic store before it, and
+// a plain load can be delayed past an atomic load after it. An atomic store followed by an atomic load prevents both.
 
 const word = new Int32Array(2);
 

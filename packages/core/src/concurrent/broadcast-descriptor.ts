@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layout of a broadcast buffer: a power-of-two block of records as in the ring buffers, followed by three positions. The transmitter
- * first announces how far it will write (tail intent), then writes, and then moves the tail.
+ * The layout of a broadcast buffer: a power-of-two block of records as in the ring buffers, followed by three
+ * positions. The transmitter first announces how far it will write (tail intent), then writes, and then moves the tail.
  *
  * @source agrona/BroadcastBufferDescriptor
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a broadcast buffer in place. The transmitter can overwrite the current record at any moment, so use what was read only after
- * `validate` has returned true. CopyBroadcastReceiver does that for you.
+ * Reads a broadcast buffer in place. The transmitter can overwrite the current record at any moment, so use what was
+ * read only after `validate` has returned true. CopyBroadcastReceiver does that for you.
  *
  * @hot
  */
@@ -45,7 +45,8 @@ export class BroadcastReceiver {
   /**
    * Starts at the latest record, which may have been sent long before.
    *
-   * @throws AeronError INVALID_ARGUMENT unless the length is a power of two plus a trailer of 128 bytes, and the memory is aligned to 8 bytes.
+   * @throws AeronError INVALID_ARGUMENT unless the length is a power of two plus a trailer of 128 bytes, and the memory
+   * is aligned to 8 bytes.
    */
   constructor(buffer: AtomicBuffer) {
     const capacity = recordCapacity(buffer, BROADCAST_TRAILER_LENGTH);
@@ -66,7 +67,8 @@ export class BroadcastReceiver {
    * Moves to the next message.
    *
    * @returns whether there is one.
-   * @throws AeronError BROADCAST_CORRUPT for an invalid record that was not overwritten. The next call continues after the latest record.
+   * @throws AeronError BROADCAST_CORRUPT for an invalid record that was not overwritten. The next call continues after
+   * the latest record.
    */
   receiveNext(): boolean {
     const tail = this.buffer.getInt64Volatile(this.tailOffset);

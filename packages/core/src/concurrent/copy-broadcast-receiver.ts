@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads a broadcast buffer safely: copies each message and delivers the copy only if the message was not overwritten meanwhile. The buffer passed to
- * the handler is reused by the next call.
+ * Reads a broadcast buffer safely: copies each message and delivers the copy only if the message was not overwritten
+ * meanwhile. The buffer passed to the handler is reused by the next call.
  *
  * @source agrona/CopyBroadcastReceiver
  */
@@ -25,7 +25,8 @@ export class CopyBroadcastReceiver {
    * Delivers at most one message.
    *
    * @returns number of messages delivered.
-   * @throws AeronError BROADCAST_LAPPED if messages were lost; BROADCAST_CORRUPT for an invalid record. The next call continues after them.
+   * @throws AeronError BROADCAST_LAPPED if messages were lost; BROADCAST_CORRUPT for an invalid record. The next call
+   * continues after them.
    */
   receive(handler: MessageHandler): number {
     const receiver = this.receiver;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A queue of messages from many producers, in any process, to one consumer: the client-to-driver ring of the CnC file.
- * A producer claims space by moving the tail, writes, and commits by making the record's length positive. The consumer delivers committed
- * records in order, zeroes them, and only then moves the head, so that claimed memory is always zeroed.
- * Nothing in the memory is trusted: an invalid record is dropped and reported, and the ring continues.
+ * A producer claims space by moving the tail, writes, and commits by making the record's length positive. The consumer
+ * delivers committed records in order, zeroes them, and only then moves the head, so that claimed memory is always
+ * zeroed. Nothing in the memory is trusted: an invalid record is dropped and reported, and the ring continues.
  *
  * @hot
  */
@@ -61,8 +61,8 @@ export class ManyToOneRingBuffer {
    * Copies a message into the ring.
    *
    * @returns false if there is no room.
-   * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer has unblocked the record
-   * while it was written.
+   * @throws AeronError INVALID_ARGUMENT for a type id below 1 or a message that is too long; AERON if the consumer has
+   * unblocked the record while it was written.
    */
   write(typeId: number, source: AtomicBuffer, offset: number, length: number): boolean {
     source.boundsCheck(offset, length); // before the claim: an error after it would leave the ring blocked
@@ -118,7 +118,8 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Delivers at most `limit` messages, and never continues past the end of the buffer. If the handler throws, its message is consumed.
+   * Delivers at most `limit` messages, and never continues past the end of the buffer. If the handler throws, its
+   * message is consumed.
    *
    * @returns number of messages delivered.
    * @throws AeronError RING_BUFFER_CORRUPT if a record is invalid. The messages before it were delivered.
@@ -212,7 +213,8 @@ export class ManyToOneRingBuffer {
   }
 
   /**
-   * Skips a claim whose producer has died. The consumer calls it when its position has not moved for longer than any live producer needs.
+   * Skips a claim whose producer has died. The consumer calls it when its position has not moved for longer than any
+   * live producer needs.
    *
    * @returns whether a claim was skipped.
    * @throws AeronError RING_BUFFER_CORRUPT if the claim is invalid. It was skipped nevertheless.
@@ -221,7 +223,10 @@ export class ManyToOneRingBuffer {
     return unblockRing(this.buffer, this.capacity, this.consumerPosition, this.producerPosition);
   }
 
-  /** Moves the tail by `required` bytes. If they do not fit before the end of the buffer, the rest of it becomes padding. */
+  /**
+   * Moves the tail by `required` bytes. If they do not fit before the end of the buffer, the rest of it becomes
+   * padding.
+   */
   private claim(required: number): number {
     const buffer = this.buffer;
     const capacity = this.capacity;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Repairs a ring buffer after a producer has died or written an invalid record. Only the consumer may call these functions. The ring can be
- * consumed afterwards in every case.
+ * Repairs a ring buffer after a producer has died or written an invalid record. Only the consumer may call these
+ * functions. The ring can be consumed afterwards in every case.
  */
 
 import { AeronError } from '../base/aeron-error.ts';
@@ -14,8 +14,8 @@ import {
 } from './ring-buffer-descriptor.ts';
 
 /**
- * Returns how many bytes to drop if the length of a record is invalid. The start of the next record is unknown then, so everything that was claimed
- * up to the end of the buffer is dropped. The producers get no reply and time out.
+ * Returns how many bytes to drop if the length of a record is invalid. The start of the next record is unknown then, so
+ * everything that was claimed up to the end of the buffer is dropped. The producers get no reply and time out.
  */
 export function corruptBytes(capacity: number, recordPosition: number, tail: number): number {
   const toEnd = capacity - (recordPosition & (capacity - 1));
@@ -70,7 +70,10 @@ export function unblockRing(buffer: AtomicBuffer, capacity: number, head: number
   return true;
 }
 
-/** @param hasWrapped whether there are also claims at the start of the buffer. Then the claim may extend to the end of the buffer. */
+/**
+ * @param hasWrapped whether there are also claims at the start of the buffer. Then the claim may extend to the end of
+ * the buffer.
+ */
 function unblockUnmarked(buffer: AtomicBuffer, headIndex: number, limit: number, hasWrapped: boolean): boolean {
   let next = headIndex + RECORD_ALIGNMENT;
   while (next < limit && buffer.getInt32Volatile(next) === 0) {

@@ -45,8 +45,8 @@ export function idleStrategyArgsSetting(property: string): Setting<string | unde
   });
 }
 
-// Creates idle strategies by the names used in settings: the aliases and class names of the Java implementation, and the names and init
-// arguments of the C implementation.
+// Creates idle strategies by the names used in settings: the aliases and class names of the Java implementation, and
+// the names and init arguments of the C implementation.
 //
 // @source agrona/IdleStrategy, aeron-driver/Configuration.agentIdleStrategy, aeron_agent.c
 

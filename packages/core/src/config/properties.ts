@@ -7,9 +7,10 @@ import { ConfigurationError } from '../base/aeron-error.ts';
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
 /**
- * Parses lines of the form `name=value` or `name:value`. Lines that start with `#` or `!` are comments. A backslash at the end of a line continues it
- * on the next line, without the leading spaces there. Java's escapes are replaced (`\t`, `\\`, `\:`, `\u` with four hex digits). If a name occurs
- * twice, the last value counts. An empty value is kept, and unsets the setting.
+ * Parses lines of the form `name=value` or `name:value`. Lines that start with `#` or `!` are comments. A backslash at
+ * the end of a line continues it on the next line, without the leading spaces there. Java's escapes are replaced (`\t`,
+ * `\\`, `\:`, `\u` with four hex digits). If a name occurs twice, the last value counts. An empty value is kept, and
+ * unsets the setting.
  *
  * @throws ConfigurationError with `source` and the number of a line without name or separator.
  * @source aeron-client/aeron_properties_util
@@ -29,7 +30,8 @@ export function parseProperties(text: string, source = 'properties'): Record<str
 /**
  * Splits a text of the form `name=value`.
  *
- * @param decode is applied to name and value. Only files have escapes: on a command line a backslash is a part of a Windows path.
+ * @param decode is applied to name and value. Only files have escapes: on a command line a backslash is a part of a
+ * Windows path.
  * @returns undefined if there is no name or no separator.
  */
 export function splitPair(line: string, decode = (text: string) => text): [name: string, value: string] | undefined {
@@ -50,7 +52,8 @@ function logicalLines(text: string): LogicalLine[] {
   for (const [index, physical] of text.split(/\r\n|\n|\r/).entries()) {
     const content = physical.trimStart();
     const isComment = content.startsWith('#') || content.startsWith('!');
-    // Within a continued value, the reference's C parser skips empty lines and comments. The Java parser takes a comment for text.
+    // Within a continued value, the reference's C parser skips empty lines and comments. The Java parser takes a
+    // comment for text.
     if (content === '' || isComment) {
       continue;
     }

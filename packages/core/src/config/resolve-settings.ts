@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resolves a settings table to a frozen, typed record. Each value comes from the first source that has one: options, environment, properties,
- * default. All invalid settings are reported together.
+ * Resolves a settings table to a frozen, typed record. Each value comes from the first source that has one: options,
+ * environment, properties, default. All invalid settings are reported together.
  */
 import { ConfigurationError } from '../base/aeron-error.ts';
 import { duration } from './setting-kinds.ts';
@@ -19,7 +19,9 @@ import {
 /** Sources of values. All are optional. */
 export interface SettingsSources<T> {
   readonly options?: SettingsOptions<T>;
-  /** How the user wrote the options, for error messages: `--timeout` for `timeoutMs`. Default: the keys of the table. */
+  /**
+   * How the user wrote the options, for error messages: `--timeout` for `timeoutMs`. Default: the keys of the table.
+   */
   readonly optionNames?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly properties?: Readonly<Record<string, string | undefined>>;
@@ -27,7 +29,11 @@ export interface SettingsSources<T> {
   readonly host?: { isDebugged(): boolean };
 }
 
-/** The row `debugTimeoutNs` of tables whose rows have a `debugFactor`. @param replaced the properties of those rows, as text. */
+/**
+ * The row `debugTimeoutNs` of tables whose rows have a `debugFactor`.
+ *
+ * @param replaced the properties of those rows, as text.
+ */
 export function debugTimeoutSetting(replaced: string) {
   return duration({
     property: 'aeron.debug.timeout',

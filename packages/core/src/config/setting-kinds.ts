@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates a `Setting` from its
- * facts. It throws if the default is invalid, so a mistake shows as soon as the module is loaded.
+ * The kinds of settings: duration, size, integer, decimal, int64, boolean, text, choice and list. Each function creates
+ * a `Setting` from its facts. It throws if the default is invalid, so a mistake shows as soon as the module is loaded.
  */
 import {
   DURATION_FORMS,
@@ -29,8 +29,8 @@ interface QuantityFacts extends Facts<string> {
 type Unless<S, V> = S extends { readonly default: infer D } ? (undefined extends D ? V | undefined : V) : V | undefined;
 
 /**
- * A setting of the reference that has no effect here. It is accepted and validated, so that a configuration for the reference
- * works. The component must report it at its start, with `ignoredSettingNotices`.
+ * A setting of the reference that has no effect here. It is accepted and validated, so that a configuration for the
+ * reference works. The component must report it at its start, with `ignoredSettingNotices`.
  *
  * @param row has no default, so that a value shows that the user has given one.
  * @param reason completes the sentence "It has no effect here, because …".
@@ -53,7 +53,10 @@ export function duration<const S extends QuantityFacts>(facts: S): Setting<Unles
   });
 }
 
-/** A duration in ms, for the few settings that the reference counts in ms. Options: ms as a number, or a text such as `'10s'`. */
+/**
+ * A duration in ms, for the few settings that the reference counts in ms. Options: ms as a number, or a text such as
+ * `'10s'`.
+ */
 export function durationInMs<const S extends QuantityFacts>(facts: S): Setting<Unless<S, number>, number> {
   const setting = quantity(facts, parseDurationMs, {
     kind: 'duration',

@@ -11,7 +11,10 @@ import {
 const HELP_COLUMNS = 100;
 const HELP_INDENT = 6;
 
-/** Lists the properties of some tables for `--help`, by group: the basic ones, or all. One that several tables have is listed once. */
+/**
+ * Lists the properties of some tables for `--help`, by group: the basic ones, or all. One that several tables have is
+ * listed once.
+ */
 export function helpText(tables: readonly SettingsTable[], listsAll: boolean): string {
   const groups = new Map<string, string[]>();
   const listed = new Set<string>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The types of settings tables. One row describes one setting; types, validation, help and documentation follow from it (ADR 0004). The kinds
- * of rows are in setting-kinds.ts.
+ * The types of settings tables. One row describes one setting; types, validation, help and documentation follow from it
+ * (ADR 0004). The kinds of rows are in setting-kinds.ts.
  */
 
 /** The facts about a setting that do not depend on its kind. */
@@ -14,7 +14,10 @@ export interface SettingFacts {
   readonly uriParameter?: string;
   /** While the process is debugged, `aeron.debug.timeout` in ns times this factor replaces the value. */
   readonly debugFactor?: number;
-  /** Whether a team needs to know this setting for production. `--help` and the settings page show those first (ADR 250). */
+  /**
+   * Whether a team needs to know this setting for production. `--help` and the settings page show those first
+   * (ADR 250).
+   */
   readonly isBasic?: boolean;
   /** One or two sentences for help and documentation. */
   readonly doc: string;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A counter in shared memory. Most counters have a single writer: `set` and the methods with `Release` or `Plain` in their names are for
- * those. The other methods are atomic and can be used by several writers.
+ * A counter in shared memory. Most counters have a single writer: `set` and the methods with `Release` or `Plain` in
+ * their names are for those. The other methods are atomic and can be used by several writers.
  *
  * @hot
  */

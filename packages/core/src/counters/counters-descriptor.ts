@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The layout of counters. Each counter has one record in the values buffer and one in the metadata buffer, both at the index of its id.
+ * The layout of counters. Each counter has one record in the values buffer and one in the metadata buffer, both at the
+ * index of its id.
  *
  *     values    +0 i64 value   +8 i64 registration id   +16 i64 owner id   +24 i64 reference id   to 128
  *     metadata  +0 i32 state   +4 i32 type id   +8 i64 free-for-reuse deadline (epoch ms)

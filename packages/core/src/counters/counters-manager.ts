@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Allocates and frees counters. Used by one thread; others read the same memory. The id of a freed counter is not reused for a while, so
- * that readers which still have the id do not see the value of another counter.
+ * Allocates and frees counters. Used by one thread; others read the same memory. The id of a freed counter is not
+ * reused for a while, so that readers which still have the id do not see the value of another counter.
  *
  * @source agrona/CountersManager
  */

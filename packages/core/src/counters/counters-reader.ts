@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads counters, also those of another process that changes them meanwhile. Can be used in any thread. Lengths in the memory are limited to
- * the size of a record.
+ * Reads counters, also those of another process that changes them meanwhile. Can be used in any thread. Lengths in the
+ * memory are limited to the size of a record.
  *
  * @source agrona/CountersReader
  */
@@ -38,7 +38,10 @@ export class CountersReader {
   /** The largest possible counter id. */
   readonly maxCounterId: number;
 
-  /** @throws AeronError INVALID_ARGUMENT unless both buffers are aligned to 8 bytes and there is metadata for all values. */
+  /**
+   * @throws AeronError INVALID_ARGUMENT unless both buffers are aligned to 8 bytes and there is metadata for all
+   * values.
+   */
   constructor(metadata: AtomicBuffer, values: AtomicBuffer) {
     const count = Math.floor(values.capacity / COUNTER_LENGTH);
     if (metadata.capacity < count * COUNTER_METADATA_LENGTH) {
@@ -111,7 +114,11 @@ export class CountersReader {
     return NULL_COUNTER_ID;
   }
 
-  /** The value with acquire order. All `getCounter…` methods: @throws AeronError INVALID_ARGUMENT for an id that is out of range. */
+  /**
+   * The value with acquire order. All `getCounter…` methods:
+   *
+   * @throws AeronError INVALID_ARGUMENT for an id that is out of range.
+   */
   getCounterValue(counterId: number): number {
     return this.valuesBuffer.getInt64Volatile(this.offsetOf(counterId));
   }

@@ -6,8 +6,9 @@ import { errorText } from '../base/error-data.ts';
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import type { OpenFile, Platform } from '../platform/ports.ts';
 
-// The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct error has one record; further
-// occurrences are counted. Errors are the same if name, message and stack are equal, also those of their causes.
+// The errors of a process in shared memory, where tools can read them, even after the process has died. Each distinct
+// error has one record; further occurrences are counted. Errors are the same if name, message and stack are equal, also
+// those of their causes.
 //
 //     record, aligned to 8:  +0 i32 length including this header, 0 after the last record   +4 i32 observation count
 //                            +8 i64 last, +16 i64 first observation (epoch ms)              +24 UTF-8 text

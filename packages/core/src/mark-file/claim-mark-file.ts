@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes this process the owner of a server's directory: that of an archive, or of a member or service of a cluster. Fails if another
- * process owns it. The last owner is known to be dead, and the file can be claimed, if
+ * Makes this process the owner of a server's directory: that of an archive, or of a member or service of a cluster.
+ * Fails if another process owns it. The last owner is known to be dead, and the file can be claimed, if
  *
  *  - it has ended cleanly, or its last sign of life is older than the liveness timeout;
  *  - it held the lock of the file, which is free now, and the machine was not restarted since;
- *  - it gave no sign of life while we waited for the liveness timeout. This covers owners in other containers and on other machines,
- *    whose process ids mean nothing here, and owners whose clock was ahead.
+ *  - it gave no sign of life while we waited for the liveness timeout. This covers owners in other containers and on
+ *    other machines, whose process ids mean nothing here, and owners whose clock was ahead.
  *
  * @source agrona/MarkFile, aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
  */
@@ -50,13 +50,14 @@ export interface MarkFileOptions extends SaveErrorsOptions {
 export type MarkFilePorts = Pick<Platform, 'clock' | 'files' | 'mapper' | 'host' | 'scheduler'>;
 
 /**
- * Claims the mark file, which is created if needed. Waits up to the liveness timeout if it is not known whether the last owner lives.
+ * Claims the mark file, which is created if needed. Waits up to the liveness timeout if it is not known whether the
+ * last owner lives.
  *
- * The caller writes the rest of the header, completes its start and calls `signalReady`. If the start fails it must call `close`, or the
- * next start may have to wait; `startWithMarkFile` does that.
+ * The caller writes the rest of the header, completes its start and calls `signalReady`. If the start fails it must
+ * call `close`, or the next start may have to wait; `startWithMarkFile` does that.
  *
- * @throws AeronError ACTIVE_MARK_FILE if another process owns the file; FILE_ACCESS, STORAGE_SPACE or MAPPING; the signal's reason; what
- * `checkExisting` throws.
+ * @throws AeronError ACTIVE_MARK_FILE if another process owns the file; FILE_ACCESS, STORAGE_SPACE or MAPPING; the
+ * signal's reason; what `checkExisting` throws.
  */
 export async function claimMarkFile(ports: MarkFilePorts, options: MarkFileOptions): Promise<MarkFile> {
   const { path } = options;
@@ -260,8 +261,8 @@ export interface SaveErrorsOptions {
 }
 
 /**
- * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in the log, and the next
- * start tries again.
+ * Writes the errors to a text file and clears the log. Never fails: if the file can't be written, the errors stay in
+ * the log, and the next start tries again.
  *
  * @returns where new errors may be recorded: 0, or the end of the errors that could not be saved.
  */

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The header of a mark file, as far as its owner is concerned: who owns the server's directory, and whether it still lives.
+ * The header of a mark file, as far as its owner is concerned: who owns the server's directory, and whether it still
+ * lives.
  *
- * The reference detects an owner by its activity timestamp alone. We also lock the file, and note in unused bytes of the header that we
- * did. If the lock of such an owner is free, then its process has ended, and a restart need not wait until the timestamp is old.
+ * The reference detects an owner by its activity timestamp alone. We also lock the file, and note in unused bytes of
+ * the header that we did. If the lock of such an owner is free, then its process has ended, and a restart need not wait
+ * until the timestamp is old.
  */
 import type { AtomicBuffer } from '../buffer/atomic-buffer.ts';
 import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
@@ -12,7 +14,10 @@ import { INT64_MAX_AS_NUMBER } from '../buffer/int64.ts';
 export interface MarkFileLayout {
   /** Semantic version, int32. 0 until the first start has completed. */
   readonly version: number;
-  /** Last sign of life, epoch ms, int64. -1 after a clean end; the largest int64 while a reference implementation starts. */
+  /**
+   * Last sign of life, epoch ms, int64. -1 after a clean end; the largest int64 while a reference implementation
+   * starts.
+   */
   readonly activityTimestamp: number;
   /** Epoch ms, int64. */
   readonly startTimestamp: number;
@@ -25,7 +30,10 @@ export interface MarkFileLayout {
 }
 
 const CLOSED = -1;
-/** Keeps other implementations away during a start that takes long. They take any time in the future for recent activity. */
+/**
+ * Keeps other implementations away during a start that takes long. They take any time in the future for recent
+ * activity.
+ */
 const START_AHEAD_MS = 60_000;
 
 export class MarkFileHeader {
@@ -85,8 +93,8 @@ export class MarkFileHeader {
   }
 
   /**
-   * Whether the present owner held the lock, since this machine was started. Another implementation that claims the file changes the
-   * owner's fields and with them the expected mark.
+   * Whether the present owner held the lock, since this machine was started. Another implementation that claims the
+   * file changes the owner's fields and with them the expected mark.
    */
   isLockMarked(bootId: string | undefined): boolean {
     return (

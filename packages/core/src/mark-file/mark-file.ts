@@ -53,7 +53,8 @@ export class MarkFile {
   /**
    * Call it every second, also during a start that takes long.
    *
-   * @throws AgentTerminationError if the file was removed. Nothing keeps a second owner out then, and what is written there is lost.
+   * @throws AgentTerminationError if the file was removed. Nothing keeps a second owner out then, and what is written
+   * there is lost.
    */
   updateActivity(nowMs: number): void {
     if (this.#isClosed) {
@@ -73,8 +74,8 @@ export class MarkFile {
   }
 
   /**
-   * Gives up the directory. Call it last, after everything in the directory was closed, or when the start has failed. Also called when the
-   * thread exits. Idempotent.
+   * Gives up the directory. Call it last, after everything in the directory was closed, or when the start has failed.
+   * Also called when the thread exits. Idempotent.
    */
   close(): void {
     if (this.#isClosed) {
@@ -106,8 +107,8 @@ export function deleteUnfinished(files: Files, file: OpenFile): void {
   }
 }
 
-// A mark file may lie in another directory than the server's files, for example in shared memory. A link file in the server's directory
-// then tells tools where it is.
+// A mark file may lie in another directory than the server's files, for example in shared memory. A link file in the
+// server's directory then tells tools where it is.
 //
 // @source agrona/MarkFile (ensureMarkFileLink), aeron-archive/ArchiveMarkFile, aeron-cluster/ClusterMarkFile
 

@@ -51,7 +51,10 @@ export function startFileSync(files: Files, path: string, includesMetadata = fal
   return withOpenFile(files, path, 'read-write', (file) => file.startSync(includesMetadata));
 }
 
-/** Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with its content. */
+/**
+ * Syncs the directories above a directory. They may be new, and a power failure could remove an unsynced directory with
+ * its content.
+ */
 export function syncNamesAbove(files: Files, directory: string): void {
   for (let end = directory.lastIndexOf('/'); end >= 0; end = directory.lastIndexOf('/', end - 1)) {
     try {

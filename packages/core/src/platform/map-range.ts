@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Rules for mapped ranges, the same for all providers. Access to mapped memory beyond the end of the file would crash the process. */
+/**
+ * Rules for mapped ranges, the same for all providers. Access to mapped memory beyond the end of the file would crash
+ * the process.
+ */
 import { AeronError } from '../base/aeron-error.ts';
 import type { MapOptions } from './ports.ts';
 
@@ -36,7 +39,8 @@ export function checkNewLength(path: string, length: number): void {
 const SPACE_CODES = new Set(['ENOSPC', 'EDQUOT']);
 
 /**
- * Converts an error of the operating system to an AeronError: STORAGE_SPACE or FILE_ACCESS, by its code. Returns an AeronError as it is.
+ * Converts an error of the operating system to an AeronError: STORAGE_SPACE or FILE_ACCESS, by its code. Returns an
+ * AeronError as it is.
  *
  * @param length of a file to be created, in bytes.
  */

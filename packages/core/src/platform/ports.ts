@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The boundary to the operating system. All other code gets these ports passed in, and uses no `node:*` module, socket, file, clock or thread
- * directly. That is why a whole system can run in one thread with virtual time. Each port has a real implementation (platform/node), a
- * simulated one (platform/sim), and a conformance suite that both pass (platform/conformance).
+ * The boundary to the operating system. All other code gets these ports passed in, and uses no `node:*` module, socket,
+ * file, clock or thread directly. That is why a whole system can run in one thread with virtual time. Each port has a
+ * real implementation (platform/node), a simulated one (platform/sim), and a conformance suite that both pass
+ * (platform/conformance).
  */
 
 /** Highest UDP port. */
@@ -19,8 +20,8 @@ export interface Clock {
   /** Monotonic time in ns. Its zero is arbitrary and the same for all threads of a process. Exact for 104 days. */
   nanoTime(): number;
   /**
-   * Makes `nanoTime` leave out the pauses of the whole process, in all of its threads. The caller must read it at least once a second.
-   * Absent if the clock has no such pauses.
+   * Makes `nanoTime` leave out the pauses of the whole process, in all of its threads. The caller must read it at least
+   * once a second. Absent if the clock has no such pauses.
    *
    * @returns a function that ends the request.
    */
@@ -33,8 +34,9 @@ export interface Clock {
 export type PathKind = 'file' | 'directory' | 'other' | 'none';
 
 /**
- * How a file is opened. `read` and `read-write` need an existing file (else ENOENT), `create` needs a free name (else EEXIST),
- * and `open-or-create` opens the file if it exists and creates it if not. All but `read` allow writing and keep the content.
+ * How a file is opened. `read` and `read-write` need an existing file (else ENOENT), `create` needs a free name (else
+ * EEXIST), and `open-or-create` opens the file if it exists and creates it if not. All but `read` allow writing and
+ * keep the content.
  */
 export type FileMode = 'read' | 'read-write' | 'create' | 'open-or-create';
 
@@ -43,11 +45,14 @@ export interface OpenFile {
   readonly path: string;
   /** Bytes. */
   length(): number;
-  /** Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows may not tell. */
+  /**
+   * Number of names (hard links) of the file. 0 means that it was deleted, or replaced by a rename, while open. Windows
+   * may not tell.
+   */
   linkCount(): number;
   /**
-   * Finds where the first part at or behind `position` begins that was never written, in units of the file system's blocks. After a
-   * crash, this tells lost data from zeros that were written.
+   * Finds where the first part at or behind `position` begins that was never written, in units of the file system's
+   * blocks. After a crash, this tells lost data from zeros that were written.
    *
    * @returns the length of the file if there is none; undefined if the file system does not tell.
    */
@@ -57,33 +62,36 @@ export interface OpenFile {
   /** @returns bytes read; fewer than `length` only at the end of the file. */
   read(position: number, target: Uint8Array, targetOffset: number, length: number): number;
   /**
-   * Writes the whole range or throws. `source` may be a view of mapped memory; its bytes are not copied on the way to the
-   * operating system. If the disk fills up (ENOSPC), a part of the range may have been written.
+   * Writes the whole range or throws. `source` may be a view of mapped memory; its bytes are not copied on the way to
+   * the operating system. If the disk fills up (ENOSPC), a part of the range may have been written.
    */
   write(position: number, source: Uint8Array, sourceOffset: number, length: number): void;
   /** Sets the length. A longer file gets zeros, which take no disk space until they are written. */
   truncate(length: number): void;
   /**
-   * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file is extended
-   * with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system can't reserve space in an
-   * existing part of the file, only the new part is covered.
+   * Reserves disk space for the first `length` bytes, so that writing them later can't fail with ENOSPC. A shorter file
+   * is extended with zeros, a longer one keeps its length. If it fails, the length is as before. Where the file system
+   * can't reserve space in an existing part of the file, only the new part is covered.
    */
   allocate(length: number): void;
   /** Returns once content and length are on the disk. Enough to read the file back after a power failure. */
   syncData(): void;
-  /** As `syncData`, with the other metadata, such as the modification time. Neither covers the file's name: see `Files.syncDirectory`. */
+  /**
+   * As `syncData`, with the other metadata, such as the modification time. Neither covers the file's name: see
+   * `Files.syncDirectory`.
+   */
   sync(): void;
   /**
-   * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed meanwhile. The
-   * thread's event loop must turn for `state` to change.
+   * As `syncData`, without blocking the thread. Covers what was written before the call. The file may be closed
+   * meanwhile. The thread's event loop must turn for `state` to change.
    *
    * @param includesMetadata as `sync` instead.
    */
   startSync(includesMetadata?: boolean): FileSync;
   /**
-   * Locks the file for this opening of it, without waiting. The operating system releases the lock when the file is closed or the
-   * process ends, however that happens. `busy`: another opening has the lock, in this or another process. `unsupported`: the
-   * platform or the file system has no such locks. Locks only keep out others that ask for them.
+   * Locks the file for this opening of it, without waiting. The operating system releases the lock when the file is
+   * closed or the process ends, however that happens. `busy`: another opening has the lock, in this or another process.
+   * `unsupported`: the platform or the file system has no such locks. Locks only keep out others that ask for them.
    */
   tryLock(): 'locked' | 'busy' | 'unsupported';
   /** Idempotent. */
@@ -91,8 +99,8 @@ export interface OpenFile {
 }
 
 /**
- * A sync in the background. After a failure, data that was written before may be lost although it can still be read and although a
- * later sync succeeds: write it again, or stop using the file.
+ * A sync in the background. After a failure, data that was written before may be lost although it can still be read and
+ * although a later sync succeeds: write it again, or stop using the file.
  */
 export interface FileSync {
   readonly state: 'pending' | 'done' | 'failed';
@@ -100,8 +108,8 @@ export interface FileSync {
 }
 
 /**
- * Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST, …), or FILE_ACCESS for a symbolic link that another
- * user could have placed.
+ * Errors have the operating system's code in `code` (ENOENT, EACCES, ENOSPC, EEXIST, …), or FILE_ACCESS for a symbolic
+ * link that another user could have placed.
  */
 export interface Files {
   kind(path: string): PathKind;
@@ -119,7 +127,10 @@ export interface Files {
   list(path: string): string[];
   /** Windows refuses a file that a process maps, with EPERM. */
   deleteFile(path: string): void;
-  /** As `deleteFile`, without blocking the thread: freeing the pages of a long file takes many milliseconds. It counts as a pending sync. */
+  /**
+   * As `deleteFile`, without blocking the thread: freeing the pages of a long file takes many milliseconds. It counts
+   * as a pending sync.
+   */
   startDelete(path: string): FileSync;
   /** Deletes a directory with everything in it. A no-op if it does not exist. */
   deleteTree(path: string): void;
@@ -143,7 +154,10 @@ export interface Files {
   onSyncEnd(listener: () => void): () => void;
   /** Bytes that this process could still allocate on the file system of `path`, which need not exist. */
   usableSpace(path: string): number;
-  /** Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a share of the cgroup's limit at most. */
+  /**
+   * Size of that file system in bytes, used or not. Infinity if it has no limit. One in memory gets a share of the
+   * cgroup's limit at most.
+   */
   totalSpace(path: string): number;
   /** Absolute path with symbolic links resolved as far as the path exists. Its separator is `/`, also on Windows. */
   canonical(path: string): string;
@@ -161,23 +175,23 @@ export interface MappedFile {
   /** Writes modified pages to the disk. */
   sync(): void;
   /**
-   * Gives whole pages of a writable mapping back to the file system. They then read as zeros in all processes, and take space again when
-   * they are touched. Nobody may write to them during the call.
+   * Gives whole pages of a writable mapping back to the file system. They then read as zeros in all processes, and take
+   * space again when they are touched. Nobody may write to them during the call.
    *
    * @param offset in the region. Like `length`, a multiple of the page size.
    * @returns false if the platform or the file system has no holes.
    */
   discard(offset: number, length: number): boolean;
   /**
-   * Unmaps the region and releases the file at once. Views that are still in use become empty or read zeros; they never crash the
-   * process. Idempotent.
+   * Unmaps the region and releases the file at once. Views that are still in use become empty or read zeros; they never
+   * crash the process. Idempotent.
    */
   unmap(): void;
 }
 
 /**
- * How a file is mapped. Never write to a `read-only` mapping: depending on the platform, the bytes go to a private copy, get lost, or crash the
- * process.
+ * How a file is mapped. Never write to a `read-only` mapping: depending on the platform, the bytes go to a private
+ * copy, get lost, or crash the process.
  */
 export interface MapOptions {
   readonly access: 'read-write' | 'read-only';
@@ -188,8 +202,8 @@ export interface MapOptions {
 }
 
 /**
- * Maps files into memory. Errors are AeronErrors: MAPPING (invalid range, or rejected by the operating system), FILE_ACCESS (missing, access denied, or
- * exists already) and STORAGE_SPACE (disk full).
+ * Maps files into memory. Errors are AeronErrors: MAPPING (invalid range, or rejected by the operating system),
+ * FILE_ACCESS (missing, access denied, or exists already) and STORAGE_SPACE (disk full).
  */
 export interface FileMapper {
   /** Providers in use: `koffi`, `mmap-io`, `mmap-io, koffi` (the first one that can map the range) or `sim`. */
@@ -198,7 +212,8 @@ export interface FileMapper {
   /**
    * Creates a zeroed file of `length` bytes and maps it. The file must not exist.
    *
-   * @param options if `sparse` is false, the disk space is reserved now. Otherwise a later access can crash the process if the disk is full.
+   * @param options if `sparse` is false, the disk space is reserved now. Otherwise a later access can crash the process
+   * if the disk is full.
    */
   create(path: string, length: number, options: { readonly sparse: boolean }): MappedFile;
 }
@@ -247,8 +262,8 @@ export interface DatagramOptions {
   /** Whether the socket receives long streams. Then several datagrams can be received as one; see `poll`. */
   readonly isBulkReceiver?: boolean;
   /**
-   * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll itself. A transport
-   * with `survey` calls it from there.
+   * Called when a datagram arrives at a socket without waiting datagrams, to wake up whoever polls it. It must not poll
+   * itself. A transport with `survey` calls it from there.
    */
   readonly onReadable?: () => void;
 }
@@ -268,7 +283,10 @@ export const UNBOUNDED_BURST = 0x40000000;
 
 /** A non-blocking datagram socket. */
 export interface DatagramSocket {
-  /** `opening` until the socket is bound, which takes a turn of the event loop with dgram. See `error` if it has `failed`. */
+  /**
+   * `opening` until the socket is bound, which takes a turn of the event loop with dgram. See `error` if it has
+   * `failed`.
+   */
   readonly state: 'opening' | 'open' | 'failed' | 'closed';
   readonly error: Error | undefined;
   /** The bound address; undefined until the socket is open. */
@@ -280,18 +298,21 @@ export interface DatagramSocket {
   /** Actual length in bytes, as reported by the operating system. */
   readonly receiveBufferLength: number;
   readonly sendBufferLength: number;
-  /** Number of received datagrams that were dropped because `poll` was not called in time. Excludes those dropped by the kernel. */
+  /**
+   * Number of received datagrams that were dropped because `poll` was not called in time. Excludes those dropped by the
+   * kernel.
+   */
   readonly droppedCount: number;
   /** Number of datagrams per call of `sendRun` that is most efficient. */
   readonly runLimit: number;
   /**
-   * Maximum number of bytes to send at once without overflowing a receive buffer of the default length. At least one datagram;
-   * `UNBOUNDED_BURST` if there is no limit.
+   * Maximum number of bytes to send at once without overflowing a receive buffer of the default length. At least one
+   * datagram; `UNBOUNDED_BURST` if there is no limit.
    */
   readonly burstLength: number;
   /**
-   * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one. Whatever a poll below its limit
-   * leaves behind is announced by `onReadable`.
+   * Delivers at most `limit` datagrams. Datagrams that a bulk receiver got as one count as one. Whatever a poll below
+   * its limit leaves behind is announced by `onReadable`.
    *
    * @returns number of bytes received.
    */
@@ -299,8 +320,10 @@ export interface DatagramSocket {
   /**
    * Sends one datagram to the connected address, or to `target`. The caller can reuse `source` afterwards.
    *
-   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer has refused. Count that as a short send.
-   * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report it late: then the next `send` throws it.
+   * @returns number of bytes sent: `length`, or 0 if the socket can't send now or the peer has refused. Count that as a
+   * short send.
+   * @throws Error with `code` for a permanent problem (EMSGSIZE, EACCES, …). Some platforms report it late: then the
+   * next `send` throws it.
    */
   send(source: Uint8Array, offset: number, length: number, target?: SocketAddress): number;
   /**
@@ -312,13 +335,14 @@ export interface DatagramSocket {
    */
   sendRun(source: Uint8Array, offset: number, lengths: Int32Array, count: number, target?: SocketAddress): number;
   /**
-   * Starts to connect the socket to another address. Never throws; see `isReconnecting` and `reconnectError` for the result. If it fails, the
-   * socket stays open, and sends to its previous address or to none. It can be reconnected again.
+   * Starts to connect the socket to another address. Never throws; see `isReconnecting` and `reconnectError` for the
+   * result. If it fails, the socket stays open, and sends to its previous address or to none. It can be reconnected
+   * again.
    */
   reconnect(target: SocketAddress): void;
   /**
-   * Selects the interface of a multicast socket again, and joins its group if the socket is no member there. An interface that
-   * was made anew needs both. Absent if interfaces never change.
+   * Selects the interface of a multicast socket again, and joins its group if the socket is no member there. An
+   * interface that was made anew needs both. Absent if interfaces never change.
    *
    * @returns whether it had to join.
    * @throws Error with `code` while the interface is missing.
@@ -334,11 +358,14 @@ export interface Datagrams {
   open(options: DatagramOptions): DatagramSocket;
   interfaces(): readonly NetworkInterface[];
   /**
-   * Blocks the thread until a datagram arrives at a polled socket, or the time is over. Undefined if datagrams arrive on the event loop, which must
-   * turn for them.
+   * Blocks the thread until a datagram arrives at a polled socket, or the time is over. Undefined if datagrams arrive
+   * on the event loop, which must turn for them.
    */
   readonly wait: ((timeoutNs: number) => void) | undefined;
-  /** Calls `onReadable` of each socket that has a datagram and was polled before. Absent if datagrams arrive on the event loop. */
+  /**
+   * Calls `onReadable` of each socket that has a datagram and was polled before. Absent if datagrams arrive on the
+   * event loop.
+   */
   readonly survey?: (() => void) | undefined;
   /** The operating system's default and maximum length of socket buffers, in bytes; 0 if unknown. */
   bufferLimits(): Promise<SocketBufferLimits>;
@@ -387,7 +414,9 @@ export interface ThreadContext {
   /** Sends a copy of the message to the thread that called `spawn`. */
   post(message: unknown): void;
   onMessage(listener: (message: unknown) => void): void;
-  /** Calls back when the thread ends, also after an error, but not if it is terminated. The work must be done on return. */
+  /**
+   * Calls back when the thread ends, also after an error, but not if it is terminated. The work must be done on return.
+   */
   onExit(callback: () => void): void;
   /** Stops receiving messages, so that the thread ends once it has no other work. */
   close(): void;
@@ -407,7 +436,11 @@ export interface Threads {
 
 /** Stands for an operating system that takes the core away from the thread of an agent. */
 export interface Lag {
-  /** Asked before each stage of an agent that has work. @returns whether the agent must stop there until its next pass. */
+  /**
+   * Asked before each stage of an agent that has work.
+   *
+   * @returns whether the agent must stop there until its next pass.
+   */
   isStopped(): boolean;
 }
 
@@ -429,7 +462,10 @@ export interface Host {
   readonly pidNamespace: number;
   /** Changes when the machine is restarted. Undefined if the platform has no such id. */
   readonly bootId: string | undefined;
-  /** The bytes of long-lived objects that the calling thread can hold. It is at most half of the memory of its cgroup or machine. */
+  /**
+   * The bytes of long-lived objects that the calling thread can hold. It is at most half of the memory of its cgroup or
+   * machine.
+   */
   readonly heapLength: number;
   /** Whether a process or thread with this id exists. */
   isProcessAlive(id: number): boolean;
@@ -438,15 +474,16 @@ export interface Host {
   /** Whether the process accepts a debugger. */
   isDebugged(): boolean;
   /**
-   * Calls `callback` when this thread exits: normally, by `process.exit`, or after an uncaught exception. The callback can't wait for anything. It is not
-   * called if the process is killed by a signal, or if this thread is terminated by another one.
+   * Calls `callback` when this thread exits: normally, by `process.exit`, or after an uncaught exception. The callback
+   * can't wait for anything. It is not called if the process is killed by a signal, or if this thread is terminated by
+   * another one.
    *
    * @returns a function that removes the callback.
    */
   onExit(callback: () => void): () => void;
   /**
-   * Calls back when the event loop of this thread has nothing left to do. The callback may start more work; then it is called again
-   * after that. Absent where a program has no such end.
+   * Calls back when the event loop of this thread has nothing left to do. The callback may start more work; then it is
+   * called again after that. Absent where a program has no such end.
    *
    * @returns a function that removes the callback.
    */
@@ -472,8 +509,8 @@ export interface ThreadTimes {
 export interface ThreadWatch {
   times(): ThreadTimes;
   /**
-   * The time in garbage collections during a period that began `agoNs` ago. A collection is known only after the event loop
-   * has turned.
+   * The time in garbage collections during a period that began `agoNs` ago. A collection is known only after the event
+   * loop has turned.
    */
   collectingNs(agoNs: number, durationNs: number): number;
   close(): void;
@@ -488,7 +525,10 @@ export interface Scheduler {
    * @returns a handle for `cancel`.
    */
   soon(callback: () => void, keepAlive?: boolean): unknown;
-  /** Runs the callback after `delayMs`, which is rounded up to whole ms. `keepAlive`: whether the process stays alive for it. */
+  /**
+   * Runs the callback after `delayMs`, which is rounded up to whole ms. `keepAlive`: whether the process stays alive
+   * for it.
+   */
   after(delayMs: number, callback: () => void, keepAlive: boolean): unknown;
   /** Cancels a callback. A no-op if it has already run. */
   cancel(handle: unknown): void;
@@ -528,7 +568,9 @@ export interface WakePipeWriter {
   close(): void;
 }
 
-/** Why a wait has ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver. */
+/**
+ * Why a wait has ended. `woken`: by the wake pipe or a datagram. `event-loop`: the event loop has events to deliver.
+ */
 export type WaitResult = 'timeout' | 'woken' | 'event-loop';
 
 /** Wakes sleeping threads, also those of other processes. A wake pipe has a path, and the permissions of a file. */
@@ -554,7 +596,11 @@ export const AEAD_TAG_LENGTH = 16;
 export interface Aead {
   /** Writes `length + AEAD_TAG_LENGTH` bytes to `target` at `at`. Never use a counter twice. */
   encrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array, at: number): void;
-  /** Writes `length - AEAD_TAG_LENGTH` bytes to the start of `target`. @returns whether they are authentic. Otherwise do not read them. */
+  /**
+   * Writes `length - AEAD_TAG_LENGTH` bytes to the start of `target`.
+   *
+   * @returns whether they are authentic. Otherwise do not read them.
+   */
   decrypt(counter: number, source: Uint8Array, offset: number, length: number, target: Uint8Array): boolean;
   /** Erases the key. Idempotent. */
   close(): void;

@@ -22,7 +22,10 @@ export function sendEach(
   return count;
 }
 
-/** Only the first datagram throws its error. Others leave it to the next call, as a system call for several datagrams does. */
+/**
+ * Only the first datagram throws its error. Others leave it to the next call, as a system call for several datagrams
+ * does.
+ */
 function isTaken(
   socket: Pick<DatagramSocket, 'send'>,
   source: Uint8Array,

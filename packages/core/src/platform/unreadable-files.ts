@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A sector that the device can't read fails each start, and ends a process that maps it. Noise in its place does neither. */
+/**
+ * A sector that the device can't read fails each start, and ends a process that maps it. Noise in its place does
+ * neither.
+ */
 import { directoryOf, writeReplacement } from './durable-files.ts';
 import type { Files, OpenFile } from './ports.ts';
 
@@ -11,8 +14,9 @@ const READ_ATTEMPTS = 3;
 const NOISE = 0xff;
 
 /**
- * Replaces a file that has unreadable blocks by a copy with noise in their place. Only for files whose readers verify and
- * repair them. The old file stays as `<path>.unreadable`, so that its sectors are not used again. A missing file is fine.
+ * Replaces a file that has unreadable blocks by a copy with noise in their place. Only for files whose readers verify
+ * and repair them. The old file stays as `<path>.unreadable`, so that its sectors are not used again. A missing file is
+ * fine.
  *
  * @returns a text for the operator if the file was replaced.
  * @throws Error of the file system.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The command line of a program, described as data. Everything that can be set is a row of a settings table, which gives the option its
- * help text, its default and its checks. The same setting can be given as an option, a property or an environment variable:
+ * The command line of a program, described as data. Everything that can be set is a row of a settings table, which
+ * gives the option its help text, its default and its checks. The same setting can be given as an option, a property or
+ * an environment variable:
  *
  *     backlog-stat --timeout 500
  *     backlog-stat -Daeron.example.timeout=500
@@ -34,13 +35,19 @@ export interface CommandLineDefinition<T extends SettingsTable = SettingsTable> 
   /** The help text lists them by task. `findCommand` checks the one that the user has chosen. */
   readonly commands?: Readonly<Record<string, CommandFacts>>;
   readonly settings?: T;
-  /** Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a unit. */
+  /**
+   * Options for some of the settings: `-t, --timeout <ms>`, or `-a, --all` for a boolean. A `<duration>` must have a
+   * unit.
+   */
   readonly options?: { readonly [K in keyof T['rows']]?: string };
   /** Properties whose default differs from that in the settings table. */
   readonly defaults?: Readonly<Record<string, string>>;
   /** Lines for the end of the help text. */
   readonly examples?: readonly string[];
-  /** Whether `--help` lists the basic properties, and `--help-all` all of them. For programs that are mostly configured by them. */
+  /**
+   * Whether `--help` lists the basic properties, and `--help-all` all of them. For programs that are mostly configured
+   * by them.
+   */
   readonly listsProperties?: boolean;
   /** Settings of the servers that the program starts. Their properties are accepted and listed, too. */
   readonly otherSettings?: readonly SettingsTable[];
@@ -54,7 +61,10 @@ export interface CommandLine<T extends SettingsTable = SettingsTable> {
   readonly arguments: readonly string[];
   /** Whether the user has given this option. */
   has(flag: string): boolean;
-  /** Environment variables and properties, changed by `-D`. Sources for `resolveSettings` and for the options of a server. */
+  /**
+   * Environment variables and properties, changed by `-D`. Sources for `resolveSettings` and for the options of a
+   * server.
+   */
   readonly sources: ProgramSettings;
   /** Resolves the settings of the program. @throws ConfigurationError with everything that is wrong. */
   resolve(): SettingsConfig<T>;

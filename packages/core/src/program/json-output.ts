@@ -27,7 +27,10 @@ export function printer(isJson: boolean, writeLine: (line: string) => void): Pri
   };
 }
 
-/** Our messages name their figures as `name=value`. A script gets those as fields, so that it need not parse the sentence. */
+/**
+ * Our messages name their figures as `name=value`. A script gets those as fields, so that it need not parse the
+ * sentence.
+ */
 function factsOf(message: string): object {
   const figures = Array.from(message.matchAll(/\b(\w+)=(-?\d+|true|false)(?=[\s,)]|\.?$|\.\s)/g), ([, name, value]) => [
     name,

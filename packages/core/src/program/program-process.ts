@@ -32,8 +32,8 @@ export function stopOnSignals(stopping: AbortController, onSignal: (status: numb
 }
 
 /**
- * Aborts `stopping` when the shell is gone through which npx has started this process. npx passes SIGTERM to that shell only, which would
- * leave a server running that nobody knows of.
+ * Aborts `stopping` when the shell is gone through which npx has started this process. npx passes SIGTERM to that shell
+ * only, which would leave a server running that nobody knows of.
  */
 export function stopWithNpx(stopping: AbortController): void {
   if (process.env['npm_command'] !== 'exec') {
@@ -58,7 +58,9 @@ export async function print(text: ProgramText): Promise<void> {
   }
 }
 
-/** Ends the program if its output can't be written. A reader that has closed the pipe, as `head` does, is no failure. */
+/**
+ * Ends the program if its output can't be written. A reader that has closed the pipe, as `head` does, is no failure.
+ */
 export function onOutputError(error: NodeJS.ErrnoException): never {
   if (error.code === 'EPIPE') {
     process.exit(EXIT_SUCCESS);
@@ -74,7 +76,8 @@ export const USAGE_ADVICE = '--help shows what is expected.';
 /**
  * Replaces the full help text, in which the line that matters would be lost.
  *
- * @param problem message of the command-line library: `error: unknown option '--wtach'`, with a suggestion on the next line.
+ * @param problem message of the command-line library: `error: unknown option '--wtach'`, with a suggestion on the next
+ * line.
  */
 export function usageErrorText(program: string, problem: string): string {
   const text = problem

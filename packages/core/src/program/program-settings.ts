@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The properties of a program: from the command line, and from properties files. A file is named by its path, by a `file://` or
- * `http://` URL, or by its name alone if it is a preset that comes with the package.
+ * The properties of a program: from the command line, and from properties files. A file is named by its path, by a
+ * `file://` or `http://` URL, or by its name alone if it is a preset that comes with the package.
  *
  * @source aeron-client/aeron_properties_util
  */
@@ -24,8 +24,8 @@ export interface ProgramSettings {
 }
 
 /**
- * Sets a property and its environment variable, which would take precedence otherwise. An empty value unsets both. The name may also be that
- * of the environment variable.
+ * Sets a property and its environment variable, which would take precedence otherwise. An empty value unsets both. The
+ * name may also be that of the environment variable.
  */
 export function setProperty(settings: ProgramSettings, name: string, value: string): void {
   settings.environment[environmentNameOf(name)] = value === '' ? undefined : value;

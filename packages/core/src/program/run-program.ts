@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs a command-line program: reads its command line and properties files, ends it in order on signals, prints what has gone wrong and
- * what to do about it, and sets the exit status.
+ * Runs a command-line program: reads its command line and properties files, ends it in order on signals, prints what
+ * has gone wrong and what to do about it, and sets the exit status.
  */
 import { readdirSync } from 'node:fs';
 import { isAeronError, toError } from '../base/aeron-error.ts';
@@ -33,16 +33,22 @@ export interface Program<T extends SettingsTable = SettingsTable> extends Comman
    * own, only those that end with `.properties` are, and `run` does not get them.
    */
   readonly presets?: URL;
-  /** True for a server. It continues if nobody reads its output, and a signal is its usual end, so that is a success. */
+  /**
+   * True for a server. It continues if nobody reads its output, and a signal is its usual end, so that is a success.
+   */
   readonly isServer?: boolean;
-  /** True for a server that reports nothing, so that its output is only a log. Every other program has the option `--json`. */
+  /**
+   * True for a server that reports nothing, so that its output is only a log. Every other program has the option
+   * `--json`.
+   */
   readonly onlyLogs?: boolean;
   /** @returns lines that tell the user what to do about an error, if the program knows more than its message says. */
   readonly advise?: (error: Error) => readonly string[] | undefined;
   /**
    * Does the work.
    *
-   * @returns text to print, or an exit status. Without a status the program has succeeded, unless a signal has interrupted it.
+   * @returns text to print, or an exit status. Without a status the program has succeeded, unless a signal has
+   * interrupted it.
    */
   run(call: ProgramCall<T>): ProgramText | Promise<number | undefined>;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Measures how much a call allocates on the JavaScript heap. Tests only: it compares the size of the heap before and after batches of
- * calls, so nothing else should run meanwhile.
+ * Measures how much a call allocates on the JavaScript heap. Tests only: it compares the size of the heap before and
+ * after batches of calls, so nothing else should run meanwhile.
  */
 
 const WARM_UP_CALLS = 10_000;
@@ -14,11 +14,12 @@ const NOTHING = 0.5;
 const PREDICTABLE = '--predictable';
 
 /**
- * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted boxes numbers.
- * Only an operation that really allocates costs all the calls.
+ * Calls `operation` until it has been compiled and allocates nothing, or `calls` times. Code that is still interpreted
+ * boxes numbers. Only an operation that really allocates costs all the calls.
  *
  * @param enough bytes per call that count as nothing.
- * @returns bytes per call: the median of the last batches, so a garbage collection or a recompilation in one of them does not count.
+ * @returns bytes per call: the median of the last batches, so a garbage collection or a recompilation in one of them
+ * does not count.
  * @throws Error if Node runs without `--predictable`, because the result would then depend on the load of the machine.
  */
 export function allocationPerCall(operation: () => void, calls = DEFAULT_CALLS, enough = NOTHING): number {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Worker threads that run agents, seen from the thread that started them. A thread that ends without being closed has crashed: then
- * `failed` resolves, and the owner closes the other threads and itself.
+ * Worker threads that run agents, seen from the thread that started them. A thread that ends without being closed has
+ * crashed: then `failed` resolves, and the owner closes the other threads and itself.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
 import { isAeronError, toError } from '../base/aeron-error.ts';

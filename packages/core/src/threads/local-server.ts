@@ -63,8 +63,8 @@ export class LocalServer implements RunningServer {
   }
 
   /**
-   * Closes the agent of this thread before it returns, for a thread that is about to end. If the server has further threads, their owner
-   * closes them and then releases the files; see `startServerThread`.
+   * Closes the agent of this thread before it returns, for a thread that is about to end. If the server has further
+   * threads, their owner closes them and then releases the files; see `startServerThread`.
    */
   closeNow(): void {
     this.#isClosing = true;
@@ -89,7 +89,11 @@ export class LocalServer implements RunningServer {
     }
   }
 
-  /** Closes the other agents first, because they use what the agent of this thread owns. @throws Error the first one. */
+  /**
+   * Closes the other agents first, because they use what the agent of this thread owns.
+   *
+   * @throws Error the first one.
+   */
   async #closeInOrder(failure: Error | undefined): Promise<void> {
     let problem = failure;
     const keep = (error: unknown): void => {

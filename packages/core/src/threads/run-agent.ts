@@ -11,8 +11,8 @@ import { ThreadOwnerRunner } from './thread-owner-runner.ts';
 import { WakeIdleStrategy } from './wake-idle.ts';
 
 /**
- * How an agent shares its thread. A `guest` never blocks the event loop. An `owner` blocks it for up to 20 ms at a time, which idles
- * with finer times and less CPU; use it in worker threads, and in processes that do nothing else.
+ * How an agent shares its thread. A `guest` never blocks the event loop. An `owner` blocks it for up to 20 ms at a
+ * time, which idles with finer times and less CPU; use it in worker threads, and in processes that do nothing else.
  */
 export type ThreadUse = 'guest' | 'owner';
 
@@ -37,7 +37,10 @@ export interface RunningAgent {
   wake(): void;
 }
 
-/** The platform for all agents of one thread. It tells the runner when the event loop must turn, and wakes it for datagrams. */
+/**
+ * The platform for all agents of one thread. It tells the runner when the event loop must turn, and wakes it for
+ * datagrams.
+ */
 export interface ThreadPlatform extends Platform {
   readonly eventLoop: EventLoopUse;
   /** What wakes the thread. */
@@ -113,9 +116,9 @@ function start(options: RunAgentOptions, platform: ThreadPlatform, use: ThreadUs
   return runner;
 }
 
-// Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name look-ups and files that
-// are synced in the background. While there is nothing of that kind, the thread may block instead of returning to the event loop,
-// which idles at half the cost and with finer times than timers have.
+// Tracks what the agents of a thread wait for on its event loop: datagrams (with the dgram transport), name look-ups
+// and files that are synced in the background. While there is nothing of that kind, the thread may block instead of
+// returning to the event loop, which idles at half the cost and with finer times than timers have.
 
 type Ports = Pick<Platform, 'datagrams' | 'names' | 'files'>;
 
@@ -173,7 +176,10 @@ export class EventLoopUse {
     return hasSockets || this.#lookups.length > 0;
   }
 
-  /** Blocks until a datagram arrives or the time is over. Undefined if no socket is open, or if the transport has no such call. */
+  /**
+   * Blocks until a datagram arrives or the time is over. Undefined if no socket is open, or if the transport has no
+   * such call.
+   */
   get wait(): Datagrams['wait'] {
     return this.#hasSockets() ? this.#platform.datagrams.wait : undefined;
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the protocol. */
+/**
+ * The inside of a thread that `startServerThread` or `AgentThreads` has started. `thread-messages.ts` describes the
+ * protocol.
+ */
 import type { ErrorHandler } from '../agent/agent.ts';
 import { AeronError, isAeronError } from '../base/aeron-error.ts';
 import { errorFromData, errorToData } from '../base/error-data.ts';
@@ -96,11 +99,11 @@ export async function serveServerThread<Data, Message>(
 }
 
 /**
- * Runs some agents of a server until the owner of the thread closes them. If they end before that, the thread has failed. Call it once
- * from the thread's module.
+ * Runs some agents of a server until the owner of the thread closes them. If they end before that, the thread has
+ * failed. Call it once from the thread's module.
  *
- * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and functions that pass errors and notices to
- * the owner. If it fails, the owner gets the error and the thread ends.
+ * @param start starts the agents with `runAgent`. It gets the data of the thread's plan, and functions that pass errors
+ * and notices to the owner. If it fails, the owner gets the error and the thread ends.
  */
 export function serveAgentThread<Data>(
   context: ThreadContext,

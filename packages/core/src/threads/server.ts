@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A server is a set of agents that serves clients and owns files: a media driver, an archive, a consensus module. Its agents share
- * only mapped memory, counters and queues of plain data, so the same classes run in one thread or in several:
+ * A server is a set of agents that serves clients and owns files: a media driver, an archive, a consensus module. Its
+ * agents share only mapped memory, counters and queues of plain data, so the same classes run in one thread or in
+ * several:
  *
  *     invokeServer        the application calls the duty cycles of all agents
  *     runServer           the calling thread runs the server's agent; AgentThreads may run others
@@ -27,11 +28,17 @@ export interface Server {
 }
 
 export interface RunningServer {
-  /** Resolves when the server has closed and released its files. Rejects if it has failed. Rejections need no handler. */
+  /**
+   * Resolves when the server has closed and released its files. Rejects if it has failed. Rejections need no handler.
+   */
   readonly closed: Promise<void>;
   /** Closes the server. @returns `closed`. Idempotent. */
   close(): Promise<void>;
-  /** Closes the server because of an error outside of it, which goes to its error handler. @returns `closed`, which rejects with it. */
+  /**
+   * Closes the server because of an error outside of it, which goes to its error handler.
+   *
+   * @returns `closed`, which rejects with it.
+   */
   fail(error: Error): Promise<void>;
   /** Sets whether the running server keeps the process alive; default true. */
   holdProcess(isHeld: boolean): void;

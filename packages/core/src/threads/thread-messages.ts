@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The protocol between a worker thread and its owner, for the thread of a server and for those of its agents. The messages are plain
- * data, because they are copied. `threaded-server.ts` is the owner's side, and `server-thread.ts` the inside.
+ * The protocol between a worker thread and its owner, for the thread of a server and for those of its agents. The
+ * messages are plain data, because they are copied. `threaded-server.ts` is the owner's side, and `server-thread.ts`
+ * the inside.
  *
  *     start ─┬─ `failed` ─▶ exit
  *            └─ `ready` ─▶ runs until `close`, `fail` or its own end ─▶ `closed` ─▶ exit

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy says, and returns to the event loop
- * every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While the agent waits for
- * something on the event loop (see EventLoopUse), the runner returns to it whenever the agent idles, and often while it works.
+ * Runs an agent in a thread that has nothing else to do. The thread parks as the idle strategy says, and returns to the
+ * event loop every few milliseconds, because messages, signals and the clean-up of unmapped memory arrive there. While
+ * the agent waits for something on the event loop (see EventLoopUse), the runner returns to it whenever the agent
+ * idles, and often while it works.
  */
 import type { Agent } from '../agent/agent.ts';
 import { AgentInvoker, type AgentInvokerOptions } from '../agent/agent-invoker.ts';
@@ -11,7 +12,9 @@ import { toError } from '../base/aeron-error.ts';
 import type { Datagrams, Platform, WaitResult } from '../platform/ports.ts';
 import type { Sleeper } from '../wake/sleeper.ts';
 
-/** The event loop gets a turn this often, if the agent does not wait for it. A duty cycle and a park may come on top. */
+/**
+ * The event loop gets a turn this often, if the agent does not wait for it. A duty cycle and a park may come on top.
+ */
 const SLICE_NS = 20_000_000;
 /** The same if the agent waits for the event loop. */
 const EVENT_LOOP_SLICE_NS = 200_000;
@@ -28,7 +31,9 @@ export interface ThreadOwnerOptions extends AgentInvokerOptions {
   readonly idleStrategy: IdleStrategy;
   /** Whether the agent waits for something on the event loop; default never. */
   readonly needsEventLoop?: () => boolean;
-  /** Returns a call that parks until a datagram arrives; undefined while there is none. Default: the platform's `park`. */
+  /**
+   * Returns a call that parks until a datagram arrives; undefined while there is none. Default: the platform's `park`.
+   */
   readonly wait?: () => ((durationNs: number) => void) | undefined;
   /** Its signals end a park, and so do the events of the event loop. */
   readonly sleeper?: Sleeper | undefined;
@@ -54,7 +59,9 @@ export class ThreadOwnerRunner {
   /** Whether the next slice waits for a timer. */
   #isParked = false;
   #isParkLong = false;
-  /** Whether nothing has ended the last park before its time. Then a turn of the event loop would only find its timers. */
+  /**
+   * Whether nothing has ended the last park before its time. Then a turn of the event loop would only find its timers.
+   */
   #isAtRest = false;
 
   constructor(options: ThreadOwnerOptions, ports: Ports) {

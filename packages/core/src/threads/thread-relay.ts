@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets a server in a worker thread start further threads. The owner of the server's thread starts them, on request by message: if
- * the server started them itself, Node would terminate them when the server's thread crashes, and leave their sockets open.
+ * Lets a server in a worker thread start further threads. The owner of the server's thread starts them, on request by
+ * message: if the server started them itself, Node would terminate them when the server's thread crashes, and leave
+ * their sockets open.
  *
  *     server's thread                owner
  *     AgentThreads

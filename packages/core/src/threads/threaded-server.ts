@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A worker thread that runs a server or some of its agents, seen from the thread that started it. `thread-messages.ts` describes the
- * protocol. The owner also does what a crashed server can't: it closes the other threads of the server, and `onFailure` cleans up its
- * files.
+ * A worker thread that runs a server or some of its agents, seen from the thread that started it. `thread-messages.ts`
+ * describes the protocol. The owner also does what a crashed server can't: it closes the other threads of the server,
+ * and `onFailure` cleans up its files.
  */
 import type { ErrorHandler } from '../agent/agent.ts';
 import { AeronError } from '../base/aeron-error.ts';

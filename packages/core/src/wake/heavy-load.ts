@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells whether a thread moves so many bytes that it should poll instead of being woken (ADR 164). Where cores are scarce,
- * a woken thread takes the core from its producer, which then gets only a few messages done between two wake-ups.
+ * Tells whether a thread moves so many bytes that it should poll instead of being woken (ADR 164). Where cores are
+ * scarce, a woken thread takes the core from its producer, which then gets only a few messages done between two
+ * wake-ups.
  */
 import type { Clock } from '../platform/ports.ts';
 

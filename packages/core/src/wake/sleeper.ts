@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The owner of one wake pipe: the thread of an agent, or the schedule of a client. It passes signals on to its watches. */
+/**
+ * The owner of one wake pipe: the thread of an agent, or the schedule of a client. It passes signals on to its watches.
+ */
 import type { WakePipe } from '../platform/ports.ts';
 import { AWAKE, type ClaimedSlot, type WaitQueueFile } from './wait-queue.ts';
 
@@ -27,7 +29,11 @@ export class Sleeper {
     return this.#claimedSlot?.wakePipe;
   }
 
-  /** Claims a wake pipe at the first call. @returns its slot, or -1 if the wait queues of this file can't wake this sleeper. */
+  /**
+   * Claims a wake pipe at the first call.
+   *
+   * @returns its slot, or -1 if the wait queues of this file can't wake this sleeper.
+   */
   slotIn(file: WaitQueueFile | undefined): number {
     if (this.#mayClaim && file !== undefined) {
       this.#mayClaim = false;

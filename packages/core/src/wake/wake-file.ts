@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The folder `wake` in the directory of a driver, which the reference ignores. It has one wake pipe for each sleeper, and
- * a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
+ * The folder `wake` in the directory of a driver, which the reference ignores. It has one wake pipe for each sleeper,
+ * and a mapped file. The driver creates all of them, so clients need the same permissions as for the CnC file.
  *
  *     version │ named wait queues │ wait queues of counters │ ids of clients that signal │
  *     per sleeper: state, signalled keys
@@ -172,7 +172,10 @@ export function namedWaitQueue(file: WakeFile | undefined, name: WaitQueueName):
   return file?.waitQueueAt(WAIT_QUEUE_NAMES.indexOf(name)) ?? NO_WAIT_QUEUE;
 }
 
-/** Changes of a counter. Its writer announces the wait queue. If two counters share a wait queue, readers of the older one poll. */
+/**
+ * Changes of a counter. Its writer announces the wait queue. If two counters share a wait queue, readers of the older
+ * one poll.
+ */
 export function counterWaitQueue(file: WakeFile | undefined, counters: CountersReader, counterId: number): WaitQueue {
   const index = WAIT_QUEUE_NAMES.length + (counterId & (COUNTER_WAIT_QUEUE_COUNT - 1));
   return file?.waitQueueAt(index, (counters.getCounterRegistrationId(counterId) << 1) | 1) ?? NO_WAIT_QUEUE;

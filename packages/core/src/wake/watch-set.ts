@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the schedules of one thread, or the schedule of one client, need to be woken. `Schedule` arms the wait queues. */
+/**
+ * What the schedules of one thread, or the schedule of one client, need to be woken. `Schedule` arms the wait queues.
+ */
 import type { Sleeper } from './sleeper.ts';
 
 /** A store is visible to all cores long before this time is over. */
 export const STORE_DELAY_NS = 200_000;
 
 /**
- * `standing`: armed before each visit; its job polls while the wait queue is not announced. `optional`: the same, but it
- * never makes its job poll. `on-demand`: as `standing`, from `want` until the next signal.
+ * `standing`: armed before each visit; its job polls while the wait queue is not announced. `optional`: the same, but
+ * it never makes its job poll. `on-demand`: as `standing`, from `want` until the next signal.
  */
 export type WatchKind = 'standing' | 'optional' | 'on-demand';
 
@@ -29,7 +31,9 @@ export class WatchSet {
   /** A thread that is woken calls it at least once in its interval. */
   probe: Probe | undefined = undefined;
   readonly sleeper: Sleeper;
-  /** Whether the thread idles by the strategy `wake`. Only then do sockets wake its jobs, and deadlines use their slack. */
+  /**
+   * Whether the thread idles by the strategy `wake`. Only then do sockets wake its jobs, and deadlines use their slack.
+   */
   isWoken = false;
   /** Whether jobs arm their wait queues. If not, a job polls from its next signal on. */
   isArming = false;

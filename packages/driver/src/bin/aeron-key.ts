@@ -208,8 +208,8 @@ function peersFileOf({ peersFile }: Options): string {
 }
 
 /**
- * Changes the file in place. A new file would have another owner, and would not reach a container that mounts the old one. The lock
- * keeps a concurrent call from writing a revoked key back.
+ * Changes the file in place. A new file would have another owner, and would not reach a container that mounts the old
+ * one. The lock keeps a concurrent call from writing a revoked key back.
  */
 function editFile(path: string, edit: (text: string) => string): void {
   const file = openToEdit(path);

@@ -63,8 +63,8 @@ async function live(call: ToolCall, options: StatOptions): Promise<undefined> {
   await liveStat({ ...call, signal }, options, openTerminal);
 }
 
-// The terminal for the live screen of aeron-stat. The library log-update repaints in place, and hides and restores the cursor.
-// Single keys are read if standard input is a terminal.
+// The terminal for the live screen of aeron-stat. The library log-update repaints in place, and hides and restores the
+// cursor. Single keys are read if standard input is a terminal.
 
 const DEFAULT_ROWS = 24;
 const DEFAULT_COLUMNS = 80;

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The media driver as a program. It runs until a signal or a permitted termination request. The process does nothing else, so the
- * agents own its thread.
+ * The media driver as a program. It runs until a signal or a permitted termination request. The process does nothing
+ * else, so the agents own its thread.
  *
  * @source aeron-driver/aeronmd
  */
@@ -31,7 +31,8 @@ void runProgram({
       endInOrder = () => end(undefined);
     });
     signal.addEventListener('abort', () => endInOrder());
-    // As in the reference, the umask decides which other users can be clients. With keys, the messages are meant to be secret.
+    // As in the reference, the umask decides which other users can be clients. With keys, the messages are meant to be
+    // secret.
     const defaults = resolve().securityKeyFile === undefined ? { 'aeron.file.access': 'umask' } : {};
     const driver = await MediaDriver.launch({
       ...sources,

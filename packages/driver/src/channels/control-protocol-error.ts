@@ -61,8 +61,8 @@ export function errorAnswer(error: unknown): ErrorAnswer {
 }
 
 /**
- * Adds the words with which the C driver begins these messages, because programs search for them. The other codes have their name in the
- * message already.
+ * Adds the words with which the C driver begins these messages, because programs search for them. The other codes have
+ * their name in the message already.
  */
 export function clientErrorText({ errorCode, message }: ErrorAnswer): string {
   switch (errorCode) {

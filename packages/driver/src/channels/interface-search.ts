@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the network interface of the `interface` parameter. Formats: `address[:port][/prefix]` and `{name}[:port]`. Pure.
+ * Finds the network interface of the `interface` parameter. Formats: `address[:port][/prefix]` and `{name}[:port]`.
+ * Pure.
  *
  * @source aeron-driver/InterfaceSearchAddress, aeron-driver/NamedInterface
  */
@@ -59,8 +60,8 @@ export interface InterfaceSearch {
 }
 
 /**
- * Finds an interface with an address in the subnet. It must support multicast or be a loopback interface. Loopback interfaces come last, longer
- * prefixes first. The wildcard address needs no search, except for multicast channels.
+ * Finds an interface with an address in the subnet. It must support multicast or be a loopback interface. Loopback
+ * interfaces come last, longer prefixes first. The wildcard address needs no search, except for multicast channels.
  *
  * @param interfaces slow, so it is only called for a search.
  * @throws AeronError INVALID_URI if no interface matches.

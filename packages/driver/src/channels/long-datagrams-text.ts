@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The warning about a path that drops long datagrams. The page of aeron-view reads it too, so this file imports nothing. */
+/**
+ * The warning about a path that drops long datagrams. The page of aeron-view reads it too, so this file imports
+ * nothing.
+ */
 
 export const LONG_DATAGRAMS = 'the network seems to drop long datagrams';
 const LONG_DATAGRAMS_PATTERN = new RegExp(`${LONG_DATAGRAMS}.*? mtu=(\\d+).*? streamId=(-?\\d+) sessionId=(-?\\d+)`);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not wait. Each of them ends. */
+/**
+ * Resolves names to addresses. Resolutions are polled, because they can take seconds and agents must not wait. Each of
+ * them ends.
+ */
 
 /** The URI parameter that contains the name. */
 export type NameParameter = 'endpoint' | 'control';
@@ -34,7 +37,10 @@ export function settledResolution(result: ResolvedAddress | undefined): NameReso
   return { poll: () => result };
 }
 
-/** The words "Unable to resolve host" and "unresolved" are those of the C and the Java driver, because users search for them. */
+/**
+ * The words "Unable to resolve host" and "unresolved" are those of the C and the Java driver, because users search for
+ * them.
+ */
 export function unresolvedProblem(
   parameter: NameParameter | 'interface',
   text: string,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Faults of the network that the operating system does not report. Sender and receiver name them in the same words. See ADR 251. */
+/**
+ * Faults of the network that the operating system does not report. Sender and receiver name them in the same words. See
+ * ADR 251.
+ */
 import { AeronError, type DatagramSocket } from '@aeron/core/internal';
 import { type DroppedStream, LONG_DATAGRAMS } from './long-datagrams-text.ts';
 
@@ -22,7 +25,8 @@ export function longDatagramsWarning(stream: DroppedStream, lostLength: number, 
   return new AeronError('AERON', text, { category: 'WARN' });
 }
 
-// When an interface is deleted and made anew, as by a VPN or a container runtime, its multicast sockets stay open and mute.
+// When an interface is deleted and made anew, as by a VPN or a container runtime, its multicast sockets stay open and
+// mute.
 
 /** Keeps the sockets of one multicast channel on their interface. */
 export class MulticastMembership {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Explains why a socket can't be opened. The first words are those of the operating system, because users and tools search for them. Pure. */
+/**
+ * Explains why a socket can't be opened. The first words are those of the operating system, because users and tools
+ * search for them. Pure.
+ */
 
 const ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE: 'Address already in use: choose another port, or stop the program that uses this one',

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Converts a UDP channel URI into a UdpChannel by resolving its names. Never blocks; must be polled. Native-resource agent. */
+/**
+ * Converts a UDP channel URI into a UdpChannel by resolving its names. Never blocks; must be polled. Native-resource
+ * agent.
+ */
 import {
   type ChannelUri,
   formatIpAddress,
@@ -175,8 +178,8 @@ export class UdpChannelResolution {
   }
 
   /**
-   * The local address must have the family of the endpoint, because a socket has one family. The canonical form contains the address that was
-   * found.
+   * The local address must have the family of the endpoint, because a socket has one family. The canonical form
+   * contains the address that was found.
    */
   #localAddress(family: SocketAddress['family'], { name, address }: FoundInterface): SocketAddress {
     if (address.family === family) {
@@ -196,7 +199,9 @@ export class UdpChannelResolution {
     return `${isName ? host : hostAddressText(address, undefined)}:${port}`;
   }
 
-  /** Two channels with port 0 get different ports, so they must not share an endpoint, except if they have the same tag. */
+  /**
+   * Two channels with port 0 get different ports, so they must not share an endpoint, except if they have the same tag.
+   */
   #uniqueSuffix(control: SocketAddress | undefined): string {
     const endpointPort = this.#endpoint?.target.port;
     const isAmbiguous =
@@ -303,7 +308,10 @@ function refuseTransportSecurity(uri: ChannelUri): void {
   }
 }
 
-/** Names that are not in the table: misspelled, or from a newer version. Drivers ignore them, so they only appear in error messages. */
+/**
+ * Names that are not in the table: misspelled, or from a newer version. Drivers ignore them, so they only appear in
+ * error messages.
+ */
 function unknownParameters(uri: ChannelUri): string[] {
   const known = new Set<string>(Object.values(URI_PARAMETERS).map(({ name }) => name));
   const unknown: string[] = [];

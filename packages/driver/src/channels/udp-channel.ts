@@ -2,7 +2,9 @@
 /** A UDP channel with its parameters and resolved addresses. Plain data, which agents can exchange. */
 import type { SocketAddress } from '@aeron/core/internal';
 
-/** Time without a frame from the other side after which a name is resolved again, and a dynamic destination is removed. */
+/**
+ * Time without a frame from the other side after which a name is resolved again, and a dynamic destination is removed.
+ */
 export const DESTINATION_TIMEOUT_NS = 5_000_000_000;
 
 /** How the endpoint gets its destinations. @source aeron-driver/ControlMode */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses ports for channels with port 0 from a range in the settings, for firewalls. Sender and receiver have one each. It does not know the
- * ports of other processes.
+ * Chooses ports for channels with port 0 from a range in the settings, for firewalls. Sender and receiver have one
+ * each. It does not know the ports of other processes.
  */
 import { AeronError, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from './udp-channel.ts';
@@ -63,7 +63,10 @@ export class WildcardPortManager {
     }
   }
 
-  /** Returns the next unused port after the last one. So ports that were just released, or that another process uses, come last. */
+  /**
+   * Returns the next unused port after the last one. So ports that were just released, or that another process uses,
+   * come last.
+   */
   #pick({ low, high }: PortRange): number {
     const count = high - low + 1;
     for (let i = 0; i < count; i++) {

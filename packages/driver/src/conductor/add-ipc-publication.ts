@@ -83,7 +83,10 @@ function newPublication(
   });
 }
 
-/** A request publication created this response publication. Its response subscription gets the images of this session only. */
+/**
+ * A request publication created this response publication. Its response subscription gets the images of this session
+ * only.
+ */
 function bindResponseSubscription(
   { params: { responseCorrelationId }, sessionId }: IpcPublication,
   { ipcPublications, subscriptionLinks }: ConductorDependencies,

@@ -173,8 +173,8 @@ function answer(
   }
 }
 
-// Creates a network publication after its log and its endpoint: allocates the counters and the slot of shared state, and passes it to the
-// sender. Conductor only.
+// Creates a network publication after its log and its endpoint: allocates the counters and the slot of shared state,
+// and passes it to the sender. Conductor only.
 
 export interface NetworkPublicationSpec extends Omit<PublicationFields, 'counters'> {
   readonly clientId: number;
@@ -194,7 +194,8 @@ function createNetworkPublication(
 ): NetworkPublication {
   const { clients, networkPublications, resources, sender, sessionIds, stateSlots } = dependencies;
   return allOrNothing((keep) => {
-    clients.getOrAdd(spec.clientId); // first, because it may fail, and nobody would remove a publication without a client
+    // First, because it may fail, and nobody would remove a publication without a client.
+    clients.getOrAdd(spec.clientId);
     const counters = allocateCounters(spec, dependencies, keep);
     const { termId, termOffset, initialTermId } = spec.start;
     const startPosition = computePosition(termId, termOffset, spec.params.termLength, initialTermId);

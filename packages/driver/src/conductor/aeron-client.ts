@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client of the driver. The client writes the time to its heartbeat counter. If the counter is too old, or the client's thread has ended,
- * the client is gone, and its resources are released in the same timer tick. The heartbeat is a wall-clock time, which may jump. So the
- * silence of a client is measured by the monotonic clock. A client in the driver's own process may be silent for any time. Conductor only.
+ * A client of the driver. The client writes the time to its heartbeat counter. If the counter is too old, or the
+ * client's thread has ended, the client is gone, and its resources are released in the same timer tick. The heartbeat
+ * is a wall-clock time, which may jump. So the silence of a client is measured by the monotonic clock. A client in the
+ * driver's own process may be silent for any time. Conductor only.
  */
 import { hasClientThreadEnded, isClientInProcess } from '@aeron/codecs/internal';
 import {
@@ -138,7 +139,8 @@ export class Clients extends ManagedResources<AeronClient> {
   }
 
   /**
-   * Returns the client, or adds it with a heartbeat counter. The client is told about that counter before it gets any other event.
+   * Returns the client, or adds it with a heartbeat counter. The client is told about that counter before it gets any
+   * other event.
    *
    * @throws AeronError INSUFFICIENT_CAPACITY if all counters are in use.
    */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Handles what sender and receiver report, one event of each per duty cycle. Tasks that have to wait continue in later duty cycles and do not
- * delay other events. Conductor only.
+ * Handles what sender and receiver report, one event of each per duty cycle. Tasks that have to wait continue in later
+ * duty cycles and do not delay other events. Conductor only.
  *
  * @source aeron-driver/DriverConductorProxy, aeron-driver/DriverConductor (drainCommandQueue)
  */
@@ -162,8 +162,9 @@ export class AgentEvents {
   }
 
   /**
-   * The first SETUP binds the response subscription to its session. Another one means that the image does not exist yet. One with another
-   * session comes from a restarted responder. It counts once the previous responder is gone, so that nobody can take its place.
+   * The first SETUP binds the response subscription to its session. Another one means that the image does not exist
+   * yet. One with another session comes from a restarted responder. It counts once the previous responder is gone, so
+   * that nobody can take its place.
    */
   #onResponseSetup({ responseCorrelationId, responseSessionId }: Event<'response-setup'>): void {
     const { subscriptionLinks, receiver } = this.#dependencies;

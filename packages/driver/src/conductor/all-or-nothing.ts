@@ -6,8 +6,8 @@ import { type ErrorHandler, toError } from '@aeron/core/internal';
 export type Keep = <R extends { close(): void }>(resource: R) => R;
 
 /**
- * Creates something that consists of several resources. If `create` throws, the resources that it has passed to `keep` are closed, the last one
- * first.
+ * Creates something that consists of several resources. If `create` throws, the resources that it has passed to `keep`
+ * are closed, the last one first.
  *
  *     allOrNothing((keep) => {
  *       const counter = keep(counters.newCounter(…));

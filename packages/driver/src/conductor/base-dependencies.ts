@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The dependencies of the conductor that know no client, stream or endpoint: the driver's resources, the other agents, and the timer.
- * The records take these, so they do not depend on the lists that hold them. Conductor only.
+ * The dependencies of the conductor that know no client, stream or endpoint: the driver's resources, the other agents,
+ * and the timer. The records take these, so they do not depend on the lists that hold them. Conductor only.
  */
 
 import type { SystemCounterName } from '@aeron/codecs/internal';
@@ -110,14 +110,20 @@ export class BaseDependencies {
     this.stateSlots = new StateSlots(stateMemory);
   }
 
-  /** Whether another agent has no room for commands. Then the conductor takes no client command, since it might need that agent. */
+  /**
+   * Whether another agent has no room for commands. Then the conductor takes no client command, since it might need
+   * that agent.
+   */
   get isApplyingBackPressure(): boolean {
     return (
       this.natives.isApplyingBackPressure || this.sender.isApplyingBackPressure || this.receiver.isApplyingBackPressure
     );
   }
 
-  /** A paused client may be in the middle of a message, and will finish it. Until it has had time for that, nothing may be unblocked. */
+  /**
+   * A paused client may be in the middle of a message, and will finish it. Until it has had time for that, nothing may
+   * be unblocked.
+   */
   isClientPaused(nowNs: number): boolean {
     return nowNs - this.clientPausedAtNs < this.config.clientLivenessTimeoutNs;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Broadcasts events to the clients. It never waits: a client that reads too slowly loses events, and notices that. Conductor only, because
- * there must be one transmitter.
+ * Broadcasts events to the clients. It never waits: a client that reads too slowly loses events, and notices that.
+ * Conductor only, because there must be one transmitter.
  */
 import {
   AddressType,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. All errors of commands are
- * answered here. Conductor only.
+ * Takes client commands out of the ring buffer, one at a time, checks them and runs them to completion. All errors of
+ * commands are answered here. Conductor only.
  *
  * A command that waits long for a name server is deferred, and later commands pass it. Only those that touch the same
  * things wait behind it. See ADR 251 and ADR 255.

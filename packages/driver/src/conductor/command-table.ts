@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One row per client command: its message and the function that carries it out. The prefix of the channel decides between IPC, spies and
- * the network.
+ * One row per client command: its message and the function that carries it out. The prefix of the channel decides
+ * between IPC, spies and the network.
  */
 import {
   AddCounterFlyweight,
@@ -49,7 +49,8 @@ import {
 export interface CommandHandler {
   readonly flyweight: Flyweight;
   /**
-   * Carries the command out, or begins to. The flyweight is wrapped on a valid message, whose bytes are reused after the call.
+   * Carries the command out, or begins to. The flyweight is wrapped on a valid message, whose bytes are reused after
+   * the call.
    *
    * @param length of the message.
    * @returns the remaining work if the command has to wait for other agents.
@@ -190,7 +191,8 @@ function addCounter(
 }
 
 /**
- * Returns the static counter with this type and registration id, or adds it. It belongs to no client and is never freed.
+ * Returns the static counter with this type and registration id, or adds it. It belongs to no client and is never
+ * freed.
  *
  * @source aeron-driver/DriverConductor (onAddStaticCounter)
  */

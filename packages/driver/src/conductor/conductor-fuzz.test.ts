@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clients gone mad: whatever they put into the ring, the logs and the counters, the conductor goes on serving the others. */
+/**
+ * Clients gone mad: whatever they put into the ring, the logs and the counters, the conductor goes on serving the
+ * others.
+ */
 
 import { expectServes, Mob } from '../testing/client-mob.ts';
 

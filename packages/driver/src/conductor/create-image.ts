@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates an image of a stream after the receiver got its SETUP frame. If nobody subscribes to the stream or it is invalid the receiver is
- * told so, and may ask again. Conductor only.
+ * Creates an image of a stream after the receiver got its SETUP frame. If nobody subscribes to the stream or it is
+ * invalid the receiver is told so, and may ask again. Conductor only.
  */
 import {
   computePosition,
@@ -135,8 +135,8 @@ function refuse({ streamId, sessionId, sourceAddress }: ImageSetup, problem: str
   );
 }
 
-// Creates an image after its log: allocates the counters and the slot of shared state, passes it to the receiver, and tells the subscribers.
-// Conductor only.
+// Creates an image after its log: allocates the counters and the slot of shared state, passes it to the receiver, and
+// tells the subscribers. Conductor only.
 
 /** Owner of counters without client. */
 const NO_CLIENT = -1;
@@ -247,8 +247,8 @@ function createLossDetector(
     : new LossDetector(delays, (termId, offset, length) => record.onGap(termId, offset, length));
 }
 
-// Handles gaps in an image: the receiver sends a NAK, and the loss report counts each lost byte once, although a gap is found repeatedly and
-// can grow. Conductor only.
+// Handles gaps in an image: the receiver sends a NAK, and the loss report counts each lost byte once, although a gap is
+// found repeatedly and can grow. Conductor only.
 
 /** @source aeron-driver/PublicationImage (onGapDetected, reportLoss) */
 class ImageLossRecord implements GapRequests {

@@ -13,7 +13,11 @@ import { addressesOf, type DestinationRequest, type Steps, whenOpen } from './st
 
 // ADD_DESTINATION and REMOVE_DESTINATION: the destinations of a publication with `control-mode=manual`. Conductor only.
 
-/** An unknown name is accepted. The sender has it resolved again later. @source aeron-driver/DriverConductor (AddSendDestinationCommand) */
+/**
+ * An unknown name is accepted. The sender has it resolved again later.
+ *
+ * @source aeron-driver/DriverConductor (AddSendDestinationCommand)
+ */
 export function* addSendDestination(request: DestinationRequest, dependencies: ConductorDependencies): Steps {
   const { correlationId, registrationId, channel: uri } = request;
   const endpointText = sendDestinationEndpoint(uri);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's duty cycle: at timer ticks checks clients and streams, carries out the next request of each agent and the next client
- * command, and updates the flow control of the streams that are due. It never waits and does no slow work itself. Conductor only.
+ * The conductor's duty cycle: at timer ticks checks clients and streams, carries out the next request of each agent and
+ * the next client command, and updates the flow control of the streams that are due. It never waits and does no slow
+ * work itself. Conductor only.
  *
  * @source aeron-driver/DriverConductor
  */
@@ -218,8 +219,8 @@ export class DriverConductor implements Agent {
   }
 }
 
-// A client that dies while it writes a command blocks all commands behind it. This check finds and skips such a command. Conductor only, at
-// each timer tick.
+// A client that dies while it writes a command blocks all commands behind it. This check finds and skips such a
+// command. Conductor only, at each timer tick.
 
 /** @source aeron-driver/DriverConductor (checkForBlockedToDriverCommands) */
 class BlockedCommandsCheck {

@@ -101,7 +101,9 @@ class EndpointStatus {
     this.#counter.set(ChannelEndpointStatus.ERRORED);
   }
 
-  /** The remote address has changed. The endpoint stays open if it is unreachable, because the address can change again. */
+  /**
+   * The remote address has changed. The endpoint stays open if it is unreachable, because the address can change again.
+   */
   onMoved(isConnected: boolean): void {
     if (this.state === 'ACTIVE') {
       this.#counter.set(isConnected ? ChannelEndpointStatus.ACTIVE : ChannelEndpointStatus.ERRORED);

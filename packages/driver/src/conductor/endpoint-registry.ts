@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's records of channel endpoints of one direction. Streams of the same channel share an endpoint: it is opened for the first
- * one and closed after the last one. Conductor only.
+ * The conductor's records of channel endpoints of one direction. Streams of the same channel share an endpoint: it is
+ * opened for the first one and closed after the last one. Conductor only.
  */
 
 import { ErrorCode, formatAddressAndPort } from '@aeron/codecs/internal';

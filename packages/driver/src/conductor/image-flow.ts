@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of an image, in every duty cycle of the conductor: finds out up to where the image is complete, what is missing, and how far
- * the subscribers are, and decides on the next status message. Zeroes terms before they are reused, but not the term behind the subscribers.
+ * Flow control of an image, in every duty cycle of the conductor: finds out up to where the image is complete, what is
+ * missing, and how far the subscribers are, and decides on the next status message. Zeroes terms before they are
+ * reused, but not the term behind the subscribers.
  *
  *     cleaned ┐   one term     slowest      fastest       complete         highest
  *     ────────┴──────────────────┼────────────┼─────────────┼─ gap ┄┄┄┄┄┄────┼────▶ position
@@ -21,7 +22,9 @@ import { SubscribedFlow } from './subscribed-flow.ts';
 
 /** Less progress frees no page. */
 const REPORTED_STEP_LENGTH = 4096;
-/** A sender that is silent for so long does not repair a gap soon. It must not keep the driver busy with short timers. */
+/**
+ * A sender that is silent for so long does not repair a gap soon. It must not keep the driver busy with short timers.
+ */
 const SILENCE_NS = 20_000_000;
 /** The gaps of a silent sender are looked at after a time that doubles, up to this one. */
 const MAX_SCAN_INTERVAL_NS = 200_000_000;
@@ -71,7 +74,10 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
   private smWindowLength: number;
   private readonly cleaner: TermCleaner;
   private fastestPosition = 0;
-  /** Whether the next update reports any progress of the subscribers, so that both ends can give back what they have read. */
+  /**
+   * Whether the next update reports any progress of the subscribers, so that both ends can give back what they have
+   * read.
+   */
   private isReportWanted = false;
   private rttChangeNumber: number;
   private readonly quota: LogQuota | undefined;
@@ -156,7 +162,8 @@ export class ImageFlow extends SubscribedFlow implements LogUse {
     this.trackSubscribers();
     const { slowest } = this;
     this.trackRtt(now);
-    this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value; // a subscriber that is behind can move at any time without waking the conductor
+    // A subscriber that is behind can move at any time without waking the conductor.
+    this.hasMoved ||= slowest < (this.isSilent ? this.complete : this.highest).value;
     this.advance(now);
     const { congestionControl, progress } = this;
     progress.consumptionPosition = slowest;

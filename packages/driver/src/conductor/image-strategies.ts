@@ -23,7 +23,11 @@ import {
 } from '../strategies/feedback-delay.ts';
 import type { BaseDependencies } from './base-dependencies.ts';
 
-/** Whether there may be other receivers that lose the same data. @source aeron-driver/DriverConductor (isMulticastSemantics) */
+/**
+ * Whether there may be other receivers that lose the same data.
+ *
+ * @source aeron-driver/DriverConductor (isMulticastSemantics)
+ */
 export function hasMulticastSemantics(
   { isMulticast }: Pick<UdpChannel, 'isMulticast'>,
   group: GroupConsideration,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of an IPC publication: the publisher may be one window ahead of its slowest subscriber. Runs in every duty cycle of the
- * conductor.
+ * Flow control of an IPC publication: the publisher may be one window ahead of its slowest subscriber. Runs in every
+ * duty cycle of the conductor.
  *
  *     cleaned ┐          slowest         fastest        limit = slowest + window
  *     ────────┴──────────────┼──────────────┼────────────┼────▶ position
@@ -41,7 +41,10 @@ export class IpcFlow extends PublisherFlow {
     return this.consumedPosition;
   }
 
-  /** @param hasConsumers if there are consumers but no subscribers, all of them rest, and the publisher goes on without them. */
+  /**
+   * @param hasConsumers if there are consumers but no subscribers, all of them rest, and the publisher goes on without
+   * them.
+   */
   override update(hasConsumers = false): number {
     this.hasMoved = this.samplePublisher();
     const published = this.producers.value;

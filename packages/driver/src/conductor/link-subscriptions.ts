@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects subscriptions with the streams that they match, and tells the clients about available and unavailable images. Conductor only. */
+/**
+ * Connects subscriptions with the streams that they match, and tells the clients about available and unavailable
+ * images. Conductor only.
+ */
 import { type AtomicCounter, toError } from '@aeron/core/internal';
 import { newSubscriberPosition } from '../status/driver-counters.ts';
 import type { StreamDependencies } from './stream-dependencies.ts';

@@ -47,7 +47,8 @@ function stream({ isSparse = true, hasHoles = true } = {}) {
     for (let i = 0; i < bytes / FRAME; i++) {
       flow.update(true);
       const end = log.publish(FRAME - 32);
-      const start = (end > 0 ? end : log.publish(FRAME - 32)) - FRAME; // the first attempt in a term only rotates the log
+      // The first attempt in a term only rotates the log.
+      const start = (end > 0 ? end : log.publish(FRAME - 32)) - FRAME;
       pages.add((start % RING) - (start % PAGE));
       subscriber.set(isRead ? start + FRAME : subscriber.get());
     }

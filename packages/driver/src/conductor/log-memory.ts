@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets the memory of a log follow its backlog: gives the pages that nobody needs back to the file system. A fast stream keeps its pages,
- * because a page fault costs ten times as much as writing the page. See ADR 177. Conductor only.
+ * Lets the memory of a log follow its backlog: gives the pages that nobody needs back to the file system. A fast stream
+ * keeps its pages, because a page fault costs ten times as much as writing the page. See ADR 177. Conductor only.
  *
  *     given back ┐     not needed     needed          written     reach
  *     ───────────┴──────────────────────┼────────────────┼──────────┼────▶ position
  *
- * The log is a ring. After a whole lap, the oldest pages are those that the writer takes next, so it must be held while they go.
+ * The log is a ring. After a whole lap, the oldest pages are those that the writer takes next, so it must be held while
+ * they go.
  */
 import { type AtomicCounter, type CycleTime, type ErrorHandler, NS_PER_SECOND, toError } from '@aeron/core/internal';
 import type { MappedLog } from '../resources/mapped-log.ts';
@@ -23,10 +24,15 @@ const BUSY_INTERVAL_NS = 50_000_000;
 const MIN_RATE_INTERVAL_NS = 500_000_000;
 /** The most that one duty cycle gives back, which takes about a millisecond. */
 const STEP_LENGTH = 4 * 1024 * 1024;
-/** Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet. */
+/**
+ * Stays in front of the writer, for messages that have passed the publisher limit and have not claimed their space yet.
+ */
 const MARGIN_LENGTH = 512 * 1024;
 const MARGINS_PER_TERM = 4;
-/** Such messages could reach this far during one step. Before pages go that are nearer, the publishers are held for `HOLD_NS`. */
+/**
+ * Such messages could reach this far during one step. Before pages go that are nearer, the publishers are held for
+ * `HOLD_NS`.
+ */
 const NEAR_LENGTH = 8 * 1024 * 1024;
 const HOLD_NS = 5_000_000;
 
@@ -50,7 +56,11 @@ export interface LogMemoryFields {
   readonly quota?: LogQuota | undefined;
   /** Shows how many bytes the log holds. */
   readonly counter: AtomicCounter;
-  /** Gives back pages that the writer can reach, by the positions that it would write. @returns false to be asked again later. */
+  /**
+   * Gives back pages that the writer can reach, by the positions that it would write.
+   *
+   * @returns false to be asked again later.
+   */
   readonly discardAhead: (start: number, end: number) => boolean;
   /** Stops the publishers, or lets them go on. Absent if the driver itself is the writer. */
   readonly hold?: (isHeld: boolean) => void;
@@ -194,7 +204,8 @@ export class LogMemory {
   #show(written: number): void {
     const { log, counter, isSparse, quota, hold } = this.#fields;
     const ringLength = this.#ringLength;
-    // Padding and heartbeats take an image beyond its quota without touching a page. A publisher can pass it by one message.
+    // Padding and heartbeats take an image beyond its quota without touching a page. A publisher can pass it by one
+    // message.
     const touched = hold === undefined ? Math.min(written, quota?.end ?? written) : written;
     const usedEnd = Math.max(this.#pageUp(touched), this.#marginEnd);
     const usedLength = usedEnd - this.#heldStart;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Contents of the log metadata of publications and images. Tools and clients of both implementations read them. Pure. */
+/**
+ * Contents of the log metadata of publications and images. Tools and clients of both implementations read them. Pure.
+ */
 
 import { LogBufferType, type LogParameters } from '@aeron/codecs/internal';
 import type { PublicationParams } from '../rules/publication-params.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of a network publication. The sender's half is sender/sender-publication.ts. They share the log, counters and one slot
- * of state (shared/shared-publication-state.ts). Conductor only.
+ * The conductor's half of a network publication. The sender's half is sender/sender-publication.ts. They share the log,
+ * counters and one slot of state (shared/shared-publication-state.ts). Conductor only.
  *
  * When it is DONE the sender is asked to release it. It is removed after the sender has done so.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the driver spends on peers: images, and the publications that peers have asked for. A sparse log of theirs may be written only as far
- * as its quota reaches, and memory is booked before a quota moves. So the network can't fill the file system. See ADR 193. Conductor only.
+ * What the driver spends on peers: images, and the publications that peers have asked for. A sparse log of theirs may
+ * be written only as far as its quota reaches, and memory is booked before a quota moves. So the network can't fill the
+ * file system. See ADR 193. Conductor only.
  *
  *     given back ┐         written        quota
  *     ───────────┴────────────┼─────────────┼────▶ position
@@ -263,7 +264,12 @@ export class LogQuota {
     }
   }
 
-  /** Books what the log holds now. @param start the pages below it were given back. @param usedEnd may lie behind the quota. */
+  /**
+   * Books what the log holds now.
+   *
+   * @param start the pages below it were given back.
+   * @param usedEnd may lie behind the quota.
+   */
   settle(start: number, usedEnd: number, canGiveBack: boolean): void {
     if (this.end !== Number.POSITIVE_INFINITY) {
       this.#start = start;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of a network publication between publisher and sender: the publisher may be one window ahead of the slowest consumer. The
- * consumers are the sender and the spies. One term behind them is not zeroed, so that the sender can retransmit it. Runs in every duty cycle
- * of the conductor.
+ * Flow control of a network publication between publisher and sender: the publisher may be one window ahead of the
+ * slowest consumer. The consumers are the sender and the spies. One term behind them is not zeroed, so that the sender
+ * can retransmit it. Runs in every duty cycle of the conductor.
  *
  *     cleaned ┐   for retransmits        slowest spy   sender        limit = slowest + window
  *     ────────┴──────────────────────────────┼──────────┼──────────────┼────▶ position
@@ -142,7 +142,9 @@ export class PublicationFlow extends PublisherFlow {
     return 1;
   }
 
-  /** Whether everything that the publisher may write in a whole window is zeroed. Terms are zeroed from start to end. */
+  /**
+   * Whether everything that the publisher may write in a whole window is zeroed. Terms are zeroed from start to end.
+   */
   private isWindowClean(): boolean {
     const dirtyTerm = Math.floor(this.cleaner.position / this.termLength);
     const gap = Math.floor((this.slowest + this.windowLength) / this.termLength) - dirtyTerm;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's half of an image: its life cycle and its subscribers. The receiver's half is receiver/receiver-image.ts. They share
- * the log, counters and one slot of state (shared/shared-image-state.ts). Conductor only.
+ * The conductor's half of an image: its life cycle and its subscribers. The receiver's half is
+ * receiver/receiver-image.ts. They share the log, counters and one slot of state (shared/shared-image-state.ts).
+ * Conductor only.
  *
  *     INIT ──first packet──▶ ACTIVE ──end of stream, timeout or no subscribers──▶ DRAINING ──consumed──▶ LINGER
  *       └──────────────────────────────────────────────────────────────────────▲                         │ timeout

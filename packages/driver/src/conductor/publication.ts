@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What IPC and network publications have in common: the life cycle, the checks at timer ticks, and the publisher's limit. Conductor only.
+ * What IPC and network publications have in common: the life cycle, the checks at timer ticks, and the publisher's
+ * limit. Conductor only.
  *
  *     ACTIVE ──last publisher closed──▶ DRAINING ──everything consumed──▶ LINGER ──▶ DONE
  *        └──────────────── revoked, or corrupt log ─────────────────────────▲
@@ -359,8 +360,8 @@ export abstract class Publication<Flow extends PublisherFlow = PublisherFlow> im
   }
 }
 
-// A publisher that dies while it writes a message blocks its stream. This check finds such a message and turns it into padding. Conductor
-// only, at each timer tick.
+// A publisher that dies while it writes a message blocks its stream. This check finds such a message and turns it into
+// padding. Conductor only, at each timer tick.
 
 /** @source aeron-driver/IpcPublication (checkForBlockedPublisher) */
 class BlockedPublisherCheck {
@@ -369,7 +370,9 @@ class BlockedPublisherCheck {
   #lastPosition: number;
   #timeOfLastMoveNs: number;
 
-  /** @param timeoutNs no living publisher takes as long to write a message (property aeron.publication.unblock.timeout). */
+  /**
+   * @param timeoutNs no living publisher takes as long to write a message (property aeron.publication.unblock.timeout).
+   */
   constructor(log: MappedLog, timeoutNs: number, consumerPosition: number, nowNs: number) {
     this.#log = log;
     this.#lastPosition = consumerPosition;
@@ -388,8 +391,8 @@ class BlockedPublisherCheck {
   }
 
   /**
-   * As `unblockIfStuck`, but for a stream without publishers, which does not wait for the timeout. Exception: if only the tail has moved, a
-   * publisher that was closed while it published gets the timeout to finish.
+   * As `unblockIfStuck`, but for a stream without publishers, which does not wait for the timeout. Exception: if only
+   * the tail has moved, a publisher that was closed while it published gets the timeout to finish.
    */
   unblockAbandoned(publisherPosition: number, consumerPosition: number, nowNs: number): boolean {
     const { terms, metadata, termLength } = this.#log;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The publisher's side of flow control, for IPC and network publications: reads the publisher's position from the log, sets its limit, and
- * zeroes consumed parts of the log before they are written again. Runs in every duty cycle of the conductor.
+ * The publisher's side of flow control, for IPC and network publications: reads the publisher's position from the log,
+ * sets its limit, and zeroes consumed parts of the log before they are written again. Runs in every duty cycle of the
+ * conductor.
  *
  * @hot
  */
@@ -119,8 +120,8 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
   }
 
   /**
-   * Finds the end of the complete messages behind `position`, at most up to the end of the term. In place of subscribers that have all been
-   * left behind.
+   * Finds the end of the complete messages behind `position`, at most up to the end of the term. In place of
+   * subscribers that have all been left behind.
    */
   protected skipMessages(position: number): number {
     const offset = position % this.termLength;
@@ -143,7 +144,10 @@ export abstract class PublisherFlow extends SubscribedFlow implements LogUse {
     }
   }
 
-  /** Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit moves again. */
+  /**
+   * Zeroes the log up to `length` bytes before the slowest consumer, within one term. The rest follows when the limit
+   * moves again.
+   */
   protected cleanBehind(length: number): void {
     this.cleaner.clean(this.slowest - length - this.cleaner.position);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's record of a receive channel endpoint: its subscriptions, images, destinations and counters. The receiver has the sockets:
- * see ReceiveChannelEndpoint in receiver/receive-channel-endpoint.ts. Conductor only.
+ * The conductor's record of a receive channel endpoint: its subscriptions, images, destinations and counters. The
+ * receiver has the sockets: see ReceiveChannelEndpoint in receiver/receive-channel-endpoint.ts. Conductor only.
  */
 import { AeronError, type AtomicCounter, assert, type SocketAddress } from '@aeron/core/internal';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -101,8 +101,8 @@ function interestKey(streamId: number, sessionId: number | undefined): string {
   return sessionId === undefined ? `${streamId}` : `${streamId}:${sessionId}`;
 }
 
-// The conductor's record of a destination of a multi-destination subscription. The receiver has the socket: see receiver/receive-transport.ts.
-// Conductor only.
+// The conductor's record of a destination of a multi-destination subscription. The receiver has the socket: see
+// receiver/receive-transport.ts. Conductor only.
 
 /** @source aeron-driver/ReceiveDestinationTransport */
 export class ReceiveDestination {

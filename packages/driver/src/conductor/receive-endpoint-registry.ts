@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's records of receive channel endpoints and their destinations. The receiver's half is receiver/receive-channel-endpoints.ts.
- * Conductor only.
+ * The conductor's records of receive channel endpoints and their destinations. The receiver's half is
+ * receiver/receive-channel-endpoints.ts. Conductor only.
  */
 
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -121,7 +121,10 @@ export class ReceiveEndpointRegistry extends EndpointRegistry<ReceiveEndpointRec
     }
   }
 
-  /** A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the network. */
+  /**
+   * A channel without an endpoint gets a port that only its publisher learns. So the address of the publisher tells the
+   * network.
+   */
   protected override listeningAddress(channel: UdpChannel): string | undefined {
     if (channel.hasExplicitEndpoint) {
       return channel.remoteData.address;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The conductor's record of a send channel endpoint: its publications, counters and remote address. The sender has the sockets: see
- * SendChannelEndpoint in sender/send-channel-endpoint.ts. Conductor only.
+ * The conductor's record of a send channel endpoint: its publications, counters and remote address. The sender has the
+ * sockets: see SendChannelEndpoint in sender/send-channel-endpoint.ts. Conductor only.
  */
 
 import type { AtomicCounter, SocketAddress } from '@aeron/core/internal';

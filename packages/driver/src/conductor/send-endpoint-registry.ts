@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only. */
+/**
+ * The conductor's records of send channel endpoints. The sender's half is in sender/sender-commands.ts. Conductor only.
+ */
 
 import { refuseChannel } from '../channels/control-protocol-error.ts';
 import type { UdpChannel } from '../channels/udp-channel.ts';
@@ -74,7 +76,10 @@ export class SendEndpointRegistry extends EndpointRegistry<SendEndpointRecord> {
     this.#unansweredChanges--;
   }
 
-  /** A client can name any address for its replies. That must not keep the members from publishing to it, or from answering another client there. */
+  /**
+   * A client can name any address for its replies. That must not keep the members from publishing to it, or from
+   * answering another client there.
+   */
   protected override needsOwnSocket(channel: UdpChannel, existing: UdpChannel): boolean {
     const { config } = this.dependencies;
     return (

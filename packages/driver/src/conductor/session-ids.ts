@@ -2,8 +2,8 @@
 /**
  * The session ids in use, by stream and channel, and the choice of new ones. Conductor only.
  *
- * New ids count upwards from a random start, so that a restarted driver rarely reuses ids. They skip the range that is reserved for ids in
- * URIs (properties aeron.publication.reserved.session.id.low and .high).
+ * New ids count upwards from a random start, so that a restarted driver rarely reuses ids. They skip the range that is
+ * reserved for ids in URIs (properties aeron.publication.reserved.session.id.low and .high).
  */
 
 /** Both ends are included. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the lengths of socket buffers: an MTU must fit into the send buffer, a receiver window into the receive buffer. Pure. */
+/**
+ * Checks the lengths of socket buffers: an MTU must fit into the send buffer, a receiver window into the receive
+ * buffer. Pure.
+ */
 
 import { AeronError } from '@aeron/core/internal';
 import { refuseChannel } from '../channels/control-protocol-error.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Work of the conductor that waits for other agents, written as a generator function. `yield` ends the duty cycle; the function continues
- * in the next one. `finally` blocks release what it holds, also when it is abandoned.
+ * Work of the conductor that waits for other agents, written as a generator function. `yield` ends the duty cycle; the
+ * function continues in the next one. `finally` blocks release what it holds, also when it is abandoned.
  *
  *     function* addSomething(channel: string, dependencies: ConductorDependencies): Steps {
  *       const udpChannel = yield* addressesOf(channel, dependencies.natives.resolveChannel(channel, false));
@@ -23,7 +23,11 @@ export function hasHostName(channel: string): boolean {
   return HOST_NAME.test(channel);
 }
 
-/** Waits for the addresses of a channel. It must come before the command changes anything. @throws ControlProtocolError. */
+/**
+ * Waits for the addresses of a channel. It must come before the command changes anything.
+ *
+ * @throws ControlProtocolError.
+ */
 export function addressesOf<Result>(channel: string, request: NativeRequest<Result>): Steps<Result> {
   return resultOf(request, hasHostName(channel) ? AWAITS_NAME : undefined);
 }

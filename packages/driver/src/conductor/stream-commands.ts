@@ -42,7 +42,11 @@ export function removePublication(
   clientProxy.send('ON_OPERATION_SUCCESS', { correlationId });
 }
 
-/** Removes all its destinations, too. The client closes the images by itself. @source aeron-driver/DriverConductor (onRemoveSubscription) */
+/**
+ * Removes all its destinations, too. The client closes the images by itself.
+ *
+ * @source aeron-driver/DriverConductor (onRemoveSubscription)
+ */
 export function removeSubscription(
   { correlationId, registrationId }: RemoveSubscriptionFlyweight,
   { clientProxy, subscriptionLinks }: ConductorDependencies,
@@ -112,7 +116,8 @@ function unknownSubscription(registrationId: number): ControlProtocolError {
   return new ControlProtocolError(ErrorCode.UNKNOWN_SUBSCRIPTION, `unknown subscription: ${registrationId}`);
 }
 
-// ADD_SUBSCRIPTION and ADD_RCV_DESTINATION for IPC channels and spies, which read publications of this driver. Conductor only.
+// ADD_SUBSCRIPTION and ADD_RCV_DESTINATION for IPC channels and spies, which read publications of this driver.
+// Conductor only.
 
 /** A new subscription, or a destination of an existing one. */
 type Request = AddSubscriptionRequest | DestinationRequest;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when the conductor updates a publication or an image: when sender, receiver or a subscriber has moved it, and at each tick.
- * Conductor only.
+ * Decides when the conductor updates a publication or an image: when sender, receiver or a subscriber has moved it, and
+ * at each tick. Conductor only.
  *
  * @hot
  */
@@ -9,7 +9,9 @@ import { logWaitQueue } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CycleTime, Job, WaitQueue } from '@aeron/core/internal';
 import { type BaseDependencies, ConductorStage } from './base-dependencies.ts';
 
-/** Up to this number, streams whose clients do not signal are updated in each pass. With more, the idle ones take turns. */
+/**
+ * Up to this number, streams whose clients do not signal are updated in each pass. With more, the idle ones take turns.
+ */
 export const FEW_STREAMS = 64;
 /** Number of updates without progress after which a stream is idle. */
 export const VISITS_UNTIL_IDLE = 128;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subscribers of one stream with the counters of their positions, and the untethered ones among them, which the stream may leave behind.
- * Conductor only.
+ * The subscribers of one stream with the counters of their positions, and the untethered ones among them, which the
+ * stream may leave behind. Conductor only.
  */
 import { type AtomicCounter, StateMachine, type Transitions } from '@aeron/core/internal';
 import { combinedTimeouts, type UntetheredTimeouts } from '../rules/untethered-timeouts.ts';
@@ -68,8 +68,9 @@ export class StreamSubscribers {
   }
 
   /**
-   * Untethered subscribers that stay in the last quarter of the window are left behind. The window ends at the fastest subscriber. If all
-   * of them are untethered, it ends where the stream does, so that they can't block it together. Call it at each tick.
+   * Untethered subscribers that stay in the last quarter of the window are left behind. The window ends at the fastest
+   * subscriber. If all of them are untethered, it ends where the stream does, so that they can't block it together.
+   * Call it at each tick.
    */
   checkUntethered(nowNs: number): void {
     if (this.#untethered.count === 0) {
@@ -112,8 +113,8 @@ export class StreamSubscribers {
   }
 }
 
-// Untethered subscriptions (`tether=false`) of one stream. If such a subscription is too slow it loses its image, so that it does not block
-// the stream. Conductor only, at each timer tick.
+// Untethered subscriptions (`tether=false`) of one stream. If such a subscription is too slow it loses its image, so
+// that it does not block the stream. Conductor only, at each timer tick.
 //
 //     ACTIVE ──windowLimit timeout──▶ LINGER ──linger timeout──▶ RESTING ──resting timeout──▶ ACTIVE
 //                              image unavailable   │        no flow control            image available
@@ -215,8 +216,8 @@ export class UntetheredSubscriptions<L extends UntetheredLink, P extends Untethe
   }
 
   /**
-   * Replaces `check` while the stream drains. No subscription loses its image or gets it back. Those that have lost it will not read the rest,
-   * so the stream must not wait for them.
+   * Replaces `check` while the stream drains. No subscription loses its image or gets it back. Those that have lost it
+   * will not read the rest, so the stream must not wait for them.
    */
   checkDraining(nowNs: number): void {
     for (const untethered of [...this.#subscriptions]) {

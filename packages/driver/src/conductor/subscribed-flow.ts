@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The positions of the subscribers of a stream: the part of flow control that is the same for publications and images. Runs in every duty
- * cycle of the conductor.
+ * The positions of the subscribers of a stream: the part of flow control that is the same for publications and images.
+ * Runs in every duty cycle of the conductor.
  *
  * Subscribers write their own positions to shared memory. Subclasses must limit them to what was published or received.
  *
@@ -15,7 +15,9 @@ export abstract class SubscribedFlow {
   hasMoved = true;
   /** How far the stream may be ahead of its slowest subscriber. */
   abstract readonly windowLength: number;
-  /** Input and output of `scanSubscribers`. A field, because passing numbers of this size to a function can allocate. */
+  /**
+   * Input and output of `scanSubscribers`. A field, because passing numbers of this size to a function can allocate.
+   */
   protected slowest = 0;
   /** Input and output of `scanSubscribers`. */
   protected fastest = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A subscription of a client, the streams that it reads, and its position in each of them. A subscription with IPC or spy destinations has
- * one link for each of them, all with the same registration id. Conductor only.
+ * A subscription of a client, the streams that it reads, and its position in each of them. A subscription with IPC or
+ * spy destinations has one link for each of them, all with the same registration id. Conductor only.
  */
 
 import type { AtomicCounter, ManagedResource } from '@aeron/core/internal';

@@ -4,7 +4,10 @@
 import { ParameterProblem, URI_PARAMETERS } from '@aeron/codecs/internal';
 import { formatSize, INT32_MAX, isPowerOfTwo, PORT_MAX } from '@aeron/core/internal';
 
-/** The name and the limits of the URI parameter that overrides a setting. They are defined in the table of URI parameters. */
+/**
+ * The name and the limits of the URI parameter that overrides a setting. They are defined in the table of URI
+ * parameters.
+ */
 export function integerParameter(key: 'maxResend' | 'ttl') {
   const { name, kind } = URI_PARAMETERS[key];
   const { min = 0, max = INT32_MAX } = kind.bounds ?? {};

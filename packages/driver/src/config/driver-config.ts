@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All settings of the media driver, the rules between them, and how they are resolved. To add a setting, add a row to one of the tables.
+ * All settings of the media driver, the rules between them, and how they are resolved. To add a setting, add a row to
+ * one of the tables.
  *
  * @source aeron-driver/MediaDriver.Context
  */
@@ -218,7 +219,10 @@ export function platformOptions({
   return { mapping: { provider: mappingProvider }, datagrams: { transport: datagramTransport }, fileAccess };
 }
 
-/** For agents in the event loop of the application. Only the transport `dgram` uses the event loop, so that datagrams wake them. */
+/**
+ * For agents in the event loop of the application. Only the transport `dgram` uses the event loop, so that datagrams
+ * wake them.
+ */
 export function guestPlatformOptions(config: PlatformConfig): NodePlatformOptions {
   const { datagramTransport } = config;
   return platformOptions({ ...config, datagramTransport: datagramTransport === 'auto' ? 'dgram' : datagramTransport });

@@ -55,8 +55,9 @@ export const lossSettings = settingsTable(
   'Simulated loss',
 );
 
-// Creates the loss generators that the settings configure: random loss of the debug endpoints, and the interceptors of a list. Each
-// endpoint has its own generators, so that the streams of one endpoint do not affect the losses of another.
+// Creates the loss generators that the settings configure: random loss of the debug endpoints, and the interceptors of
+// a list. Each endpoint has its own generators, so that the streams of one endpoint do not affect the losses of
+// another.
 //
 //     sender:    data out, control in          receiver:  data in, control out
 //

@@ -47,7 +47,10 @@ export const securitySettings = settingsTable(
   'Transport security',
 );
 
-/** One file without the other must not leave the driver without security. A key in place of a path must not get into messages. */
+/**
+ * One file without the other must not leave the driver without security. A key in place of a path must not get into
+ * messages.
+ */
 export function keyFilesProblem(config: SettingsConfig<typeof securitySettings>): string | undefined {
   if ([config.securityKeyFile, config.securityPeersFile].some((path) => path?.includes(PRIVATE_KEY_PREFIX))) {
     return 'aeron.security.key.file and aeron.security.peers.file must name files, but one of them contains a private key';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Compares the settings with the socket buffers that the operating system allows. A driver with buffers that are too small does not start. */
+/**
+ * Compares the settings with the socket buffers that the operating system allows. A driver with buffers that are too
+ * small does not start.
+ */
 import {
   ConfigurationError,
   type Datagrams,
@@ -22,7 +25,8 @@ export interface SocketBufferProbe {
 
 /**
  * @returns lengths as in the settings; 0 if unknown.
- * @throws ConfigurationError if the MTU does not fit into the send buffer, or the initial window into the receive buffer.
+ * @throws ConfigurationError if the MTU does not fit into the send buffer, or the initial window into the receive
+ * buffer.
  * @source aeron-driver/Configuration (validateSocketBufferLengths)
  */
 export async function probeSocketBuffers(

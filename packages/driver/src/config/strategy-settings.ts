@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings for flow control and congestion control. The reference's class and symbol names are other spellings of a choice. */
+/**
+ * Settings for flow control and congestion control. The reference's class and symbol names are other spellings of a
+ * choice.
+ */
 import {
   boolean,
   choice,

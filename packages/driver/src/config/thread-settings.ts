@@ -136,7 +136,10 @@ export function threadIdleStrategy(
   return createIdleStrategy(config[name], { initArgs: config[`${name}InitArgs`], controllableStatus });
 }
 
-/** How late the long timers of a sleeping thread may be, so that they share their wake-ups: a small part of their interval. */
+/**
+ * How late the long timers of a sleeping thread may be, so that they share their wake-ups: a small part of their
+ * interval.
+ */
 export function timerSlackNs(config: ThreadConfig & { readonly statusMessageTimeoutNs: number }): number {
   return Math.min(config.dormantParkPeriodNs, config.timerIntervalNs / 10, config.statusMessageTimeoutNs / 4);
 }

@@ -42,7 +42,10 @@ export function driverSubject(archive: ArchiveFacts | undefined): HealthSubject 
   };
 }
 
-/** The driver frees the counters of an archive that has ended, or whose conductor has been stuck for the timeout of clients. */
+/**
+ * The driver frees the counters of an archive that has ended, or whose conductor has been stuck for the timeout of
+ * clients.
+ */
 function hasArchive(counters: CountersReader, archiveId: bigint): boolean {
   const { typeId } = ARCHIVE_COUNTERS.CONTROL_SESSIONS;
   return readCounters(counters, typeId, (id) => readArchiveId(counters.getCounterKey(id))).includes(archiveId);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread that has started it
- * shows by a heartbeat that it is not stuck. See ADR 225.
+ * Runs the health server in a thread of its own, so that requests take no time from a service or a driver. The thread
+ * that has started it shows by a heartbeat that it is not stuck. See ADR 225.
  */
 import { setPriority } from 'node:os';
 import {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so a connection gets one answer and a
- * bounded amount of work, and a new one always finds room. Node's HTTP server would parse every request of a pipeline. See ADR 225.
+ * Answers the probes of container engines, and the scrapes of Prometheus. Anybody may connect, so a connection gets one
+ * answer and a bounded amount of work, and a new one always finds room. Node's HTTP server would parse every request of
+ * a pipeline. See ADR 225.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The threads of sender, receiver and native resources: which agents run in which thread, and how a thread starts them. They map the
- * files that the conductor's thread has created. Everything else arrives through queues in shared memory.
+ * The threads of sender, receiver and native resources: which agents run in which thread, and how a thread starts them.
+ * They map the files that the conductor's thread has created. Everything else arrives through queues in shared memory.
  *
  * @source aeron-driver/MediaDriver
  */

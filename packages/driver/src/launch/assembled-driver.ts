@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates a driver in the calling thread: files, counters, error handling, and the agents of this thread. launch/start-driver.ts decides
- * which thread that is, and runs the agents.
+ * Creates a driver in the calling thread: files, counters, error handling, and the agents of this thread.
+ * launch/start-driver.ts decides which thread that is, and runs the agents.
  *
- * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat shows the end of the driver
- * only after all agents have closed.
+ * The version in the CnC file is written last, because it tells clients that the driver is ready. The heartbeat shows
+ * the end of the driver only after all agents have closed.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -149,7 +149,9 @@ export class AssembledDriver {
     closeDriverFiles(this.#files);
   }
 
-  /** Tells clients that the driver has ended, and releases the files. Call it after all agents have closed. Idempotent. */
+  /**
+   * Tells clients that the driver has ended, and releases the files. Call it after all agents have closed. Idempotent.
+   */
   close(): void {
     if (this.#isClosed) {
       return;
@@ -220,8 +222,8 @@ function newConductorDutyCycle(systemCounters: SystemCounters, config: DriverCon
   });
 }
 
-// Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run their duty cycles, and
-// close, in the order given here.
+// Creates the agents of a driver. Each agent is created in the thread that will run it. Agents in the same thread run
+// their duty cycles, and close, in the order given here.
 
 /** The agents beside the conductor. */
 export type AgentRole = 'sender' | 'receiver' | 'native';

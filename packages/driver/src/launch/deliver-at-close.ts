@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a driver waits for before an orderly close: that its receivers have what was published, and that its own subscribers have
- * read it. It looks at the driver's files from outside, so it works in every threading mode. See ADR 176.
+ * What a driver waits for before an orderly close: that its receivers have what was published, and that its own
+ * subscribers have read it. It looks at the driver's files from outside, so it works in every threading mode. See
+ * ADR 176.
  */
 import {
   cncFilePath,
@@ -29,7 +30,10 @@ interface Stream {
   readonly position: number;
 }
 
-/** @param hasEnded whether the driver has ended meanwhile. @returns an error for each stream that was not delivered in time. */
+/**
+ * @param hasEnded whether the driver has ended meanwhile.
+ * @returns an error for each stream that was not delivered in time.
+ */
 export async function deliverAtClose(
   platform: Platform,
   config: DriverConfig,

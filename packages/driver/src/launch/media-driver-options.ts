@@ -27,20 +27,29 @@ import { driverThreadModule } from './driver-thread-module.ts';
 
 /** The options that are code, not data. */
 export interface DriverDependencies {
-  /** Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. By default, only those about keys are printed. */
+  /**
+   * Called for errors that were not reported to a client. All errors are also counted and recorded in the error log. By
+   * default, only those about keys are printed.
+   */
   readonly errorHandler?: ErrorHandler;
   /** Called when a client has requested termination and is allowed to. By default the driver closes. */
   readonly onTerminationRequested?: () => void;
-  /** Decides who may request termination. Replaces the setting `terminationValidator`. Needs `callingThread` or INVOKER mode. */
+  /**
+   * Decides who may request termination. Replaces the setting `terminationValidator`. Needs `callingThread` or INVOKER
+   * mode.
+   */
   readonly validateTermination?: TerminationValidator;
-  /** Code that replaces parts of the driver. Needs SHARED mode with `callingThread`, or INVOKER mode. Otherwise use `suppliersModule`. */
+  /**
+   * Code that replaces parts of the driver. Needs SHARED mode with `callingThread`, or INVOKER mode. Otherwise use
+   * `suppliersModule`.
+   */
   readonly suppliers?: DriverSuppliers;
   /** Receives texts for users. By default they are written to standard output and standard error. */
   readonly notice?: (stream: NoticeStream, text: string) => void;
   /**
-   * Runs the driver in the calling thread instead of a new one, or only its conductor if the other agents have their own threads. A `guest`
-   * never blocks the event loop. An `owner` blocks it for some milliseconds at a time, and uses less CPU when idle. For processes that do
-   * little else.
+   * Runs the driver in the calling thread instead of a new one, or only its conductor if the other agents have their
+   * own threads. A `guest` never blocks the event loop. An `owner` blocks it for some milliseconds at a time, and uses
+   * less CPU when idle. For processes that do little else.
    */
   readonly callingThread?: ThreadUse;
   /** Settings from a properties file. Options and the environment have priority. */
@@ -49,7 +58,9 @@ export interface DriverDependencies {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Cancels the launch, which then rejects with the signal's reason. No effect on a running driver. */
   readonly signal?: AbortSignal;
-  /** Access to the operating system; by default through Node. Needs SHARED mode with `callingThread`, or INVOKER mode. */
+  /**
+   * Access to the operating system; by default through Node. Needs SHARED mode with `callingThread`, or INVOKER mode.
+   */
   readonly platform?: Platform;
 }
 

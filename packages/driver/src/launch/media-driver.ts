@@ -30,8 +30,8 @@ export class MediaDriver implements AsyncDisposable {
   /** The resolved settings. */
   readonly config: DriverConfig;
   /**
-   * Resolves when the driver has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler, because the error also
-   * goes to `errorHandler`.
+   * Resolves when the driver has closed, for whatever reason. Rejects if it has failed. A rejection needs no handler,
+   * because the error also goes to `errorHandler`.
    */
   readonly closed: Promise<void>;
   readonly #running: RunningDriver;
@@ -54,8 +54,9 @@ export class MediaDriver implements AsyncDisposable {
    * Launches a driver. It serves clients when the promise resolves.
    *
    * @param options `signal` cancels the launch.
-   * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_DRIVER if another driver uses the directory; STORAGE_SPACE,
-   * FILE_ACCESS, CNC_CORRUPT, CNC_VERSION or DRIVER_TIMEOUT if the directory can't be prepared; the signal's reason.
+   * @throws AeronError CONFIGURATION, which names all invalid settings; ACTIVE_DRIVER if another driver uses the
+   * directory; STORAGE_SPACE, FILE_ACCESS, CNC_CORRUPT, CNC_VERSION or DRIVER_TIMEOUT if the directory can't be
+   * prepared; the signal's reason.
    */
   static async launch(options: MediaDriverOptions = {}): Promise<MediaDriver> {
     const plan = planLaunch(options);
@@ -93,8 +94,9 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes or the program exits,
-   * unless options, environment or properties set a directory. After a signal, the next driver that starts deletes it.
+   * Launches a driver for this application only. It has its own directory, which is deleted when the driver closes or
+   * the program exits, unless options, environment or properties set a directory. After a signal, the next driver that
+   * starts deletes it.
    *
    * @throws AeronError as `launch`.
    */
@@ -118,7 +120,9 @@ export class MediaDriver implements AsyncDisposable {
     return this.config.aeronDirectoryName;
   }
 
-  /** How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting `datagramTransport`. */
+  /**
+   * How the driver sends and receives datagrams: `offload`, `batch` or `dgram`; see the setting `datagramTransport`.
+   */
   get datagramTransport(): string {
     return this.#running.datagramTransport;
   }
@@ -160,10 +164,11 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so. Idempotent.
+   * Closes the driver: closes its agents, notifies the clients, and deletes the directory if the settings say so.
+   * Idempotent.
    *
-   * First it waits up to `closeTimeoutNs` until receivers have, and its own subscribers have read, what was published. The error
-   * handler gets NOT_DELIVERED for each stream that is left.
+   * First it waits up to `closeTimeoutNs` until receivers have, and its own subscribers have read, what was published.
+   * The error handler gets NOT_DELIVERED for each stream that is left.
    */
   close(): Promise<void> {
     const { server, invoker } = this.#running;
@@ -188,7 +193,8 @@ export class MediaDriver implements AsyncDisposable {
   }
 
   /**
-   * Closes the driver because of an error outside of it. As `close`, but the driver also records the error in its error log.
+   * Closes the driver because of an error outside of it. As `close`, but the driver also records the error in its error
+   * log.
    *
    * @returns a promise that rejects with the error, as `closed` does.
    * @internal

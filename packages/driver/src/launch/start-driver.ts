@@ -98,7 +98,8 @@ function onFailure(failure: Error, hasClosed: boolean, { platform, config, hooks
   }
 }
 
-// Assembles a driver for the calling thread: all agents, or only the conductor if the other agents have their own threads.
+// Assembles a driver for the calling thread: all agents, or only the conductor if the other agents have their own
+// threads.
 
 /**
  * Resolves when all other agents run and clients can connect.

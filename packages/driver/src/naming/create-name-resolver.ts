@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Creates the name resolver according to the settings. Runs in the thread of the native-resource agent, which polls it. */
+/**
+ * Creates the name resolver according to the settings. Runs in the thread of the native-resource agent, which polls it.
+ */
 import { SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter, type Clock, DutyCycleTracker } from '@aeron/core/internal';
 import type {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Exchanges names with other drivers, so that channels can contain the names of drivers. Each driver sends its own name and address to its
- * neighbors, and forwards the names of others. Silent drivers are removed. Native-resource agent; never waits.
+ * Exchanges names with other drivers, so that channels can contain the names of drivers. Each driver sends its own name
+ * and address to its neighbors, and forwards the names of others. Silent drivers are removed. Native-resource agent;
+ * never waits.
  *
  *     every 10 ms  receive names, remove old ones
  *     every 1 s    own name ─────▶ bootstrap neighbors and neighbors
@@ -198,7 +199,8 @@ export class DriverNameResolver implements NameResolverAgent {
 
   #onEntry(entry: ResolutionEntry, sourceAddress: string, nowNs: number): void {
     const { isSelf, hostName: name, udpPort: port } = entry;
-    // The own name can return from any address of this machine, but always with the same port. Otherwise it is another driver's name.
+    // The own name can return from any address of this machine, but always with the same port. Otherwise it is another
+    // driver's name.
     if (name === this.#config.resolverName && port === this.#localAddress().port) {
       return;
     }
@@ -220,7 +222,10 @@ export class DriverNameResolver implements NameResolverAgent {
     }
   }
 
-  /** A driver that is bound to the wildcard address does not know its own one. Then the source address of the packet is used. */
+  /**
+   * A driver that is bound to the wildcard address does not know its own one. Then the source address of the packet is
+   * used.
+   */
   #addressOf(
     { isSelf, address: bytes, udpPort: port }: ResolutionEntry,
     sourceAddress: string,
@@ -243,7 +248,8 @@ function resolvedAddress(bytes: Uint8Array): ResolvedAddress {
   return { family: isIpv4 ? 'IPv4' : 'IPv6', address: formatIpAddress(bytes) };
 }
 
-// A driver to contact first. Its name is in the settings. It is resolved at start, and again while the driver is silent.
+// A driver to contact first. Its name is in the settings. It is resolved at start, and again while the driver is
+// silent.
 
 class BootstrapNeighbor {
   /** `host:port`, from the settings. */
@@ -364,8 +370,8 @@ function keyOf({ address, port }: SocketAddress): string {
   return formatAddressAndPort(address, port);
 }
 
-// The names and addresses of other drivers. The number of entries is limited, because any host can send names. A full cache ignores new names,
-// so that an attacker can't displace known ones. Native-resource agent.
+// The names and addresses of other drivers. The number of entries is limited, because any host can send names. A full
+// cache ignores new names, so that an attacker can't displace known ones. Native-resource agent.
 
 /** A name with an IPv4 and an IPv6 address counts twice. */
 export const MAX_CACHE_ENTRIES = 1024;

@@ -67,7 +67,8 @@ export class GossipSocket {
    * Call it until it returns true.
    *
    * @returns whether the socket is open.
-   * @throws AgentTerminationError if it can't be opened. Other drivers could not find this one, so it must not continue.
+   * @throws AgentTerminationError if it can't be opened. Other drivers could not find this one, so it must not
+   * continue.
    */
   open(): boolean {
     if (this.#socket === undefined) {

@@ -73,8 +73,9 @@ export function preferredAddress(addresses: readonly ResolvedAddress[]): Resolve
   return found === undefined ? undefined : { family: found.family, address: found.address };
 }
 
-// Resolves names with a table, for tests. Each row has a name, two hosts, and a counter. Writing to the counter switches between the hosts or
-// makes the name unknown. Format: `name,host,hostOnReResolution|…`. Native-resource agent.
+// Resolves names with a table, for tests. Each row has a name, two hosts, and a counter. Writing to the counter
+// switches between the hosts or makes the name unknown. Format: `name,host,hostOnReResolution|…`. Native-resource
+// agent.
 
 export const MAX_CSV_ROWS = 1024;
 

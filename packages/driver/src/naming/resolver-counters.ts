@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The counters of the name resolver. The conductor's thread allocates them before the agents start. After that, only the native-resource agent
- * writes their values and labels.
+ * The counters of the name resolver. The conductor's thread allocates them before the agents start. After that, only
+ * the native-resource agent writes their values and labels.
  */
 import { DRIVER_COUNTERS, formatAddressAndPort, SystemCounterId } from '@aeron/codecs/internal';
 import { AtomicCounter, type CountersManager, type SocketAddress } from '@aeron/core/internal';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A copy of a driver's counters. All tools read the counters through it, because other processes change them at any time. */
+/**
+ * A copy of a driver's counters. All tools read the counters through it, because other processes change them at any
+ * time.
+ */
 import {
   AtomicBuffer,
   COUNTER_KEY_OFFSET,

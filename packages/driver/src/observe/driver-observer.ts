@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Samples one driver's directory. It opens the files anew each time, so it follows restarts and holds on to nothing. */
+/**
+ * Samples one driver's directory. It opens the files anew each time, so it follows restarts and holds on to nothing.
+ */
 import {
   ARCHIVE_COUNTERS,
   cncFilePath,

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** The state of a driver at one moment, with the archives and cluster members that use it. Plain data, which survives JSON. */
+/**
+ * The state of a driver at one moment, with the archives and cluster members that use it. Plain data, which survives
+ * JSON.
+ */
 
 export interface Reading {
   readonly value: number;

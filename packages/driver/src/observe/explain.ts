@@ -191,7 +191,10 @@ function* diagnoseFlow(flow: Flow, drivers: readonly DriverState[]): Generator<D
   yield* diagnoseLoss(flow);
 }
 
-/** Either driver may have found it. The stream must still be asking for lost data, because the path may be repaired by now. */
+/**
+ * Either driver may have found it. The stream must still be asking for lost data, because the path may be repaired by
+ * now.
+ */
 function longDatagramsDropped({ source, images }: Flow, drivers: readonly DriverState[]): Diagnosis | undefined {
   const isStuck = images.length === 0 ? source.naks.rate > 0 : images.some(({ gapMs }) => gapMs > 0);
   const warning = (isStuck ? drivers : [])

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Copies parts of files that other processes write. They are never mapped: reading a mapped file that was truncated raises SIGBUS. */
+/**
+ * Copies parts of files that other processes write. They are never mapped: reading a mapped file that was truncated
+ * raises SIGBUS.
+ */
 import { AeronError, AtomicBuffer, type Files, type OpenFile } from '@aeron/core/internal';
 
 /** No table has this many zeros in a row before its end. */

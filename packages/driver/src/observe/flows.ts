@@ -56,15 +56,19 @@ export function flowsOf(drivers: readonly DriverState[]): Flow[] {
   return flows;
 }
 
-/** Session ids are random unless users choose them. The endpoint tells chosen ones apart, but the two sides can spell it differently. */
+/**
+ * Session ids are random unless users choose them. The endpoint tells chosen ones apart, but the two sides can spell it
+ * differently.
+ */
 function namesOf({ streamId, sessionId, channel }: StreamState): [exact: string, loose: string] {
   const loose = `${streamId} ${sessionId}`;
   return [`${loose} ${channelParameter(channel, 'endpoint')}`, loose];
 }
 
 /**
- * Bytes that wait for the sender or for the slowest subscriber. It adds distances within each driver, and leaves out what is in the
- * network. Two drivers are sampled at different moments, so comparing their positions would invent a backlog.
+ * Bytes that wait for the sender or for the slowest subscriber. It adds distances within each driver, and leaves out
+ * what is in the network. Two drivers are sampled at different moments, so comparing their positions would invent a
+ * backlog.
  */
 export function backlogOf({ source, publication, readers }: Flow): number {
   const unsent = publication?.sender ? source.position.value - publication.sender.sent.value : 0;
@@ -75,7 +79,10 @@ export function backlogOf({ source, publication, readers }: Flow): number {
   }, unsent);
 }
 
-/** The subscriber that a back-pressured publisher waits for. Undefined if it waits for the network or for an unknown machine. */
+/**
+ * The subscriber that a back-pressured publisher waits for. Undefined if it waits for the network or for an unknown
+ * machine.
+ */
 export function bottleneckOf({ driver: sending, publication, readers }: Flow): FlowReader | undefined {
   if (publication === undefined || publication.backPressuredMs === 0) {
     return undefined;

@@ -8,7 +8,10 @@ import { ifReadable, withFile } from './file-copies.ts';
 import { type ObserverPorts, readCncHeader } from './read-cnc.ts';
 import { type Mark, parentOf, readMark } from './read-marks.ts';
 
-/** Searching all processes costs more than a sample. It waits for both limits, unless an archive or a member has appeared. */
+/**
+ * Searching all processes costs more than a sample. It waits for both limits, unless an archive or a member has
+ * appeared.
+ */
 const SEARCH_AFTER_SAMPLES = 15;
 const SEARCH_AFTER_MS = 15_000;
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the mark file of an archive, a consensus module or a service container. It names the driver, and holds the error log. */
+/**
+ * Reads the mark file of an archive, a consensus module or a service container. It names the driver, and holds the
+ * error log.
+ */
 
 import { ARCHIVE_MARK_SCHEMA, MarkFileHeaderFlyweight as ArchiveMark } from '@aeron/codecs/archive';
 import { CLUSTER_MARK_SCHEMA, MarkFileHeaderFlyweight as ClusterMark } from '@aeron/codecs/cluster';

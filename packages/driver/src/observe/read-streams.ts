@@ -12,7 +12,10 @@ import type { ImageState, PublicationState, SubscriberState } from './driver-sta
 import { clientOf } from './read-clients.ts';
 import type { Sample } from './sample.ts';
 
-/** A limit moves in steps, over UDP of more than a quarter of a window. So a full window can show this much room for a moment. */
+/**
+ * A limit moves in steps, over UDP of more than a quarter of a window. So a full window can show this much room for a
+ * moment.
+ */
 const MOVING_WINDOW_SLACK = 0.4;
 
 export function readPublications(sample: Sample): PublicationState[] {

@@ -5,7 +5,10 @@ import type { Clients } from './read-clients.ts';
 import type { Mark } from './read-marks.ts';
 import type { Trends } from './trends.ts';
 
-/** Archives, and members, of one driver. Each costs a pass over other counters, so a corrupt file must not have thousands. */
+/**
+ * Archives, and members, of one driver. Each costs a pass over other counters, so a corrupt file must not have
+ * thousands.
+ */
 export const SERVERS_MAX = 32;
 
 export interface Sample {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The control frames that one receive channel endpoint sends. They are built in reused memory: constant fields are written once, the
- * others before each use. Runs in the receiver. Incoming control frames are read in sender/control-transport-poller.ts.
+ * The control frames that one receive channel endpoint sends. They are built in reused memory: constant fields are
+ * written once, the others before each use. Runs in the receiver. Incoming control frames are read in
+ * sender/control-transport-poller.ts.
  */
 import {
   ERROR_FRAME_MAX_MESSAGE_LENGTH,

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Dispatches the packets of a receive channel endpoint to the images of its streams, and creates new images: a data packet of an unknown
- * session triggers a SETUP request, and a SETUP triggers a request to the conductor for an image. Anybody can send packets, so the number of
- * remembered sessions is bounded. Runs in the receiver. A packet of an active session allocates nothing.
+ * Dispatches the packets of a receive channel endpoint to the images of its streams, and creates new images: a data
+ * packet of an unknown session triggers a SETUP request, and a SETUP triggers a request to the conductor for an image.
+ * Anybody can send packets, so the number of remembered sessions is bounded. Runs in the receiver. A packet of an
+ * active session allocates nothing.
  *
  * @hot
  */
@@ -140,8 +141,8 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * Stops dispatching packets to the image. If its stream has not ended, packets of its session are ignored until the conductor ends the
-   * cool-down.
+   * Stops dispatching packets to the image. If its stream has not ended, packets of its session are ignored until the
+   * conductor ends the cool-down.
    *
    * @cold
    */
@@ -183,8 +184,8 @@ export class DataPacketDispatcher {
   }
 
   /**
-   * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in the reference, this also applies to a SETUP of
-   *   an existing image.
+   * @throws AeronError INSUFFICIENT_CAPACITY if the stream has reached its session limit. As in the reference, this
+   * also applies to a SETUP of an existing image.
    * @cold
    */
   onSetup(datagram: ReceivedDatagram, setup: SetupFlyweight): void {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The connections of an image: the transports that carry its stream, each with its control address. A plain channel has one. A
- * multi-destination subscription has one for each destination that has carried the stream. Runs in the receiver.
+ * The connections of an image: the transports that carry its stream, each with its control address. A plain channel has
+ * one. A multi-destination subscription has one for each destination that has carried the stream. Runs in the receiver.
  *
  * @hot
  */
@@ -47,9 +47,9 @@ export class ImageConnection {
   }
 
   /**
-   * Called for a frame that a sender repeats while it is idle. If it comes from another address for some time, and nothing from the
-   * control address, the sender has moved, or a router in between has changed its address. Then feedback goes to the new address. As long
-   * as the sender is there, nobody else can take its place.
+   * Called for a frame that a sender repeats while it is idle. If it comes from another address for some time, and
+   * nothing from the control address, the sender has moved, or a router in between has changed its address. Then
+   * feedback goes to the new address. As long as the sender is there, nobody else can take its place.
    *
    * @cold
    */
@@ -112,7 +112,10 @@ export class ImageConnections {
     }
   }
 
-  /** Whether the stream has ended on every transport. False while a transport has not carried it yet, because it still may. */
+  /**
+   * Whether the stream has ended on every transport. False while a transport has not carried it yet, because it still
+   * may.
+   */
   areAllEos(transports: TransportSlots): boolean {
     const count = Math.max(this.#connections.length, transports.transportCount);
     for (let i = 0; i < count; i++) {

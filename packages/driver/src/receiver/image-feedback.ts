@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the control frames of an image: status messages, NAKs, round-trip measurements, response setups and rejections. The conductor's half
- * writes their content into the image state. This class decides when to send them. Runs in the receiver.
+ * Sends the control frames of an image: status messages, NAKs, round-trip measurements, response setups and rejections.
+ * The conductor's half writes their content into the image state. This class decides when to send them. Runs in the
+ * receiver.
  *
  * @hot
  */
@@ -27,7 +28,10 @@ import type { ReceiverImageDependencies } from './receiver-image-dependencies.ts
 const AT_ONCE_NS = -1;
 /** Time between two requests that an address shows that it receives. */
 const PROBE_INTERVAL_NS = 200_000_000;
-/** While status messages only repeat themselves, their interval doubles up to this time for each image of the driver. See ADR 206. */
+/**
+ * While status messages only repeat themselves, their interval doubles up to this time for each image of the driver.
+ * See ADR 206.
+ */
 const SM_INTERVAL_PER_STREAM_NS = 2_000_000;
 const MAX_SM_INTERVAL_NS = 1_000_000_000;
 const SMS_PER_LIVENESS_TIMEOUT = 10;
@@ -56,7 +60,9 @@ export class ImageFeedback {
   #lastLossChange: number;
   #lastRttRequest: number;
   #nextProbeNs = AT_ONCE_NS;
-  /** The time in the last request for a round-trip measurement. Only who has received that knows it to the nanosecond. */
+  /**
+   * The time in the last request for a round-trip measurement. Only who has received that knows it to the nanosecond.
+   */
   #probeTimestampNs = Number.NaN;
   /** The same for the request before, because a round trip can take longer than the interval. */
   #earlierProbeTimestampNs = Number.NaN;
@@ -122,8 +128,8 @@ export class ImageFeedback {
   }
 
   /**
-   * Sends a status message for what was received, consumed or not. Its window ends where that of the last one did, so flow
-   * control stays as it is. Only our senders ask for it: see sender/receipt-round.ts.
+   * Sends a status message for what was received, consumed or not. Its window ends where that of the last one did, so
+   * flow control stays as it is. Only our senders ask for it: see sender/receipt-round.ts.
    *
    * @cold
    */
@@ -343,8 +349,9 @@ export class ImageFeedback {
   }
 }
 
-// Limits the feedback of an image to an address that has not shown that it receives, as QUIC does. Anybody can send a SETUP in the name
-// of another. An address shows it by a handshake, or by returning a round-trip measurement. Runs in the receiver.
+// Limits the feedback of an image to an address that has not shown that it receives, as QUIC does. Anybody can send a
+// SETUP in the name of another. An address shows it by a handshake, or by returning a round-trip measurement. Runs in
+// the receiver.
 
 const { each: RATIO } = LIMITS.FEEDBACK;
 /** NAKs leave a part of the credit to status messages. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Validates the frames of a data packet. All frames are checked before any byte is copied into a term, because every process that maps the
- * term trusts its content. Runs in the receiver.
+ * Validates the frames of a data packet. All frames are checked before any byte is copied into a term, because every
+ * process that maps the term trusts its content. Runs in the receiver.
  *
  * ```
  *   | DATA | DATA | DATA |        several frames of one term, back to back, filling the datagram
@@ -29,7 +29,8 @@ export const HEARTBEAT_PACKET = 0;
 
 /**
  * @param length of the datagram at `offset`: a multiple of 32 and not 0, as `isFrameValid` has checked.
- * @returns number of term bytes that the packet covers (more than the datagram if it contains padding), HEARTBEAT_PACKET or INVALID_PACKET.
+ * @returns number of term bytes that the packet covers (more than the datagram if it contains padding),
+ * HEARTBEAT_PACKET or INVALID_PACKET.
  * @source aeron-driver/PublicationImage
  */
 export function packetCover(buffer: AtomicBuffer, offset: number, length: number, termLength: number): number {

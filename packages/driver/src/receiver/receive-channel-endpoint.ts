@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sockets of one receive channel. Incoming frames go to the dispatcher; images send their feedback through it. Runs in the
- * receiver; a packet of a known session allocates nothing. The conductor's half is conductor/receive-endpoint-record.ts.
+ * The sockets of one receive channel. Incoming frames go to the dispatcher; images send their feedback through it. Runs
+ * in the receiver; a packet of a known session allocates nothing. The conductor's half is
+ * conductor/receive-endpoint-record.ts.
  *
  * @hot
  */
@@ -29,7 +30,10 @@ import { type OpenEndpointCommand, type ReceiveTransport, sendError, TransportTa
 import { ReceivedDatagram } from './received-datagram.ts';
 import { type ReceiverDependencies, ReceiverStage } from './receiver-dependencies.ts';
 
-/** Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default length. */
+/**
+ * Approximate number of bytes that one socket may deliver in a pass: the content of a receive buffer of the default
+ * length.
+ */
 const MAX_LENGTH_PER_POLL = 128 * 1024;
 
 /** One of the frames of `ControlFrames`. */
@@ -87,7 +91,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
       const transport = all[i];
       let length = 0;
       let isFull = transport?.isOpen === true;
-      // More datagrams are waiting while each call reaches its limit, and the next pass may come too late for the receive buffer.
+      // More datagrams are waiting while each call reaches its limit, and the next pass may come too late for the
+      // receive buffer.
       while (isFull && length < MAX_LENGTH_PER_POLL) {
         const countBefore = this.#datagramCount;
         length += (transport as ReceiveTransport).socket.poll(this.#onDatagram, i, limit);
@@ -243,7 +248,8 @@ export class ReceiveChannelEndpoint implements DispatcherDependencies {
   }
 
   /**
-   * The address for replies to the sender of a datagram: the control address of a multicast group, otherwise the source address.
+   * The address for replies to the sender of a datagram: the control address of a multicast group, otherwise the source
+   * address.
    *
    * @cold
    */

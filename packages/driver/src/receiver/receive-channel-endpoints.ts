@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * All receive channel endpoints: opens and closes their sockets and tells the conductor. Runs in the receiver. The conductor's half
- * is conductor/receive-endpoint-registry.ts.
+ * All receive channel endpoints: opens and closes their sockets and tells the conductor. Runs in the receiver. The
+ * conductor's half is conductor/receive-endpoint-registry.ts.
  */
 
 import type { CycleTime, SocketAddress } from '@aeron/core/internal';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One socket of a receive channel endpoint. A plain channel has one. A multi-destination subscription has one per destination. Runs in the
- * receiver.
+ * One socket of a receive channel endpoint. A plain channel has one. A multi-destination subscription has one per
+ * destination. Runs in the receiver.
  */
 import {
   AeronError,
@@ -78,7 +78,8 @@ export class ReceiveTransport {
   /**
    * Whether to resolve the name of the control address again.
    *
-   * @param isMissingStream whether a subscribed stream does not arrive. It may have moved although other streams still come from there.
+   * @param isMissingStream whether a subscribed stream does not arrive. It may have moved although other streams still
+   * come from there.
    */
   needsReResolution(nowNs: number, isMissingStream: boolean): boolean {
     const sinceNs = isMissingStream ? this.lastResolutionNs : Math.max(this.lastActivityNs, this.lastResolutionNs);
@@ -96,8 +97,8 @@ export class ReceiveTransport {
 }
 
 /**
- * Opens the socket. A multicast socket is bound to the wildcard address and joins the group. A unicast socket is bound to the address of the
- * endpoint. Control frames use the same socket, so senders see the address to reply to.
+ * Opens the socket. A multicast socket is bound to the wildcard address and joins the group. A unicast socket is bound
+ * to the address of the endpoint. Control frames use the same socket, so senders see the address to reply to.
  */
 function transportSocketOptions(options: TransportOptions): DatagramOptions {
   const { channel, bindAddress, sendBufferLength, receiveBufferLength } = options;
@@ -138,8 +139,9 @@ export function sendError(error: unknown, { address, port }: SocketAddress): Aer
   });
 }
 
-// The transports of one receive channel endpoint, by index. A plain channel has one, with index 0. A multi-destination subscription has one
-// per destination, and reuses the indexes of removed ones. Sockets open asynchronously; `settle` reports the result. Runs in the receiver.
+// The transports of one receive channel endpoint, by index. A plain channel has one, with index 0. A multi-destination
+// subscription has one per destination, and reuses the indexes of removed ones. Sockets open asynchronously; `settle`
+// reports the result. Runs in the receiver.
 
 export type OpenEndpointCommand = Extract<ReceiverCommand, { kind: 'open-receive-endpoint' }>;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The received datagram that is being processed. An endpoint reuses one object, so a datagram allocates nothing. Valid only during the call.
- * Runs in the receiver.
+ * The received datagram that is being processed. An endpoint reuses one object, so a datagram allocates nothing. Valid
+ * only during the call. Runs in the receiver.
  *
  * @hot
  */
@@ -21,7 +21,9 @@ export class ReceivedDatagram {
   sourcePort = 0;
   /** Undefined on a channel without keys. */
   sender: Peer | undefined = undefined;
-  /** Transports have few receive buffers, so each is wrapped once. A simulated network uses a new one for each datagram. */
+  /**
+   * Transports have few receive buffers, so each is wrapped once. A simulated network uses a new one for each datagram.
+   */
   readonly #buffers: WeakMap<Uint8Array, AtomicBuffer>;
   #bytes: Uint8Array;
 

@@ -35,8 +35,8 @@ export interface ReceiverDependencies {
 /** The stages of the receiver's schedule. */
 export const ReceiverStage = { COMMANDS: 0, SOCKETS: 1, IMAGES: 2 } as const;
 
-// The system counters that the receiver updates. They are accessed by id, so this works in any thread. Counters that other agents update, too
-// (invalid packets, short sends, failed offers, resolution changes), use an atomic add.
+// The system counters that the receiver updates. They are accessed by id, so this works in any thread. Counters that
+// other agents update, too (invalid packets, short sends, failed offers, resolution changes), use an atomic add.
 
 export type ReceiverCounters = Readonly<ReturnType<typeof receiverCounters>>;
 

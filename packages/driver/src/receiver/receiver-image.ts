@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The receiver's half of an image: writes packets into the log and tracks the end of the stream and its liveness. It shares the log,
- * counters and one slot of state with the conductor's half, conductor/publication-image.ts. Runs in the receiver; a packet
- * allocates nothing.
+ * The receiver's half of an image: writes packets into the log and tracks the end of the stream and its liveness. It
+ * shares the log, counters and one slot of state with the conductor's half, conductor/publication-image.ts. Runs in the
+ * receiver; a packet allocates nothing.
  *
  * ```
  *        under-run              window                  over-run
@@ -116,7 +116,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     return this.#lastPacketTimeNs + this.#livenessTimeoutNs - now.ns >= 0 && !this.#state.isClosing;
   }
 
-  /** Tells subscribers and conductor of the packets of this pass, and sends the control frames that are due. @returns work count. */
+  /**
+   * Tells subscribers and conductor of the packets of this pass, and sends the control frames that are due.
+   *
+   * @returns work count.
+   */
   doWork(now: CycleTime): number {
     const { feedback, job } = this;
     if (this.#hasNewData) {
@@ -202,7 +206,8 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
       if (position + length <= this.#quotaEnd.value) {
         this.#insert(datagram, termCount, termOffset);
       } else {
-        counters.flowControlOverRuns.incrementRelease(); // it becomes a gap, which is asked for when the quota has followed
+        // It becomes a gap, which is asked for when the quota has followed.
+        counters.flowControlOverRuns.incrementRelease();
         this.#isReportDue = true;
       }
       this.#isReportDue ||= position !== this.#packetEnd.value; // it opens or fills a gap
@@ -257,7 +262,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
   }
 
-  /** Gives back pages that no packet has reached yet. Only the receiver can do that, because it is their writer. @cold */
+  /**
+   * Gives back pages that no packet has reached yet. Only the receiver can do that, because it is their writer.
+   *
+   * @cold
+   */
   discardAhead(start: number, end: number): void {
     const { log, hwmPosition } = this.#dependencies;
     if (hwmPosition.get() <= start) {
@@ -287,7 +296,10 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
     }
   }
 
-  /** Counts a frame with which a client writes into the stream of another key. Members are trusted, and may change their name. */
+  /**
+   * Counts a frame with which a client writes into the stream of another key. Members are trusted, and may change their
+   * name.
+   */
   #isForged({ sender, transportIndex }: ReceivedDatagram): boolean {
     if (sender === undefined || sender.role === 'member') {
       return false;
@@ -350,9 +362,11 @@ export class ReceiverImage implements DispatchedImage<ReceivedDatagram> {
   }
 
   /**
-   * Only the header of the padding at the end of a term has to fit the window, so a sender that obeys a window of half a
-   * term can stand beyond it. Its heartbeats must still keep the image alive and reveal lost data, as long as the sender
-   * can resend that. @cold
+   * Only the header of the padding at the end of a term has to fit the window, so a sender that obeys a window of half
+   * a term can stand beyond it. Its heartbeats must still keep the image alive and reveal lost data, as long as the
+   * sender can resend that.
+   *
+   * @cold
    */
   #onHeartbeatAfterPadding(datagram: ReceivedDatagram, position: number): void {
     const { hwmPosition, rebuildPosition } = this.#dependencies;

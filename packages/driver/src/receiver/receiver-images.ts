@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets stop or the conductor
- * requests it. The conductor is always told about the removal. Runs in the receiver.
+ * The images of the receiver. An image is added after the conductor has created its half. It is removed when packets
+ * stop or the conductor requests it. The conductor is always told about the removal. Runs in the receiver.
  */
 import type { ReceiverCommand, ReceiverImageSpec } from '../shared/agent-commands.ts';
 import type { ReceiverResources } from '../shared/network-resources.ts';
@@ -112,7 +112,10 @@ export class ReceiverImages {
     );
   }
 
-  /** Stops the status messages of older images of the same session, so that the publication gets them only from the newest. */
+  /**
+   * Stops the status messages of older images of the same session, so that the publication gets them only from the
+   * newest.
+   */
   #stopOlderOnes({ streamId, sessionId }: ReceiverImageSpec, endpoint: ReceiveChannelEndpoint): void {
     for (const image of this.#images) {
       if (image.endpoint === endpoint && image.streamId === streamId && image.sessionId === sessionId) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Whole streams through a bad network: the rules of the conductor's half are played by the least that makes them work. */
+/**
+ * Whole streams through a bad network: the rules of the conductor's half are played by the least that makes them work.
+ */
 import { computeTermOffsetFromPosition, FrameType, indexByPosition, TermCleaner } from '@aeron/codecs/internal';
 import type { AtomicBuffer } from '@aeron/core/internal';
 import { SeededRandom } from '@aeron/core/testing';

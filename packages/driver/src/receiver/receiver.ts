@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The receiver agent. It shares only queues, mapped memory and the image states with the conductor, so it can run in any thread.
+ * The receiver agent. It shares only queues, mapped memory and the image states with the conductor, so it can run in
+ * any thread.
  *
  *     stages    a command, sockets that open, timers of endpoints ─▶ sockets
  *               ─▶ images: their subscribers and control frames

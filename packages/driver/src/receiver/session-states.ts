@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state machine of one session of a subscribed stream at a receive channel endpoint. The tables define it; the dispatcher executes it.
+ * The state machine of one session of a subscribed stream at a receive channel endpoint. The tables define it; the
+ * dispatcher executes it.
  *
  * ```
  *             data, wanted                     SETUP, wanted
@@ -37,7 +38,8 @@ export const SESSION_ACTIONS: Readonly<
 
 /** The allowed transitions. Any session can also be removed. */
 export const SESSION_TRANSITIONS: Readonly<Record<SessionKnowledge, readonly SessionState[]>> = {
-  // The conductor may finish an image after its session was removed, if a subscription was closed and added again meanwhile.
+  // The conductor may finish an image after its session was removed, if a subscription was closed and added again
+  // meanwhile.
   UNKNOWN: ['PENDING_SETUP_FRAME', 'INIT_IN_PROGRESS', 'NO_INTEREST', 'ACTIVE'],
   PENDING_SETUP_FRAME: ['INIT_IN_PROGRESS', 'ACTIVE'],
   INIT_IN_PROGRESS: ['ACTIVE'],

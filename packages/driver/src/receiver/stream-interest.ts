@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subscriptions to one stream of a receive channel endpoint, and its known sessions. The number of sessions without an image is bounded,
- * because anybody can send packets with invented session ids. Runs in the receiver.
+ * The subscriptions to one stream of a receive channel endpoint, and its known sessions. The number of sessions without
+ * an image is bounded, because anybody can send packets with invented session ids. Runs in the receiver.
  */
 import { Session, type SessionState } from './session-states.ts';
 

@@ -63,7 +63,10 @@ export function createAgentSecurity(resources: AgentResources): TransportSecurit
   return new TransportSecurity({ platform, sharedKeys, counters, isPortable, onError, notice, publishedPorts });
 }
 
-/** @returns a function for each duty cycle of the native-resource agent. It passes changes of the key files on to all agents. */
+/**
+ * @returns a function for each duty cycle of the native-resource agent. It passes changes of the key files on to all
+ * agents.
+ */
 export function keyReloader({ platform, onError, notice }: AgentResources, security: SharedSecurity): () => void {
   const sharedKeys = new SharedKeys(security.keyMemory);
   let watch: KeyFileWatch | undefined;

@@ -23,7 +23,11 @@ export interface KeyInspection {
   readonly memberCount: number;
   readonly replicaCount: number;
   readonly clientCount: number;
-  /** Makes a handshake and sends no data. @returns name and fingerprint of the member that answers; undefined if none does. */
+  /**
+   * Makes a handshake and sends no data.
+   *
+   * @returns name and fingerprint of the member that answers; undefined if none does.
+   */
   keyAt(address: SocketAddress): Promise<string | undefined>;
 }
 

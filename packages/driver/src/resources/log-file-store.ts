@@ -92,7 +92,10 @@ export class LogFileStore {
     }
   }
 
-  /** On a small file system sparse logs would soon fill the space, so it is kept free for them. Elsewhere it is overcommitted. */
+  /**
+   * On a small file system sparse logs would soon fill the space, so it is kept free for them. Elsewhere it is
+   * overcommitted.
+   */
   #promisedSpace(): number {
     const isSmall = fittingTermLength(this.#files.totalSpace(this.#settings.aeronDirectoryName)) !== undefined;
     return isSmall ? [...this.#sparseLengths.values()].reduce((sum, length) => sum + length, 0) : 0;

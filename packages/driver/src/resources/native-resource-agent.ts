@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Does slow work for the conductor: creates and deletes log buffer files and resolves names. Each duty cycle executes one command and retries a
- * limited number of deletions.
+ * Does slow work for the conductor: creates and deletes log buffer files and resolves names. Each duty cycle executes
+ * one command and retries a limited number of deletions.
  */
 
 import {
@@ -60,7 +60,9 @@ export class NativeResourceAgent implements Agent {
   #resolutions: Resolution[] = [];
   readonly #answers: AgentOutbox<NativeResourceAnswer>;
 
-  /** @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit). */
+  /**
+   * @param freeLimit maximum number of retried deletions per duty cycle (property aeron.driver.resource.free.limit).
+   */
   constructor(dependencies: NativeResourceDependencies, freeLimit: number, roleName: string) {
     this.#dependencies = dependencies;
     this.#answers = new AgentOutbox(dependencies.answers);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor only. */
+/**
+ * The conductor's interface to the native-resource agent: requests log buffers and addresses. Never waits. Conductor
+ * only.
+ */
 import { type AgentInbox, AgentOutbox, type Job, type SocketAddress } from '@aeron/core/internal';
 import { ControlProtocolError } from '../channels/control-protocol-error.ts';
 import type { NameParameter } from '../channels/name-resolver.ts';

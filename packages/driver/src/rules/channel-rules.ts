@@ -60,7 +60,9 @@ export function checkAllowsManualControl({ controlMode, uri }: Pick<UdpChannel, 
 
 // Decides by tag whether a channel belongs to an existing endpoint. Pure.
 
-/** The current addresses of an endpoint. They can differ from those of its channel, because names are resolved again. */
+/**
+ * The current addresses of an endpoint. They can differ from those of its channel, because names are resolved again.
+ */
 export interface CurrentAddresses {
   readonly localData: SocketAddress;
   readonly remoteData: SocketAddress;

@@ -17,7 +17,9 @@ export function securityOf({ security }: Pick<UdpChannel, 'security'>, config: C
   return config.securityKeyFile === undefined ? 'off' : (security ?? 'members');
 }
 
-/** Where session ids must differ. A client can name the id for its replies, and must not take one that the members need. */
+/**
+ * Where session ids must differ. A client can name the id for its replies, and must not take one that the members need.
+ */
 export function sessionScopeOf({ canonicalForm, security }: UdpChannel): string {
   return security === 'clients' ? `${canonicalForm} for clients` : canonicalForm;
 }

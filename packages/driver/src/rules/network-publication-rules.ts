@@ -132,7 +132,9 @@ export function responseImage<Image extends { readonly isResponseRequested: bool
     : refuse(`image.correlationId=${responseCorrelationId} did not request a response channel`);
 }
 
-/** A prototype only keeps the endpoint of a response channel open. It never contains data, so it gets the smallest log. */
+/**
+ * A prototype only keeps the endpoint of a response channel open. It never contains data, so it gets the smallest log.
+ */
 export function newPublicationParams(params: PublicationParams): PublicationParams {
   const isPrototype = params.isResponse && params.responseCorrelationId === PROTOTYPE_RESPONSE_CORRELATION_ID;
   return isPrototype

@@ -7,7 +7,8 @@ import type { UdpChannel } from '../channels/udp-channel.ts';
 import type { SubscriptionParams } from './subscription-params.ts';
 
 /**
- * @throws AeronError INVALID_ARGUMENT if the port of `control` is 0; AeronError INVALID_URI for `media-rcv-ts-offset`, which is not supported.
+ * @throws AeronError INVALID_ARGUMENT if the port of `control` is 0; AeronError INVALID_URI for `media-rcv-ts-offset`,
+ * which is not supported.
  * @source aeron-driver/DriverConductor (validateControlForSubscription, validateTimestampConfiguration)
  */
 export function checkSubscriptionChannel(uri: ChannelUri, channel: UdpChannel): void {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Parameters of a new publication: what its URI sets, else the driver's settings. Pure. The caller chooses session id and start
- * position if they are undefined. The sender gets the whole record.
+ * Parameters of a new publication: what its URI sets, else the driver's settings. Pure. The caller chooses session id
+ * and start position if they are undefined. The sender gets the whole record.
  *
  * To add a URI parameter: add a row to `URI_PARAMETERS` in codecs, a field here, and use it.
  */

@@ -15,7 +15,10 @@ export interface UntetheredTimeouts {
 /** What the URI of a subscription sets. It takes precedence over the timeouts of the stream. */
 export type OwnUntetheredTimeouts = { readonly [Name in keyof UntetheredTimeouts]: number | undefined };
 
-/** The settings that apply if the URI does not contain the parameter. The linger timeout defaults to the window limit timeout. */
+/**
+ * The settings that apply if the URI does not contain the parameter. The linger timeout defaults to the window limit
+ * timeout.
+ */
 export type UntetheredSettings = Pick<
   DriverConfig,
   'untetheredWindowLimitTimeoutNs' | 'untetheredLingerTimeoutNs' | 'untetheredRestingTimeoutNs'

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate are bounded. */
+/**
+ * Writes the reasons for dropped datagrams to the error log. Strangers cause these entries, so their number and rate
+ * are bounded.
+ */
 import { AeronError } from '@aeron/core/internal';
 
 /** Less than the time for which aeron-view shows an error. */
@@ -58,7 +61,10 @@ export class Explanations {
     }
   }
 
-  /** A peer tries all keys that it trusts. So handshakes for other keys are a problem only if they go on, and none is for this driver. */
+  /**
+   * A peer tries all keys that it trusts. So handshakes for other keys are a problem only if they go on, and none is
+   * for this driver.
+   */
   noteInitiation(address: string, port: number, isForOwnKey: boolean, nowMs: number): void {
     const name = `${address} ${port}`;
     const suspect = this.#suspects.get(name);

@@ -34,8 +34,8 @@ export class ExposureGuard {
   }
 
   /**
-   * Warns only once, because a cluster opens such sockets again at each election. Who writes `security=off` knows the risk, and multicast
-   * can't have keys.
+   * Warns only once, because a cluster opens such sockets again at each election. Who writes `security=off` knows the
+   * risk, and multicast can't have keys.
    *
    * @param subject `name=value` of the channel or setting.
    */

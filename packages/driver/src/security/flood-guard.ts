@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounds the work for handshakes, as WireGuard does. mac1 shows that the sender knows the receiver's public key. Under load, mac2 must also
- * show that the sender receives at its address: it is made with a cookie that was sent there. Neither check creates state.
+ * Bounds the work for handshakes, as WireGuard does. mac1 shows that the sender knows the receiver's public key. Under
+ * load, mac2 must also show that the sender receives at its address: it is made with a cookie that was sent there.
+ * Neither check creates state.
  */
 import type { Cryptography } from '@aeron/core/internal';
 import { hasMac, mac1Of, macOf } from './handshake-macs.ts';
@@ -163,7 +164,10 @@ export class FloodGuard {
     return 'read';
   }
 
-  /** The reply is shorter than the initiation. The salt gives each reply its own key, in place of WireGuard's long random nonce. */
+  /**
+   * The reply is shorter than the initiation. The salt gives each reply its own key, in place of WireGuard's long
+   * random nonce.
+   */
   cookieReply(own: Peer, initiation: Uint8Array, address: string, port: number, nowMs: number): Uint8Array {
     const crypto = this.#crypto;
     const salt = crypto.randomBytes(COOKIE_SALT_LENGTH);

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for each key that may
- * be there, the likeliest first. The receiver drops those for other keys by their mac1.
+ * Starts the handshakes of one socket. A channel names an address and no key. So the initiator sends one initiation for
+ * each key that may be there, the likeliest first. The receiver drops those for other keys by their mac1.
  *
- * A silent peer may only be slow, and new initiations would make it slower. So attempts repeat the earlier ones, and a response to any counts.
+ * A silent peer may only be slow, and new initiations would make it slower. So attempts repeat the earlier ones, and a
+ * response to any counts.
  */
 import { hasMac, putMac, readCookie } from './handshake-macs.ts';
 import type { OwnKey, Peer } from './keyring.ts';

@@ -55,7 +55,9 @@ interface WatchHooks {
   readonly notice: (text: string) => void;
 }
 
-/** Finds changes of the files. A mistake in one file or line must not keep a revocation in another from taking effect. */
+/**
+ * Finds changes of the files. A mistake in one file or line must not keep a revocation in another from taking effect.
+ */
 export class KeyFileWatch {
   readonly #ports: WatchPorts;
   readonly #paths: KeyPaths;
@@ -91,7 +93,8 @@ export class KeyFileWatch {
     problems.push(...detachedProblems(files, 'aeron.security.key.file', securityKeyFile));
     problems.push(...detachedProblems(files, 'aeron.security.peers.file', securityPeersFile));
     let { peers } = before;
-    // The file is changed in place. A text that differs at once was read in the middle of that, and waits for the next check.
+    // The file is changed in place. A text that differs at once was read in the middle of that, and waits for the next
+    // check.
     if (text !== undefined && text !== this.#peersText && text === readPeers()) {
       const parsed = parsePeers(text);
       this.#peersText = text;
@@ -127,8 +130,8 @@ export class KeyFileWatch {
 }
 
 /**
- * A container can mount a single file. If that is replaced outside, the container keeps the old one, which then has no name left. It
- * is opened twice, because any file has no name for a moment if it is replaced while it is open.
+ * A container can mount a single file. If that is replaced outside, the container keeps the old one, which then has no
+ * name left. It is opened twice, because any file has no name for a moment if it is replaced while it is open.
  */
 function detachedProblems(files: Files, setting: string, path: string): string[] {
   const hasName = (): boolean => {

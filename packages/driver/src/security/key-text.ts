@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private key.
+ * The texts of key file and peers file. Pure. No message repeats what a file contains, because that could be a private
+ * key.
  *
  *     key file      aeron-private-key:<base64>
  *     peers file    <member|replica|client> <base64 of the public key> <name> [<address> …]      # comment

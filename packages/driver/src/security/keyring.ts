@@ -18,7 +18,10 @@ export interface SocketPolicy {
   readonly keyName?: string | undefined;
 }
 
-/** Why a role may not be at the other end of a socket. A replica may receive all that members may, but publish only where it is invited. */
+/**
+ * Why a role may not be at the other end of a socket. A replica may receive all that members may, but publish only
+ * where it is invited.
+ */
 function roleRefusal(role: KeyRole, { audience, isPublisher }: SocketPolicy): string | undefined {
   if (role === 'client' && audience !== 'clients') {
     return 'it is a client, and the channel is for members. A channel for clients has security=clients';
@@ -178,11 +181,12 @@ export class Keyring {
   }
 }
 
-// Accepts each initiation of one key once. WireGuard keeps only the highest timestamp. Here the sockets of a driver start handshakes at the
-// same time, and these overtake each other. So the highest timestamps are kept, and all below them are too old.
+// Accepts each initiation of one key once. WireGuard keeps only the highest timestamp. Here the sockets of a driver
+// start handshakes at the same time, and these overtake each other. So the highest timestamps are kept, and all below
+// them are too old.
 //
-// An initiation that is too old is a replay, or the clock of its sender was set back. Only a completed handshake tells which. So one of
-// them is answered now and then, and its first data restarts the window.
+// An initiation that is too old is a replay, or the clock of its sender was set back. Only a completed handshake tells
+// which. So one of them is answered now and then, and its first data restarts the window.
 
 export const TIMESTAMPS_KEPT = 512;
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The timers and bounds of transport security. Names in brackets are those of the WireGuard paper. ADR 120 explains the differences. */
+/**
+ * The timers and bounds of transport security. Names in brackets are those of the WireGuard paper. ADR 120 explains the
+ * differences.
+ */
 
 /** Interval at which the timers are checked. */
 export const TICK_MS = 10;
@@ -49,19 +52,26 @@ export const SESSIONS_PER_KEY = 4096;
 /** Initiations of one link in one tick. */
 export const INITIATIONS_PER_TICK = 4;
 
-/** Handshakes per second and agent: without a cookie, with one, with one from the same address, and own guesses at a client's key. */
+/**
+ * Handshakes per second and agent: without a cookie, with one, with one from the same address, and own guesses at a
+ * client's key.
+ */
 export const OPEN_RATE = 100;
 export const COOKIE_RATE = 300;
 export const ADDRESS_RATE = 50;
 export const GUESS_RATE = 500;
-/** Further ones with a cookie for addresses of earlier peers, and again for ports of connected ones. Strangers can't use them up. */
+/**
+ * Further ones with a cookie for addresses of earlier peers, and again for ports of connected ones. Strangers can't use
+ * them up.
+ */
 export const RESERVED_RATE = 50;
 /** Handshakes of each of these kinds that can follow each other without a pause. */
 export const HANDSHAKE_BURST = 32;
 
 /**
- * Initiations per second and agent whose mac1 is checked, and that get a cookie. The others are dropped unread. Addresses of earlier
- * peers and ports of connected ones have their own budgets. So a flood from elsewhere delays neither a renewal nor a restarted peer.
+ * Initiations per second and agent whose mac1 is checked, and that get a cookie. The others are dropped unread.
+ * Addresses of earlier peers and ports of connected ones have their own budgets. So a flood from elsewhere delays
+ * neither a renewal nor a restarted peer.
  */
 export const CHECK_RATE = 10_000;
 export const COOKIE_REPLY_RATE = 2000;

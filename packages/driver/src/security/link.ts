@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a socket knows about one remote socket: the link, and its sessions. The rules for when it needs a handshake are here, too.
+ * What a socket knows about one remote socket: the link, and its sessions. The rules for when it needs a handshake are
+ * here, too.
  *
  * @hot
  */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The handshake Noise_IK_25519_AESGCM_SHA256, as in revision 34 of the Noise Protocol Framework. The names are those of the specification.
+ * The handshake Noise_IK_25519_AESGCM_SHA256, as in revision 34 of the Noise Protocol Framework. The names are those of
+ * the specification.
  *
  *     <- s
  *     ...

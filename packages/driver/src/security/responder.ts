@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer. */
+/**
+ * Answers the initiations that arrive at one socket. The cheapest checks come first. Whoever fails one gets no answer.
+ */
 import { hasMac, putMac } from './handshake-macs.ts';
 import type { Initiator } from './initiator.ts';
 import { fingerprintOf } from './key-text.ts';
@@ -178,7 +180,9 @@ export class Responder {
     return isNew;
   }
 
-  /** Indexes are no secret. So a peer must have the key of the session or, after it has changed its key, the address. */
+  /**
+   * Indexes are no secret. So a peer must have the key of the session or, after it has changed its key, the address.
+   */
   #renewedLink({ previousIndex }: Offer, { peer, address }: Origin): Link | undefined {
     const previous = this.#table.sessions.get(previousIndex);
     const link = previous?.link;
@@ -187,8 +191,8 @@ export class Responder {
   }
 
   /**
-   * Whether the initiator means this socket. Otherwise somebody on the network could connect it to another member than the one it has
-   * addressed, without having any key.
+   * Whether the initiator means this socket. Otherwise somebody on the network could connect it to another member than
+   * the one it has addressed, without having any key.
    */
   #isTarget({ targetHost, targetPort }: Offer, own: OwnKey): boolean {
     const { socket, dependencies } = this.#table;
@@ -200,7 +204,8 @@ export class Responder {
       return false;
     }
     const boundHost = hostOf(bound.address);
-    // A listed address may be translated. It can look like a local one: containers publish their ports on the loopback of the host.
+    // A listed address may be translated. It can look like a local one: containers publish their ports on the loopback
+    // of the host.
     if (targetHost === boundHost || own.peer.hosts.includes(targetHost)) {
       return true;
     }

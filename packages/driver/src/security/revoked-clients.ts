@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the conductor which clients and replicas have lost their keys while the driver ran, so that it drops what they have sent. */
+/**
+ * Tells the conductor which clients and replicas have lost their keys while the driver ran, so that it drops what they
+ * have sent.
+ */
 import type { Identity } from '@aeron/codecs/internal';
 import { SharedKeys, type SharedSecurity } from './shared-keys.ts';
 

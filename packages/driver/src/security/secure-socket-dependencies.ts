@@ -89,7 +89,10 @@ export class SecureSocketDependencies {
     this.nowMs = Math.floor((this.#platform.clock.nanoTime() - this.#startNs) / NS_PER_MS);
   }
 
-  /** Rises, unless the clock is set back by more than a second. The random microseconds keep agents apart that share a key. */
+  /**
+   * Rises, unless the clock is set back by more than a second. The random microseconds keep agents apart that share a
+   * key.
+   */
   nextTimestamp(): number {
     const microseconds = (getInt32(this.crypto.randomBytes(4), 0) >>> 0) % 1000;
     const epochMs = Math.floor(this.#platform.clock.epochMs());

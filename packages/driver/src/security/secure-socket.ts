@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket that encrypts all that it sends, and delivers only what a trusted peer has encrypted. Without a session it behaves like a
- * network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered without security.
+ * A datagram socket that encrypts all that it sends, and delivers only what a trusted peer has encrypted. Without a
+ * session it behaves like a network that loses datagrams, which Aeron repairs. Nothing is ever sent or delivered
+ * without security.
  *
  * @hot
  */
@@ -27,7 +28,10 @@ import {
   SECURITY_OVERHEAD,
 } from './wire.ts';
 
-/** A poll goes on behind this many datagrams that are not delivered. Otherwise each of them would take the place of a real one. */
+/**
+ * A poll goes on behind this many datagrams that are not delivered. Otherwise each of them would take the place of a
+ * real one.
+ */
 const SKIPPED_MAX = 64;
 
 export class SecureSocket implements DatagramSocket {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The keys in memory that all agents of a driver share. It belongs to the process and is no file. The native-resource agent writes it.
+ * The keys in memory that all agents of a driver share. It belongs to the process and is no file. The native-resource
+ * agent writes it.
  *
  *     0 lock   4 version   8 length   16 hints (4 × 4,096)   hashes of logged texts (4 × 4,096)
  *     then the private key and the lines of the peers file

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Transport security for the sockets of one agent. It wraps the datagram port, so the protocol code does not know about it. See ADR 120. */
+/**
+ * Transport security for the sockets of one agent. It wraps the datagram port, so the protocol code does not know about
+ * it. See ADR 120.
+ */
 import { AeronError, type DatagramOptions, type Datagrams } from '@aeron/core/internal';
 import type { ChannelSecurity } from '../channels/udp-channel.ts';
 import { TICK_MS } from './limits.ts';

@@ -7,7 +7,9 @@ import { multiDestinationChannel, udpChannel } from '../testing/sender-harness.t
 /** V8 compiles short functions late. A measurement ends as soon as it is below its limit. */
 const CALLS = 300_000;
 
-/** Less than two number objects in two passes: whether one of them is shared depends on what the compiler has inlined. */
+/**
+ * Less than two number objects in two passes: whether one of them is shared depends on what the compiler has inlined.
+ */
 const ONE_NUMBER_LENGTH = 24;
 
 /** Flow control gets a new number for the time once a millisecond, and each call here lets more time pass than that. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sets up the connections of one stream. It sends SETUP frames until a receiver has reported, and whenever a receiver asks
- * for one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
+ * Sets up the connections of one stream. It sends SETUP frames until a receiver has reported, and whenever a receiver
+ * asks for one. While a receiver joins, it keeps the sender near the position of the SETUP. Runs in the sender.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -53,8 +53,8 @@ export class ConnectionSetup {
   #invitationNs = Number.NEGATIVE_INFINITY;
   #invitationPosition = 0;
   /**
-   * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies took the sender
-   * more than half a term beyond it, its status messages would be rejected, and it would get nothing.
+   * Until this time the sender does not follow the spies. A receiver joins at the position of the SETUP. If the spies
+   * took the sender more than half a term beyond it, its status messages would be rejected, and it would get nothing.
    */
   #joinDeadlineNs = Number.NEGATIVE_INFINITY;
   /** A receiver that has got a SETUP needs the stream from there, before its first status message arrives. */
@@ -86,7 +86,9 @@ export class ConnectionSetup {
     }
   }
 
-  /** Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good. */
+  /**
+   * Called when a receiver is about to join. One that keeps asking and never joins must not stop the spies for good.
+   */
   expectReceiver(now: CycleTime): void {
     if (!this.#receivers.hasReceivers && now.ns > this.#joinDeadlineNs + this.#connectionTimeoutNs) {
       this.#joinDeadlineNs = now.ns + JOIN_TIMEOUT_NS;
@@ -123,8 +125,9 @@ export class ConnectionSetup {
   }
 
   /**
-   * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has answered. So the
-   * sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for it.
+   * Whether the fastest spy determines the sender position. A SETUP would then be out of date before its receiver has
+   * answered. So the sender sends heartbeats instead: they make a receiver ask for a SETUP, and the sender waits for
+   * it.
    */
   followsSpies(now: CycleTime): boolean {
     return (
@@ -135,7 +138,10 @@ export class ConnectionSetup {
     );
   }
 
-  /** Moves the sender position to the fastest spy, unless that is too far for a receiver that may still answer the last SETUP. */
+  /**
+   * Moves the sender position to the fastest spy, unless that is too far for a receiver that may still answer the last
+   * SETUP.
+   */
   followSpies(now: CycleTime): void {
     const spyPosition = this.#state.maxSpyPosition;
     const isTooFar =

@@ -32,7 +32,10 @@ export interface DataSenderOptions {
   readonly maxSendsPerPass: number;
   readonly output: StreamOutput;
   readonly counters: SenderCounters;
-  /** Counters `snd-pos` and `snd-lmt`. Accessed here, because passing a position above 2^31 to another function allocates. */
+  /**
+   * Counters `snd-pos` and `snd-lmt`. Accessed here, because passing a position above 2^31 to another function
+   * allocates.
+   */
   readonly position: AtomicCounter;
   readonly limit: AtomicCounter;
   /** `snd-bpe`. */

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The destinations of an endpoint that sends each datagram to several receivers (multi-destination-cast). Runs in the sender.
+ * The destinations of an endpoint that sends each datagram to several receivers (multi-destination-cast). Runs in the
+ * sender.
  *
- * - A manual destination is added and removed by commands. The first status message from its address tells the id of its receiver. From then on the
- *   destination is identified by id and port. It never times out, but its name is resolved again if the receiver is silent.
- * - A dynamic one is added by a valid status message, identified by receiver id and address, removed when the receiver is silent. A receiver
- *   that has moved is a new destination. So nobody can redirect the stream by sending from another address.
+ * - A manual destination is added and removed by commands. The first status message from its address tells the id of
+ *   its receiver. From then on the destination is identified by id and port. It never times out, but its name is
+ *   resolved again if the receiver is silent.
+ * - A dynamic one is added by a valid status message, identified by receiver id and address, removed when the receiver
+ *   is silent. A receiver that has moved is a new destination. So nobody can redirect the stream by sending from
+ *   another address.
  *
  * @hot
  * @source aeron-driver/MultiSndDestination
@@ -95,7 +98,8 @@ export class MultiDestination {
   /**
    * Sends a run of datagrams to every destination. Each call starts with another destination.
    *
-   * @returns the lowest number of datagrams that a destination accepted; all of them if there is no resolved destination.
+   * @returns the lowest number of datagrams that a destination accepted; all of them if there is no resolved
+   * destination.
    */
   sendRun(socket: DestinationSocket, buffer: AtomicBuffer, offset: number, run: TermRun): number {
     const count = this.#destinations.length;
@@ -131,7 +135,8 @@ export class MultiDestination {
     }
     const destination = this.#destinations[index] as Destination;
     if (destination.address?.address === sourceAddress) {
-      destination.lastActivityNs = this.#clock.nanoTime(); // otherwise the receiver has moved, and its name may lead to it
+      // Otherwise the receiver has moved, and its name may lead to it.
+      destination.lastActivityNs = this.#clock.nanoTime();
     }
     if (!destination.isReceiverIdKnown) {
       destination.receiverIdLow = idLow;
@@ -202,7 +207,8 @@ export class MultiDestination {
   }
 
   /**
-   * Calls the handler for each manual destination that is silent. The next call for the same destination follows after another timeout.
+   * Calls the handler for each manual destination that is silent. The next call for the same destination follows after
+   * another timeout.
    *
    * @cold
    */

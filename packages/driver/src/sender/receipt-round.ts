@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds out whether the receivers of a stream have it up to a position. Status messages alone do not tell: they report what was
- * consumed, in steps of a quarter of the window. So the sender probes with a heartbeat and an RTT request. See ADR 176.
+ * Finds out whether the receivers of a stream have it up to a position. Status messages alone do not tell: they report
+ * what was consumed, in steps of a quarter of the window. So the sender probes with a heartbeat and an RTT request. See
+ * ADR 176.
  *
  * - Our receivers answer a probe with a status message for all that they have received.
- * - Those of the reference only return the RTT request. But a heartbeat makes them send a NAK if anything is missing. So many
- *   replies without a NAK count as a receipt.
+ * - Those of the reference only return the RTT request. But a heartbeat makes them send a NAK if anything is missing.
+ *   So many replies without a NAK count as a receipt.
  */
 import { type LogBuffers, producerPosition, Receipts } from '@aeron/codecs/internal';
 import type { AtomicCounter, CycleTime } from '@aeron/core/internal';
@@ -42,7 +43,10 @@ export interface ReceiptRequestsOptions {
   readonly heartbeats: Heartbeats;
 }
 
-/** Serves the requests for receipts that publishers write into the log. One round serves all requests that came before it. */
+/**
+ * Serves the requests for receipts that publishers write into the log. One round serves all requests that came before
+ * it.
+ */
 export class ReceiptRequests {
   /** The round that is running. Status messages, NAKs and RTT replies must be passed to it. */
   round: ReceiptRound | undefined;

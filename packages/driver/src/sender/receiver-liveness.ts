@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. Runs in the sender. A receiver
- * id uses all 64 bits, so it is stored as two int32 words. It also knows from where receivers may still ask for data.
- * `StreamReceivers` turns their reports into the sender limit, and tells the conductor whether the stream is connected.
+ * Tracks the live receivers of one stream: those that sent a status message within the connection timeout. Runs in the
+ * sender. A receiver id uses all 64 bits, so it is stored as two int32 words. It also knows from where receivers may
+ * still ask for data. `StreamReceivers` turns their reports into the sender limit, and tells the conductor whether the
+ * stream is connected.
  *
  * @hot
  */
@@ -11,7 +12,10 @@ import type { SenderPublicationSpec } from '../shared/agent-commands.ts';
 import type { SharedPublicationState } from '../shared/shared-publication-state.ts';
 import type { FlowControl, ReceiverReport } from '../strategies/flow-control.ts';
 
-/** Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected anyway. */
+/**
+ * Maximum number of tracked receivers per stream. Further ones make no difference, because the stream is connected
+ * anyway.
+ */
 export const MAX_LIVE_RECEIVERS = 4096;
 const INITIAL_CAPACITY = 4;
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Resends lost data in datagrams of up to an MTU, directly from the mapped terms. Runs in the sender. The range comes from the network and is
- * not trusted: only data that was sent before, that has not been cleaned, and that starts with the header of the requested frame is resent.
+ * Resends lost data in datagrams of up to an MTU, directly from the mapped terms. Runs in the sender. The range comes
+ * from the network and is not trusted: only data that was sent before, that has not been cleaned, and that starts with
+ * the header of the requested frame is resent.
  *
- * Some paths drop long datagrams without notice (an MTU black hole). So a range that is requested again and again is resent in short ones.
- * A longer frame is sent alone. If that never arrives, the error log says so.
+ * Some paths drop long datagrams without notice (an MTU black hole). So a range that is requested again and again is
+ * resent in short ones. A longer frame is sent alone. If that never arrives, the error log says so.
  *
  * @hot
  * @source aeron-driver/NetworkPublication
@@ -35,14 +36,19 @@ import type { StreamOutput } from './stream-output.ts';
 
 /** Ordinary loss rarely takes this many retransmissions of one range. */
 const FULL_RESEND_COUNT = 3;
-/** A receiver that hears nothing drops its image after 10 s. So one that asks for longer than this gets the heartbeats. */
+/**
+ * A receiver that hears nothing drops its image after 10 s. So one that asks for longer than this gets the heartbeats.
+ */
 const STUCK_RANGE_NS = 11_000_000_000;
 /** A range that nobody has asked for in this time is repaired. */
 const REPAIRED_RANGE_NS = 2_000_000_000;
 
 /** Interval at which the conductor is told what no receiver needs any more. */
 const RESEND_START_INTERVAL_NS = 50_000_000;
-/** A group keeps this much for receivers that it does not know yet, such as one that merges a replay with the live stream. */
+/**
+ * A group keeps this much for receivers that it does not know yet, such as one that merges a replay with the live
+ * stream.
+ */
 const GROUP_RESEND_LENGTH = 256 * 1024;
 
 export interface LossRepairOptions extends Omit<DataSenderOptions, 'maxSendsPerPass'> {

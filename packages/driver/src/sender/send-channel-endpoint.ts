@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sockets, destinations and publications of one send channel. Runs in the sender. An error while sending is reported to the
- * conductor and counts as nothing sent; it never ends the duty cycle. The conductor's half is
+ * The sockets, destinations and publications of one send channel. Runs in the sender. An error while sending is
+ * reported to the conductor and counts as nothing sent; it never ends the duty cycle. The conductor's half is
  * conductor/send-endpoint-record.ts.
  *
  *     opening ──▶ open ──▶ closed        nothing is sent or read before it is open

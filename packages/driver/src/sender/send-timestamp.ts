@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the send timestamp (`channel-snd-ts-offset`, ns since 1970) into the first frame of a datagram, if that frame starts a message and is
- * long enough. Like the reference, it writes into the mapped term.
+ * Writes the send timestamp (`channel-snd-ts-offset`, ns since 1970) into the first frame of a datagram, if that frame
+ * starts a message and is long enough. Like the reference, it writes into the mapped term.
  *
  * The wall clock has a resolution of 1 ms. The monotonic clock adds the ns.
  *
@@ -58,7 +58,8 @@ export class SendTimestamp {
     const nanoTime = this.#clock.nanoTime();
     let ns = nanoTime - this.#anchorNs - (epochMs - this.#anchorMs) * NS_PER_MS;
     if (!(ns >= 0 && ns < NS_PER_MS)) {
-      // First call, or the clocks have drifted apart. A small excess stays at the end of the ms, so that time never goes back.
+      // First call, or the clocks have drifted apart. A small excess stays at the end of the ms, so that time never
+      // goes back.
       ns = ns >= NS_PER_MS && ns < 2 * NS_PER_MS ? NS_PER_MS - 1 : 0;
       this.#anchorMs = epochMs;
       this.#anchorNs = nanoTime - ns;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and destinations. Each
- * endpoint and publication is a job of the sender. A failed command is reported to the conductor and changes nothing.
+ * Executes the conductor's commands to the sender: open and close endpoints, add and remove publications and
+ * destinations. Each endpoint and publication is a job of the sender. A failed command is reported to the conductor and
+ * changes nothing.
  *
  * @source aeron-driver/SenderProxy
  */

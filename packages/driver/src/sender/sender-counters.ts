@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The system counters that the sender updates. They are accessed by id, so this works in any thread. Counters that other agents update, too,
- * use an atomic add. The others use a plain add and a release store.
+ * The system counters that the sender updates. They are accessed by id, so this works in any thread. Counters that
+ * other agents update, too, use an atomic add. The others use a plain add and a release store.
  *
  * @hot
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sender's half of a network publication. It shares the log, counters and one slot of state with the conductor's half,
- * conductor/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
+ * The sender's half of a network publication. It shares the log, counters and one slot of state with the conductor's
+ * half, conductor/network-publication.ts. Runs in the sender; a duty cycle allocates nothing.
  *
  *     each visit   SETUP frame, until a receiver has reported or when one asks for it      ConnectionSetup
  *                  data, up to the sender limit                                            DataSender
@@ -48,7 +48,10 @@ import { type SenderShared, SenderStage } from './sender-shared.ts';
 import { HEARTBEAT_INTERVAL_NS, Heartbeats, StreamFrames } from './stream-frames.ts';
 import type { StreamOutput } from './stream-output.ts';
 
-/** Interval at which an idle stream checks the timeouts of its receivers, if it is visited. Else it does so with its heartbeats. */
+/**
+ * Interval at which an idle stream checks the timeouts of its receivers, if it is visited. Else it does so with its
+ * heartbeats.
+ */
 export const REST_CHECK_INTERVAL_NS = 10_000_000;
 
 /** Holds a position for the length of one call, so that reading it allocates nothing. */
@@ -100,7 +103,10 @@ export class SenderPublication {
   #nextCheckNs = Number.NEGATIVE_INFINITY;
   /** Bytes sent since the conductor was last woken. */
   #unreportedLength = 0;
-  /** Whether no data can be sent before a control frame arrives. Then a pass saves the look into the log, which misses the caches. */
+  /**
+   * Whether no data can be sent before a control frame arrives. Then a pass saves the look into the log, which misses
+   * the caches.
+   */
   #isMute = false;
 
   constructor(options: SenderPublicationOptions) {
@@ -228,8 +234,8 @@ export class SenderPublication {
   }
 
   /**
-   * Whether the position of a status message is plausible: within half a term of the sender position, or in data that waits to be sent.
-   * A receiver gets there by the replay of a spy's recording. See ADR 130.
+   * Whether the position of a status message is plausible: within half a term of the sender position, or in data that
+   * waits to be sent. A receiver gets there by the replay of a spy's recording. See ADR 130.
    */
   isPositionPlausible(report: ReceiverReport): boolean {
     this.#position.getInto(cell);

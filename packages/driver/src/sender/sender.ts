@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sender agent. It sends all network publications and processes the control frames of their receivers. It shares only queues, mapped
- * memory and the state table with the conductor, so it can run in any thread. It never blocks. The work for one publication or endpoint in a
- * pass is bounded, so that others are served in time.
+ * The sender agent. It sends all network publications and processes the control frames of their receivers. It shares
+ * only queues, mapped memory and the state table with the conductor, so it can run in any thread. It never blocks. The
+ * work for one publication or endpoint in a pass is bounded, so that others are served in time.
  *
  *     stages    a command, sockets that open, names of silent destinations ─▶ publications ─▶ control sockets
  *

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The control frames of one stream: SETUP, heartbeat, and replies to round-trip measurements. Constant fields are written once, the others
- * before each use. `Heartbeats` decides when a heartbeat is sent. Runs in the sender.
+ * The control frames of one stream: SETUP, heartbeat, and replies to round-trip measurements. Constant fields are
+ * written once, the others before each use. `Heartbeats` decides when a heartbeat is sent. Runs in the sender.
  *
  * @hot
  */
@@ -196,7 +196,11 @@ export class Heartbeats {
     return bytesSent;
   }
 
-  /** Sends a heartbeat and an RTT request, which make receivers tell what they have. The next heartbeat stays due. @cold */
+  /**
+   * Sends a heartbeat and an RTT request, which make receivers tell what they have. The next heartbeat stays due.
+   *
+   * @cold
+   */
   sendProbe(): void {
     this.#frames.sendHeartbeat(this.#flags());
     this.#counters.heartbeatsSent.incrementRelease();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the frames of one publication to the destinations of its endpoint. A response publication sends to the client that requested a SETUP
- * last, and to nobody before the first request.
+ * Sends the frames of one publication to the destinations of its endpoint. A response publication sends to the client
+ * that requested a SETUP last, and to nobody before the first request.
  *
  * @hot
  */

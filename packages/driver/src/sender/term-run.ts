@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A run: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the MTU. Padding ends a run,
- * because the next frame is in another term. The object is refilled for each run. Runs in the sender.
+ * A run: consecutive datagrams of a term that one call can send. Each consists of whole committed frames up to the MTU.
+ * Padding ends a run, because the next frame is in another term. The object is refilled for each run. Runs in the
+ * sender.
  *
  * @hot
  */

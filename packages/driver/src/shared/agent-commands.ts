@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands between the driver's agents. They are plain data, because agents can run in different threads. State that changes often is in
- * counters, logs and shared-state/ instead.
+ * The commands between the driver's agents. They are plain data, because agents can run in different threads. State
+ * that changes often is in counters, logs and shared-state/ instead.
  *
  * `endpointId`, `destinationId` and `registrationId` are unique in the driver.
  */
@@ -223,7 +223,8 @@ export type ConductorCommand =
   /** For the error log, which only the conductor writes. */
   | ({ readonly kind: 'agent-error'; readonly role: string } & ErrorData);
 
-// The commands from the conductor to the native-resource agent, and the answers. Plain data, because the agents can run in different threads.
+// The commands from the conductor to the native-resource agent, and the answers. Plain data, because the agents can run
+// in different threads.
 
 export type LogKind = 'publication' | 'image';
 

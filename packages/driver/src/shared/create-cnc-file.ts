@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates and closes the driver's command-and-control file. Runs in the conductor's thread, because each thread has its own mappings. Clients wait
- * until `signalReady` sets the version of the file.
+ * Creates and closes the driver's command-and-control file. Runs in the conductor's thread, because each thread has its
+ * own mappings. Clients wait until `signalReady` sets the version of the file.
  *
  * @source aeron-driver/MediaDriver.Context
  */
@@ -21,8 +21,8 @@ import { cncFileLength, cncLengths, type DriverConfig } from '../config/driver-c
 const NO_HEARTBEAT = -1;
 
 /**
- * Creates the file with all metadata except the version. Its disk space is reserved, because writing to a mapping on a full disk crashes the
- * process.
+ * Creates the file with all metadata except the version. Its disk space is reserved, because writing to a mapping on a
+ * full disk crashes the process.
  *
  * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
  */
@@ -64,7 +64,11 @@ export function signalReady(cnc: CncFile, toDriver: ManyToOneRingBuffer, clock: 
   cnc.sync();
 }
 
-/** Notifies the clients that the driver has stopped, and unmaps the file. @param isRemoved a file without a name can't be synced. */
+/**
+ * Notifies the clients that the driver has stopped, and unmaps the file.
+ *
+ * @param isRemoved a file without a name can't be synced.
+ */
 export function signalShutdown(cnc: CncFile, toDriver: ManyToOneRingBuffer, isRemoved = false): void {
   toDriver.putConsumerHeartbeatTimeMs(NO_HEARTBEAT);
   if (!isRemoved) {

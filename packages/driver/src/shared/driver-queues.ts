@@ -85,7 +85,10 @@ export class ConductorOutbox extends AgentOutbox<ConductorCommand> {
     this.#role = role;
   }
 
-  /** Sends an error for the error log. If `isRepeated`, the error will occur again and is dropped while the queue is full. */
+  /**
+   * Sends an error for the error log. If `isRepeated`, the error will occur again and is dropped while the queue is
+   * full.
+   */
   onError(error: unknown, isRepeated = false): void {
     const command: ConductorCommand = { kind: 'agent-error', role: this.#role, ...errorToData(error) };
     if (isRepeated) {

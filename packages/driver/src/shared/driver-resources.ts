@@ -2,8 +2,9 @@
 /**
  * The resources that the agents of a driver get when they are created. A record never changes afterwards.
  *
- * Agents in the same thread share a record. Each further thread has its own, with the same mapped files and shared memory. So agents must
- * exchange data only through that memory and the queues, not through other objects in these records.
+ * Agents in the same thread share a record. Each further thread has its own, with the same mapped files and shared
+ * memory. So agents must exchange data only through that memory and the queues, not through other objects in these
+ * records.
  */
 
 import type {
@@ -40,7 +41,9 @@ export interface AgentResources {
   readonly stateMemory: SharedArrayBuffer;
   /** Undefined if nobody can be woken on this platform. */
   readonly wakeFile?: WakeFile | undefined;
-  /** Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws. */
+  /**
+   * Counts an error (system counter 15), records it in the error log, and passes it to the application. Never throws.
+   */
   readonly onError: ErrorHandler;
   /** Prints a text for the operator that is no error. */
   readonly notice: (text: string) => void;

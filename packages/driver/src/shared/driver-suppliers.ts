@@ -8,8 +8,9 @@ import type { CongestionControlSupplier } from '../strategies/congestion-control
 import type { FlowControlSupplier } from '../strategies/create-flow-control.ts';
 import type { EndpointLoss } from '../strategies/loss-generator.ts';
 
-// Code of the application that replaces parts of the driver. Code can't be sent to another thread. So the setting `suppliersModule` names a
-// module, which each thread of the driver loads. A driver without its own threads also accepts the functions themselves.
+// Code of the application that replaces parts of the driver. Code can't be sent to another thread. So the setting
+// `suppliersModule` names a module, which each thread of the driver loads. A driver without its own threads also
+// accepts the functions themselves.
 
 /** Decides whether a client may terminate the driver. @param token sent by the client. */
 export type TerminationValidator = (aeronDirectory: string, token: Uint8Array) => boolean;
@@ -50,7 +51,8 @@ export async function loadSuppliers({
   return suppliers;
 }
 
-// The functions through which a driver reports to the process that launched it. They may run in another thread than the driver.
+// The functions through which a driver reports to the process that launched it. They may run in another thread than the
+// driver.
 
 /** Where a text for users is written. */
 export type NoticeStream = 'stdout' | 'stderr';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The resources of sender and receiver: ports, queues, shared memory and settings. None of them is tied to a thread, so an agent gets the
- * same record in its own thread and in the conductor's.
+ * The resources of sender and receiver: ports, queues, shared memory and settings. None of them is tied to a thread, so
+ * an agent gets the same record in its own thread and in the conductor's.
  */
 import type {
   AgentInbox,

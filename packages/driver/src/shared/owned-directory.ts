@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who owns the directory of a driver. The owner locks a file in it. The operating system releases that lock however the thread ends, and all
- * containers see it. The file says whether the directory is to be deleted after its driver. See ADR 178.
+ * Who owns the directory of a driver. The owner locks a file in it. The operating system releases that lock however the
+ * thread ends, and all containers see it. The file says whether the directory is to be deleted after its driver. See
+ * ADR 178.
  */
 import { defaultAeronDirectory, IMAGES_DIRECTORY, PUBLICATIONS_DIRECTORY } from '@aeron/codecs/internal';
 import { type Files, isRemoved, type OpenFile, type Platform } from '@aeron/core/internal';
@@ -15,7 +16,9 @@ const KEPT = Buffer.from('kept\n');
 const TEMPORARY = Buffer.from('temporary\n');
 /** The names of `randomAeronDirectory`. No later driver is started in such a directory. */
 const RANDOM_SUFFIX = /^-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
-/** Why an empty directory can't be deleted although nothing is wrong: it is a mount point, or its parent is not ours. */
+/**
+ * Why an empty directory can't be deleted although nothing is wrong: it is a mount point, or its parent is not ours.
+ */
 const FIXED_DIRECTORY_CODES: ReadonlySet<unknown> = new Set(['EBUSY', 'EROFS', 'EACCES']);
 
 /** `unknown`: there was none, it was of another implementation, or the file system has no locks. */
@@ -83,10 +86,11 @@ export class OwnedDirectory {
   }
 
   /**
-   * Deletes the directory if it is temporary, else only the logs. A directory that was removed may be that of another driver now, and stays.
-   * Idempotent.
+   * Deletes the directory if it is temporary, else only the logs. A directory that was removed may be that of another
+   * driver now, and stays. Idempotent.
    *
-   * @param hasStarted false deletes the directory in any case: a CnC file without version would make other drivers wait.
+   * @param hasStarted false deletes the directory in any case: a CnC file without version would make other drivers
+   * wait.
    */
   release(hasStarted = true): void {
     if (this.#isReleased) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates an empty directory for the driver. If it exists: checks that no other driver is active in it, saves the error log of the last one, and
- * empties it. Runs in the event loop of the caller, before all threads of the driver.
+ * Creates an empty directory for the driver. If it exists: checks that no other driver is active in it, saves the error
+ * log of the last one, and empties it. Runs in the event loop of the caller, before all threads of the driver.
  *
  * @source aeron-driver/MediaDriver
  */
@@ -76,8 +76,9 @@ export interface Preparation {
 
 /**
  * @returns the directory, empty except for its lock. The caller must release it.
- * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the directory belongs to another
- * version or is damaged; FILE_ACCESS; STORAGE_SPACE. The reason of the signal if it was aborted.
+ * @throws AeronError ACTIVE_DRIVER; DRIVER_TIMEOUT if another driver is starting; CNC_VERSION or CNC_CORRUPT if the
+ * directory belongs to another version or is damaged; FILE_ACCESS; STORAGE_SPACE. The reason of the signal if it was
+ * aborted.
  */
 export async function prepareDirectory(
   ports: DriverActivityPorts,
@@ -127,7 +128,10 @@ function refuseOtherFiles(files: Files, directory: string): void {
   }
 }
 
-/** Refuses a driver that is active, and saves the errors of one that is not. Only where the lock tells nothing, the heartbeat decides. */
+/**
+ * Refuses a driver that is active, and saves the errors of one that is not. Only where the lock tells nothing, the
+ * heartbeat decides.
+ */
 async function inspectOldDriver(
   ports: DriverActivityPorts,
   config: DriverConfig,
@@ -173,7 +177,10 @@ async function mapOldCncFile(
   }
 }
 
-/** Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing there. */
+/**
+ * Writes the error log of the previous driver to a file next to the directory, unless the driver is to leave nothing
+ * there.
+ */
 function saveErrors(ports: DriverActivityPorts, config: DriverConfig, cnc: CncFile, notice: Notice): void {
   const directory = config.aeronDirectoryName;
   const report = formatErrorLog(cnc.errorLog);

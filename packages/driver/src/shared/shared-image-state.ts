@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state that the conductor's and the receiver's half of an image share, in one slot of shared memory. Each field has one writer.
+ * The state that the conductor's and the receiver's half of an image share, in one slot of shared memory. Each field
+ * has one writer.
  *
- * Some values belong together, such as position and window of the next status message. They are guarded by two change numbers: the
- * writer increments `begin`, writes the values and sets `end`; the reader uses them only if both numbers are equal. So the reader
- * sees the latest values, not every value. Gaps must not be skipped, so they go through a ring with `head` and `tail`.
+ * Some values belong together, such as position and window of the next status message. They are guarded by two change
+ * numbers: the writer increments `begin`, writes the values and sets `end`; the reader uses them only if both numbers
+ * are equal. So the reader sees the latest values, not every value. Gaps must not be skipped, so they go through a ring
+ * with `head` and `tail`.
  *
- * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader checks a single
- * number per duty cycle.
+ * Each half also has one change number for all of its fields. It is incremented after each write, so that the reader
+ * checks a single number per duty cycle.
  *
  *   conductor writes: status message, loss, isSendingEos, rttRequest, quota, state     receiver writes: the rest
  */
@@ -150,7 +152,11 @@ export class SharedImageState {
     return true;
   }
 
-  /** Receiver: reads the next gap into `lossTermId`, `lossTermOffset` and `lossLength`. @returns whether there was one. */
+  /**
+   * Receiver: reads the next gap into `lossTermId`, `lossTermOffset` and `lossLength`.
+   *
+   * @returns whether there was one.
+   */
   takeGap(): boolean {
     const buffer = this.#buffer;
     const head = buffer.getInt32(this.#start + GAP_HEAD_OFFSET);
@@ -208,7 +214,10 @@ export class SharedImageState {
     this.#notifyReceiver();
   }
 
-  /** Writer: conductor. The image lingers or is done, so the receiver must release it. A plain load, because nothing that is read later depends on it. */
+  /**
+   * Writer: conductor. The image lingers or is done, so the receiver must release it. A plain load, because nothing
+   * that is read later depends on it.
+   */
   get isClosing(): boolean {
     return this.#buffer.getInt32(this.#start + IS_CLOSING_OFFSET) === 1;
   }
@@ -239,7 +248,11 @@ export class SharedImageState {
     return this.#buffer.getInt64Volatile(this.#start + LAST_PACKET_TIME_OFFSET);
   }
 
-  /** Conductor: reads `lastPacketTimeNs` without allocating. @returns whether it differs from the value that the cell had. */
+  /**
+   * Conductor: reads `lastPacketTimeNs` without allocating.
+   *
+   * @returns whether it differs from the value that the cell had.
+   */
   readLastPacketTime(seen: Int64Cell): boolean {
     const before = seen.value;
     loadInt64VolatileCell(this.#buffer, (this.#start + LAST_PACKET_TIME_OFFSET) >> 3, seen);

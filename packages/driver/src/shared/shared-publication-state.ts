@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state that the conductor's and the sender's half of a network publication share, in one slot of shared memory. Each field has
- * one writer. Positions and limits are counters, not part of this.
+ * The state that the conductor's and the sender's half of a network publication share, in one slot of shared memory.
+ * Each field has one writer. Positions and limits are counters, not part of this.
  */
 import { type AtomicBuffer, type Int64Cell, storeInt64ReleaseCell } from '@aeron/core/internal';
 import type { StateSlot } from './state-table.ts';

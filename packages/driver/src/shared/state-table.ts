@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Shared memory with one slot for each publication and image. The conductor allocates the slots; all agents use them. */
+/**
+ * Shared memory with one slot for each publication and image. The conductor allocates the slots; all agents use them.
+ */
 import { AeronError, AtomicBuffer } from '@aeron/core/internal';
 
 /** Two cache lines, one for each thread that writes. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets one half of a stream wake the other half. Within a thread that is a call. For another thread it sets a bit for the stream's slot
- * of the state table, and a word for all bits, and signals the wait queue of the agent.
+ * Lets one half of a stream wake the other half. Within a thread that is a call. For another thread it sets a bit for
+ * the stream's slot of the state table, and a word for all bits, and signals the wait queue of the agent.
  *
  * @hot
  */
@@ -83,8 +83,8 @@ export function signalStreamWakes(memory: SharedArrayBuffer, file: WakeFile | un
 }
 
 /**
- * Data needs nothing of the conductor until it has used a part of the window. So a thread that sleeps reports it in steps of this
- * length, and at its next timer.
+ * Data needs nothing of the conductor until it has used a part of the window. So a thread that sleeps reports it in
+ * steps of this length, and at its next timer.
  *
  * @returns 0 if each message must be reported.
  */

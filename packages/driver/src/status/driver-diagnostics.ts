@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Publishes events about the drivers of this process on diagnostics channels of Node. Runs in the thread that launches the driver. */
+/**
+ * Publishes events about the drivers of this process on diagnostics channels of Node. Runs in the thread that launches
+ * the driver.
+ */
 import type { DiagnosticChannel, Diagnostics } from '@aeron/core/internal';
 import type { DriverConfig } from '../config/driver-config.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the file loss-report.dat, which has one entry for each image with lost data. The observation count of an entry is written last, because
- * readers stop at an entry without it. Conductor only.
+ * Writes the file loss-report.dat, which has one entry for each image with lost data. The observation count of an entry
+ * is written last, because readers stop at an entry without it. Conductor only.
  *
  * @source aeron-driver/LossReport
  */
@@ -24,7 +24,8 @@ export interface LossSource {
 }
 
 /**
- * Creates and maps an empty report. Its disk space is reserved, because writing to a mapping on a full disk crashes the process.
+ * Creates and maps an empty report. Its disk space is reserved, because writing to a mapping on a full disk crashes the
+ * process.
  *
  * @throws AeronError STORAGE_SPACE, FILE_ACCESS.
  */

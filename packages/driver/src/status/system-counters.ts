@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The system counters of a driver. They must be allocated before all other counters, because tools and agents expect each of them at the counter
- * id that equals its system counter id. Conductor's thread only.
+ * The system counters of a driver. They must be allocated before all other counters, because tools and agents expect
+ * each of them at the counter id that equals its system counter id. Conductor's thread only.
  *
  * @source aeron-driver/SystemCounters
  */

@@ -21,7 +21,8 @@ describe('window loss detector', () => {
     const detector = new WindowLossDetector(new StaticDelayGenerator(0, RETRY_NS), { request: ask, requestAgain: ask });
     const now = { ns: 0 };
     let pass = 0;
-    // Eight passes in each term: gaps of three frames are seen, asked for, repaired in the middle, asked for again, repaired.
+    // Eight passes in each term: gaps of three frames are seen, asked for, repaired in the middle, asked for again,
+    // repaired.
     const scan = () => {
       const step = pass % 8;
       state.rebuildPosition = ((pass >> 3) % 4096) * TERM_LENGTH;

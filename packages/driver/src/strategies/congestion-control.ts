@@ -107,8 +107,8 @@ export class BacklogCongestionControl implements CongestionControl {
   }
 }
 
-// CUBIC (RFC 8312) for a receiver: the window, counted in MTUs, falls by a fifth on loss and grows along a cubic curve that is
-// flat where the loss happened, so that it lingers there and then probes.
+// CUBIC (RFC 8312) for a receiver: the window, counted in MTUs, falls by a fifth on loss and grows along a cubic curve
+// that is flat where the loss happened, so that it lingers there and then probes.
 //
 //   window = C · (t - k)³ + wMax      t: seconds since the last loss     k: when the curve is back at wMax
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Chooses the flow control of a network publication: what its channel asks for, else what is configured. The conductor asks
- * for the name (for its counters), the sender makes the strategy itself.
+ * Chooses the flow control of a network publication: what its channel asks for, else what is configured. The conductor
+ * asks for the name (for its counters), the sender makes the strategy itself.
  */
 
 import { AeronError, parseDurationNs } from '@aeron/core/internal';
@@ -100,8 +100,8 @@ const STRATEGIES = ['max', 'min', 'tagged'] as const;
 const INT64_BITS = 64;
 
 /**
- * @throws AeronError INVALID_ARGUMENT naming the part that is wrong. Unknown options are refused, as the C driver does: the Java
- * driver ignores them, which hides spelling mistakes.
+ * @throws AeronError INVALID_ARGUMENT naming the part that is wrong. Unknown options are refused, as the C driver does:
+ * the Java driver ignores them, which hides spelling mistakes.
  */
 export function parseFlowControl(text: string): FlowControlParameter {
   const [name, ...options] = text.split(',');
@@ -154,8 +154,8 @@ function refuse(text: string, why: string): never {
   throw new AeronError('INVALID_ARGUMENT', `invalid flow control: fc=${text} ${why}`);
 }
 
-// The strategies that follow the fastest receiver: unicast, which has one receiver, and max, which lets slower receivers of a group
-// fall behind.
+// The strategies that follow the fastest receiver: unicast, which has one receiver, and max, which lets slower
+// receivers of a group fall behind.
 
 /** @source aeron-driver/UnicastFlowControl, aeron-driver/MaxMulticastFlowControl */
 export class WindowFlowControl implements FlowControl {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How long a receiver waits before it sends a NAK, and before it repeats it. A single receiver sends it at once. In a group each
- * receiver waits a random time, so that one NAK, which all of them see, serves the whole group.
+ * How long a receiver waits before it sends a NAK, and before it repeats it. A single receiver sends it at once. In a
+ * group each receiver waits a random time, so that one NAK, which all of them see, serves the whole group.
  */
 
 /** @source aeron-driver/FeedbackDelayGenerator */
@@ -35,8 +35,8 @@ export class StaticDelayGenerator implements FeedbackDelayGenerator {
 export const NO_DELAY: FeedbackDelayGenerator = new StaticDelayGenerator(0, 0);
 
 /**
- * Exponentially distributed over `maxBackoffNs` for a group of `groupSize` receivers, after "Optimal Multicast Feedback"
- * (Nonnenmacher, Biersack): few receivers send a NAK early, and most see the NAK of another one first.
+ * Exponentially distributed over `maxBackoffNs` for a group of `groupSize` receivers, after "Optimal Multicast
+ * Feedback" (Nonnenmacher, Biersack): few receivers send a NAK early, and most see the NAK of another one first.
  *
  * @source aeron-driver/OptimalMulticastDelayGenerator
  */

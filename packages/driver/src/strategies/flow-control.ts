@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Flow control of a network publication. A strategy runs in the sender. It gets status messages, SETUP requests and idle passes, and
- * returns the sender limit, a stream position.
+ * Flow control of a network publication. A strategy runs in the sender. It gets status messages, SETUP requests and
+ * idle passes, and returns the sender limit, a stream position.
  */
 
 /**
- * The fields of a status message that flow control needs. The caller reuses one record. Receiver id and group tag use all 64 bits.
- * They are stored as two words, because a bigint would be allocated for each message.
+ * The fields of a status message that flow control needs. The caller reuses one record. Receiver id and group tag use
+ * all 64 bits. They are stored as two words, because a bigint would be allocated for each message.
  */
 export interface ReceiverReport {
   /** What the receiver has consumed. */

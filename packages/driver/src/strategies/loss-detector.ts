@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the first gap in the current term of an image. Reports it after the NAK delay, and again after each retry delay while the gap
- * is the same. Runs in the conductor.
+ * Tracks the first gap in the current term of an image. Reports it after the NAK delay, and again after each retry
+ * delay while the gap is the same. Runs in the conductor.
  */
 import { TermGapScanner } from '@aeron/codecs/internal';
 import type { AtomicBuffer, CycleTime } from '@aeron/core/internal';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator asks it about every datagram that it is
- * about to send or has received, and drops the ones that the generator selects. A generator belongs to one direction of one endpoint.
- * Runs in the sender or the receiver.
+ * Simulated packet loss, for tests and for debugging a deployment. An endpoint with a generator asks it about every
+ * datagram that it is about to send or has received, and drops the ones that the generator selects. A generator belongs
+ * to one direction of one endpoint. Runs in the sender or the receiver.
  *
  * @source aeron-driver/LossGenerator
  */
@@ -95,8 +95,8 @@ export class FixedLossGenerator implements LossGenerator {
 }
 
 /**
- * Drops `gapLength` bytes of one term at each multiple of `gapRadix` except 0, `totalGaps` times, when they are sent for the first time.
- * Retransmissions pass.
+ * Drops `gapLength` bytes of one term at each multiple of `gapRadix` except 0, `totalGaps` times, when they are sent
+ * for the first time. Retransmissions pass.
  *
  * @source aeron-driver/MultiGapLossGenerator
  */

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The strategies that wait for the slowest receiver: min, of all of them, and tagged, of those that carry the group's tag.
+ * The strategies that wait for the slowest receiver: min, of all of them, and tagged, of those that carry the group's
+ * tag.
  *
  *   status message ─▶ known receiver: update     ┐
  *                     new, close enough: track it ├▶ limit = max(limit, slowest receiver's window end)
  *                     leaving or untagged: no     ┘
  *   idle pass      ─▶ drop the silent and the leaving ─▶ limit = slowest receiver's window end, exactly
  *
- * A receiver that requests a SETUP from a running stream would be overrun before its first status message. So the limit at the time of
- * the SETUP counts as one more receiver, until a receiver joins or the receiver timeout has passed.
+ * A receiver that requests a SETUP from a running stream would be overrun before its first status message. So the limit
+ * at the time of the SETUP counts as one more receiver, until a receiver joins or the receiver timeout has passed.
  *
  * @hot
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The gaps of one term, in stream order, each with its NAKs and their times. A partly repaired gap is split into its remaining parts, which
- * inherit the NAK count. Memory is allocated for the first gap and reused. Runs in the conductor.
+ * The gaps of one term, in stream order, each with its NAKs and their times. A partly repaired gap is split into its
+ * remaining parts, which inherit the NAK count. Memory is allocated for the first gap and reused. Runs in the
+ * conductor.
  *
  * @hot
  */
@@ -11,7 +12,9 @@ import type { RepairTime } from './repair-time.ts';
 
 /** Maximum number of tracked gaps. Further gaps wait until one of these is repaired. */
 export const MAX_OPEN_GAPS = 64;
-/** After this many NAKs a gap is requested again only after its timeout, because the sender may be unable to resend it. */
+/**
+ * After this many NAKs a gap is requested again only after its timeout, because the sender may be unable to resend it.
+ */
 export const MAX_QUICK_NAKS = 16;
 
 /** The gaps as one array per field, so that a pass allocates nothing. */
@@ -165,7 +168,9 @@ export class OpenGaps {
     table.lastNakNs[index] = now.ns;
   }
 
-  /** A sender answers NAKs in order. So if data of a later NAK has arrived, retransmissions for earlier NAKs are lost. */
+  /**
+   * A sender answers NAKs in order. So if data of a later NAK has arrived, retransmissions for earlier NAKs are lost.
+   */
   private findLostResends(now: CycleTime): void {
     const table = this.table as GapTable;
     const dueNs = now.ns + this.repairTime.reorderingNs;
@@ -193,7 +198,8 @@ export class OpenGaps {
       const partEnd = isLastPlace ? end : offset + scanner.gapLength;
       const at = spare.appendPart(offset, partEnd, table, index);
       if (partEnd < end) {
-        spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0; // the data behind it arrived for the same NAK
+        // The data behind it arrived for the same NAK.
+        spare.nakNumbers[at] = ((spare.nakNumbers[at] as number) - 1) | 0;
       } else if (offset > start && (spare.nakCounts[at] as number) > 0) {
         // The retransmission has got this far, so the rest may be in flight.
         spare.dueNs[at] = Math.max(spare.dueNs[at] as number, now.ns + this.repairTime.estimateNs);

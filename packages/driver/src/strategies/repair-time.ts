@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Estimates the time from a NAK to the arrival of the data, so that a NAK is not repeated while a retransmission may be in flight. The
- * estimate is smoothed like the retransmission timer of TCP (RFC 6298): the mean plus four times the mean deviation. After a repeated NAK
- * it is unknown which retransmission arrived (Karn's algorithm), so such a repair can only raise the estimate. Data that arrived much
- * sooner than usual was probably reordered, not lost, and gets less weight.
+ * Estimates the time from a NAK to the arrival of the data, so that a NAK is not repeated while a retransmission may be
+ * in flight. The estimate is smoothed like the retransmission timer of TCP (RFC 6298): the mean plus four times the
+ * mean deviation. After a repeated NAK it is unknown which retransmission arrived (Karn's algorithm), so such a repair
+ * can only raise the estimate. Data that arrived much sooner than usual was probably reordered, not lost, and gets less
+ * weight.
  */
 
-/** Estimate before the first measurement: the time for which the reference's sender ignores NAKs for data it has just resent. */
+/**
+ * Estimate before the first measurement: the time for which the reference's sender ignores NAKs for data it has just
+ * resent.
+ */
 export const UNMEASURED_REPAIR_NS = 10_000_000;
 /** Upper bound of the estimate. */
 export const MAX_REPAIR_NS = 1_000_000_000;
@@ -51,8 +55,8 @@ export class RepairTime {
   }
 
   /**
-   * How long to wait for a frame that others have overtaken before it counts as lost. The same fraction of the round trip as in TCP
-   * (RFC 8985), and zero while frames arrive in order.
+   * How long to wait for a frame that others have overtaken before it counts as lost. The same fraction of the round
+   * trip as in TCP (RFC 8985), and zero while frames arrive in order.
    */
   get reorderingNs(): number {
     return this.#overtakenCountdown > 0 ? Math.min(this.estimateNs / 4, UNMEASURED_REPAIR_NS) : 0;
@@ -87,8 +91,9 @@ export class RepairTime {
   }
 
   /**
-   * Called when a gap is repaired after a repeated NAK. It is unknown which NAK was answered, but the repair took at most the time since the
-   * first one. Without this bound the estimate would keep growing on a path that loses many NAKs.
+   * Called when a gap is repaired after a repeated NAK. It is unknown which NAK was answered, but the repair took at
+   * most the time since the first one. Without this bound the estimate would keep growing on a path that loses many
+   * NAKs.
    *
    * @param elapsedNs time since the first NAK.
    */

@@ -16,7 +16,10 @@ const LONG_NS = UNMEASURED_REPAIR_NS;
 /** Additional delay of a gap behind an open one, before anything was measured. */
 const REORDERING_NS = LONG_NS / 4;
 
-/** An image of one term, and the requested gaps. Offsets and lengths in frames; `!` marks a gap that is requested for the first time. */
+/**
+ * An image of one term, and the requested gaps. Offsets and lengths in frames; `!` marks a gap that is requested for
+ * the first time.
+ */
 class Fixture {
   readonly asked: string[] = [];
   readonly term = AtomicBuffer.allocate(TERM_LENGTH);
@@ -65,7 +68,10 @@ class Fixture {
     return [...this.asked];
   }
 
-  /** Lets the detector measure the repair time, by default the shortest possible one, and see that frames arrive in order. */
+  /**
+   * Lets the detector measure the repair time, by default the shortest possible one, and see that frames arrive in
+   * order.
+   */
   measure(nowNs: number, repairNs = 1): void {
     const from = this.hwmPosition / FRAME;
     for (let i = 0; i < 300; i++) {

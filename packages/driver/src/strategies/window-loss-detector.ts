@@ -2,21 +2,23 @@
 /**
  * Requests all gaps of the current term of an image in parallel, for a stream with one receiver. Runs in the conductor.
  *
- * The reference's sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while (its linger), and
- * answers a NAK for any other range at once. A receiver that requests several ranges must therefore wait until a retransmission can have
- * arrived. Otherwise each lost datagram would be sent many times. The rules:
+ * The reference's sender remembers one range: the one that it resent last. It ignores NAKs for that range for a while
+ * (its linger), and answers a NAK for any other range at once. A receiver that requests several ranges must therefore
+ * wait until a retransmission can have arrived. Otherwise each lost datagram would be sent many times. The rules:
  *
- * - Each gap is requested after the configured delay. If frames have arrived out of order before, further gaps get some extra time, because
- *   most of them are filled without a NAK.
- * - Retransmissions arrive in the order of the NAKs. So when one arrives, those for earlier NAKs are lost and are requested again at once,
- *   or after the extra time if frames arrive out of order.
- * - The NAK for a single gap is repeated after the configured retry delay, then after twice that time, and so on. A sender that got the first
- *   NAK ignores the repetition. The reference repeats its one NAK at a constant delay. Here that would do harm: if NAKs arrive out of order,
- *   the sender remembers another range than the receiver expects, and answers each of them.
- * - A gap whose repair takes longer than usual on this path is requested again. The interval doubles each time, up to the interval at which
- *   the reference's sender would answer.
- * - The sender ignores a repeated NAK for the range that it resent last. So the receiver first sends a NAK for 32 bytes at the start of the
- *   frame behind the gap. No frame fits into that range, so the sender resends nothing but now remembers that range instead.
+ * - Each gap is requested after the configured delay. If frames have arrived out of order before, further gaps get some
+ *   extra time, because most of them are filled without a NAK.
+ * - Retransmissions arrive in the order of the NAKs. So when one arrives, those for earlier NAKs are lost and are
+ *   requested again at once, or after the extra time if frames arrive out of order.
+ * - The NAK for a single gap is repeated after the configured retry delay, then after twice that time, and so on. A
+ *   sender that got the first NAK ignores the repetition. The reference repeats its one NAK at a constant delay. Here
+ *   that would do harm: if NAKs arrive out of order, the sender remembers another range than the receiver expects, and
+ *   answers each of them.
+ * - A gap whose repair takes longer than usual on this path is requested again. The interval doubles each time, up to
+ *   the interval at which the reference's sender would answer.
+ * - The sender ignores a repeated NAK for the range that it resent last. So the receiver first sends a NAK for 32 bytes
+ *   at the start of the frame behind the gap. No frame fits into that range, so the sender resends nothing but now
+ *   remembers that range instead.
  *
  * @hot
  * @source aeron-driver/LossDetector
@@ -97,7 +99,8 @@ export class WindowLossDetector implements ImageLossDetector {
     this.completeOffset = completeOffset(termBuffer, Math.max(this.completeOffset, rebuildOffset), limitOffset);
     this.gaps.update(termBuffer, this.termId, this.completeOffset, now);
     if (this.scannedOffset === this.cutOffset && limitOffset > this.cutOffset) {
-      // The last gap may end inside a frame. A sender resends only whole frames, so a NAK for either part would never bring it.
+      // The last gap may end inside a frame. A sender resends only whole frames, so a NAK for either part would never
+      // bring it.
       this.gaps.clear();
       this.scannedOffset = this.completeOffset;
     }
@@ -185,7 +188,11 @@ export class WindowLossDetector implements ImageLossDetector {
     return this.requests.requestAgain(this.termId, start, (table.ends[index] as number) - start);
   }
 
-  /** Makes the sender remember another range if it ignores NAKs for longer than a repair takes. @returns whether the NAK was accepted. */
+  /**
+   * Makes the sender remember another range if it ignores NAKs for longer than a repair takes.
+   *
+   * @returns whether the NAK was accepted.
+   */
   private makeForget(termBuffer: AtomicBuffer): boolean {
     const { lastEnd } = this;
     const isUseful = this.repairTime.estimateNs < UNMEASURED_REPAIR_NS;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A receiver that gets the same packets in each pass, over a socket without system calls. For tests of allocation and micro-benchmarks. */
+/**
+ * A receiver that gets the same packets in each pass, over a socket without system calls. For tests of allocation and
+ * micro-benchmarks.
+ */
 import {
   AtomicCounter,
   type DatagramHandler,

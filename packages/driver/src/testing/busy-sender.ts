@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A sender with the same data to send in each pass, over a socket without system calls. For tests of allocation and micro-benchmarks. */
+/**
+ * A sender with the same data to send in each pass, over a socket without system calls. For tests of allocation and
+ * micro-benchmarks.
+ */
 import {
   FrameType,
   NAK_BLOCK_LENGTH,
@@ -21,7 +24,10 @@ const FEEDBACK_LENGTH = 64;
 export const GROUP_TAG = 7n;
 /** The range that the NAK requests: one of the two messages. */
 const LOST_LENGTH = 1056;
-/** The NAK changes to the other message every 3 s. One range that is requested for ever is a fault, which the sender reports. */
+/**
+ * The NAK changes to the other message every 3 s. One range that is requested for ever is a fault, which the sender
+ * reports.
+ */
 const PASSES_PER_RANGE = 150;
 
 /** A socket that discards everything. It can deliver a status message and a NAK at each poll. */
@@ -103,7 +109,10 @@ export function busySender(channel: UdpChannel, termCount: number, flowControl?:
       clock.nanoTime();
       position.set(start);
     },
-    /** A pass that sends, and one that has nothing to send. Time advances, because the sender does not expect its position to be reset. */
+    /**
+     * A pass that sends, and one that has nothing to send. Time advances, because the sender does not expect its
+     * position to be reset.
+     */
     passes: () => {
       nowNs += REST_CHECK_INTERVAL_NS;
       position.set(start);

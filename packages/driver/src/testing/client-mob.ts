@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Misbehaving clients: valid, invalid, mutated and random commands, and random writes to logs and counters. For tests. */
+/**
+ * Misbehaving clients: valid, invalid, mutated and random commands, and random writes to logs and counters. For tests.
+ */
 import { COMMANDS, CommandId, type CommandName, type LogBuffers } from '@aeron/codecs/internal';
 import { SeededRandom } from '@aeron/core/testing';
 import { ConductorHarness, onlyEvent } from './conductor-harness.ts';

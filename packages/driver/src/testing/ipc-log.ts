@@ -85,7 +85,11 @@ export class IpcLog {
     return claimFrame(this.#publisher, length);
   }
 
-  /** Only advances the tail, like a publisher that crashes directly afterwards. @returns the position after the claim. */
+  /**
+   * Only advances the tail, like a publisher that crashes directly afterwards.
+   *
+   * @returns the position after the claim.
+   */
   moveTailAndDie(length: number): number {
     locateTail(this.#publisher);
     return claimTail(this.#publisher, framedLength(this.#publisher, length));

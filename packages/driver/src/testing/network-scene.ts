@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Network publications and subscriptions of one client, driven by a test: it reports SETUP frames like the receiver, writes packets
- * to logs, and stores the positions of subscribers. For tests.
+ * Network publications and subscriptions of one client, driven by a test: it reports SETUP frames like the receiver,
+ * writes packets to logs, and stores the positions of subscribers. For tests.
  */
 import { computeTermIdFromPosition, indexByPosition, type LogBuffers, wrapTerms } from '@aeron/codecs/internal';
 import { AtomicCounter, type SocketAddress } from '@aeron/core/internal';

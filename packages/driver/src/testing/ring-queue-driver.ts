@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * For simulations: a whole driver in the calling thread, whose agents send their commands and wake-ups over the queues for threads.
- * The simulated platform interleaves them, as it does in each driver.
+ * For simulations: a whole driver in the calling thread, whose agents send their commands and wake-ups over the queues
+ * for threads. The simulated platform interleaves them, as it does in each driver.
  */
 import { type Agent, AgentInvoker, CompositeAgent, createRingQueueMemory } from '@aeron/core/internal';
 import { DriverConductor } from '../conductor/driver-conductor.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A plain socket in place of a sender: sends any frame for a test, valid or malformed, and records the replies. For tests.
+ * A plain socket in place of a sender: sends any frame for a test, valid or malformed, and records the replies. For
+ * tests.
  */
 import {
   DATA_HEADER_BLOCK_LENGTH,

@@ -128,7 +128,11 @@ export function parseWatch(text: string): boolean {
   return text === 'true';
 }
 
-/** A number without a unit is seconds, as in the reference. @throws AeronError INVALID_ARGUMENT unless the delay is above 0. */
+/**
+ * A number without a unit is seconds, as in the reference.
+ *
+ * @throws AeronError INVALID_ARGUMENT unless the delay is above 0.
+ */
 function parseDelayMs(text: string): number {
   const delayMs = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (delayMs === undefined || delayMs === 0) {

@@ -160,7 +160,10 @@ function backlogOf(
   };
 }
 
-/** The counter of a subscriber refers to an image or a publication. The URI of that publication can differ from the subscriber's. */
+/**
+ * The counter of a subscriber refers to an image or a publication. The URI of that publication can differ from the
+ * subscriber's.
+ */
 function subscriberOf(
   { stream, value, referenceId }: StreamCounter,
   receiver: Pair | undefined,

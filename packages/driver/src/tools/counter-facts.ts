@@ -72,7 +72,10 @@ export interface StreamGroup {
   readonly counters: readonly StreamCounter[];
 }
 
-/** The streams of the counters of some types, sorted by session, stream and channel. Counters with a malformed key are skipped. */
+/**
+ * The streams of the counters of some types, sorted by session, stream and channel. Counters with a malformed key are
+ * skipped.
+ */
 export function groupByStream(counters: readonly CopiedCounter[], typeIds: ReadonlySet<number>): StreamGroup[] {
   const groups = new Map<string, StreamCounter[]>();
   for (const { typeId, key, label, exactValue, referenceId } of counters) {

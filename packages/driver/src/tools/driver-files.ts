@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens the command-and-control file of a driver, of this or the reference implementation, for reading or for one write. Waits for a driver
- * that is starting.
+ * Opens the command-and-control file of a driver, of this or the reference implementation, for reading or for one
+ * write. Waits for a driver that is starting.
  */
 import { type CncFile, cncFilePath, DRIVER_TIMEOUT_MS, isDriverRunning, mapCncFile } from '@aeron/codecs/internal';
 import { AeronError, isAeronError } from '@aeron/core/internal';
@@ -14,7 +14,8 @@ export type DriverFileCall = Pick<ToolCall, 'ports' | 'directory' | 'timeoutMs' 
 /**
  * Maps the file. Waits until its driver has completed it. The caller closes it.
  *
- * @throws AeronError CNC_NOT_READY if there is none within `timeoutMs`; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS or MAPPING.
+ * @throws AeronError CNC_NOT_READY if there is none within `timeoutMs`; CNC_VERSION; CNC_CORRUPT; FILE_ACCESS or
+ * MAPPING.
  */
 export async function openCncFile(
   { ports, directory, timeoutMs, signal }: DriverFileCall,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes repeated snapshots of a driver. After a restart in the same directory it follows the new driver. Reads only. One per tool.
+ * Takes repeated snapshots of a driver. After a restart in the same directory it follows the new driver. Reads only.
+ * One per tool.
  */
 import { type CncFile, DRIVER_TIMEOUT_MS, mapCncFile } from '@aeron/codecs/internal';
 import { CountersReader, isAeronError, ManyToOneRingBuffer } from '@aeron/core/internal';

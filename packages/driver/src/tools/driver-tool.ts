@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * driver-tool: shows the driver of a directory and its start time, checks whether it is running, or requests its termination.
+ * driver-tool: shows the driver of a directory and its start time, checks whether it is running, or requests its
+ * termination.
  *
  * @source aeron-samples/DriverTool, driver_tool.c
  */

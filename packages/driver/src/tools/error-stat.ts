@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * error-stat: shows the distinct errors in the error log of a driver, or of another file that contains one (a mark file of an
- * archive or cluster). @source aeron-samples/ErrorStat, error_stat.c
+ * error-stat: shows the distinct errors in the error log of a driver, or of another file that contains one (a mark file
+ * of an archive or cluster).
+ *
+ * @source aeron-samples/ErrorStat, error_stat.c
  */
 import { DRIVER_TIMEOUT_MS, isDriverRunning } from '@aeron/codecs/internal';
 import { AeronError, AtomicBuffer, type DistinctError, distinctErrors } from '@aeron/core/internal';
@@ -18,7 +20,9 @@ export interface ErrorStatOptions {
   readonly fileOffset: number;
 }
 
-/** @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if that file has no log at the offset. */
+/**
+ * @throws AeronError as `openCncFile`; FILE_ACCESS, MAPPING or INVALID_ARGUMENT if that file has no log at the offset.
+ */
 export async function* errorStat(call: ToolCall, options: ErrorStatOptions): AsyncGenerator<string> {
   const { path, title, errors } =
     options.file === undefined ? await errorsOfDriver(call) : errorsOfFile(call, options.file, options.fileOffset);

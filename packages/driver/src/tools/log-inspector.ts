@@ -138,7 +138,8 @@ function headerFacts(header: DataHeaderFlyweight): object {
   };
 }
 
-// Formats message bodies as hexadecimal digits or characters. Works in pieces, because a body can exceed the maximum length of a string. Pure.
+// Formats message bodies as hexadecimal digits or characters. Works in pieces, because a body can exceed the maximum
+// length of a string. Pure.
 
 /** Format of message bodies. */
 export type BodyFormat = 'hex' | 'ascii';
@@ -147,7 +148,10 @@ const PIECE_LENGTH = 64 * 1024;
 const ASCII_END = 0x80;
 const ESCAPE = /(?![\n\t])\p{Cc}/gu;
 
-/** @param visible for terminals: prints control characters as dots. Otherwise they are unchanged, and non-ASCII bytes are printed as NUL. */
+/**
+ * @param visible for terminals: prints control characters as dots. Otherwise they are unchanged, and non-ASCII bytes
+ * are printed as NUL.
+ */
 export function* bodyText(
   { bytes }: AtomicBuffer,
   offset: number,

@@ -8,7 +8,10 @@ import { type ToolCall, textOf } from './tool-call.ts';
 const HEADER =
   '#OBSERVATION_COUNT,TOTAL_BYTES_LOST,FIRST_OBSERVATION,LAST_OBSERVATION,SESSION_ID,STREAM_ID,CHANNEL,SOURCE';
 
-/** @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver; MAPPING. */
+/**
+ * @throws AeronError FILE_ACCESS if the report does not exist or can't be read; CNC_NOT_READY if there is no driver;
+ * MAPPING.
+ */
 export function* lossStat({ ports, directory, json }: ToolCall): Generator<string> {
   const path = lossReportPath(directory);
   if (ports.files.kind(path) === 'none') {

@@ -59,8 +59,8 @@ export function statDocument(snapshot: DriverSnapshot): object {
   };
 }
 
-// Selects the counters that aeron-stat shows. Pure. Patterns are regular expressions that can match any part of the text. A pattern
-// does not apply to counter types without that field, as in the reference.
+// Selects the counters that aeron-stat shows. Pure. Patterns are regular expressions that can match any part of the
+// text. A pattern does not apply to counter types without that field, as in the reference.
 //
 // ```
 //               type  identity          session  stream  channel

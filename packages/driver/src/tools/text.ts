@@ -71,8 +71,8 @@ export function digitCount(value: number): number {
   return String(Math.max(value, 0)).length;
 }
 
-// Makes text from shared memory printable. Every process with write access to the directory can write labels, channels and
-// error texts, so their control characters must not reach a terminal. Pure.
+// Makes text from shared memory printable. Every process with write access to the directory can write labels, channels
+// and error texts, so their control characters must not reach a terminal. Pure.
 
 const CONTROL = /\p{Cc}/gu;
 const CONTROL_WITHIN_LINES = /(?![\n\t])\p{Cc}/gu;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the generator refuses, with its two-line errors, and how it names things. The code itself: tools/codegen/sbe-messages.slow.test.ts. */
+/**
+ * What the generator refuses, with its two-line errors, and how it names things. The code itself:
+ * tools/codegen/sbe-messages.slow.test.ts.
+ */
 
 import type { SchemaFile } from '../schema/element.ts';
 import { generateSbe } from './generate.ts';

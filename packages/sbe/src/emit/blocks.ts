@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Emits what a message and an element of a group have in common: their properties, and the copies to and from plain objects. */
+/**
+ * Emits what a message and an element of a group have in common: their properties, and the copies to and from plain
+ * objects.
+ */
 import type { Block, Data, Field, Group, Schema } from '../model/model.ts';
 import { clearGaps, versionCheck } from './checks.ts';
 import { canBeLeftOut, constantAccessor, fieldAccessors, plainField } from './fields.ts';

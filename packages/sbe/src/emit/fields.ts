@@ -204,7 +204,8 @@ function arrayAccessors(field: Field, type: ArrayType, schema: Schema, at: strin
   ];
 }
 
-// How single values are read and written: what stands on the wire, what the API has, and the value that means that there is none.
+// How single values are read and written: what stands on the wire, what the API has, and the value that means that
+// there is none.
 
 /** Expressions for one value. */
 export interface Value {

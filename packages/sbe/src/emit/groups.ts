@@ -48,7 +48,7 @@ export function emptyTailConstant(scope: Scope, bytes: readonly number[], of: st
   const value = bytes.some((byte) => byte !== 0)
     ? `Uint8Array.of(${bytes.join(', ')})`
     : `new Uint8Array(${bytes.length})`;
-  return documented(`What follows the fixed fields of ${of} until something is set: empty groups and data.`, [
+  return documented(`The empty groups and data behind the fixed fields of ${of}.`, [
     `const ${scope.emptyTail} = ${value};`,
   ]);
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Where groups and variable-length data are. They follow the block one after the other, so each place depends on what is before
- * it, and the expressions that find it are built here.
+ * Where groups and variable-length data are. They follow the block one after the other, so each place depends on what
+ * is before it, and the expressions that find it are built here.
  */
 import { type Block, type Data, ENCODING_LENGTH, type Group, type Schema } from '../model/model.ts';
 import { capitalized } from '../model/names.ts';
@@ -46,7 +46,9 @@ export function dataLength(data: Data, { isLittleEndian }: Schema, start: string
   return readNumber(encoding, isLittleEndian, `${start} - ${prefixLength(data)}`);
 }
 
-/** The last argument of functions that read or write the length of data; none for the usual one, a little-endian u32. */
+/**
+ * The last argument of functions that read or write the length of data; none for the usual one, a little-endian u32.
+ */
 export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
   if (data.lengthEncoding === 'u8') {
     return ", 'u8'";
@@ -56,8 +58,8 @@ export function lengthArgument(data: Data, { isLittleEndian }: Schema): string {
 }
 
 /**
- * Statements that return where the part with this number starts: at the length of data, or at the header of a group. The number behind
- * the last part stands for the end of the block.
+ * Statements that return where the part with this number starts: at the length of data, or at the header of a group.
+ * The number behind the last part stands for the end of the block.
  *
  * @param change added to the result, such as ` + 4`.
  */

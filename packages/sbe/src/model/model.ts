@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * An SBE schema with every type and offset resolved. Both front ends (schema files, and the tables of this repository) produce it,
- * and the emitter reads only this. An SBE message is a header, a block of fixed fields, repeating groups, and variable-length
- * data, in that order.
+ * An SBE schema with every type and offset resolved. Both front ends (schema files, and the tables of this repository)
+ * produce it, and the emitter reads only this. An SBE message is a header, a block of fixed fields, repeating groups,
+ * and variable-length data, in that order.
  */
 
 /** Encodings of numbers. */
@@ -38,7 +38,10 @@ export type FieldType =
   | { readonly kind: 'boolean'; readonly encoding: Encoding }
   /** A string of one character. */
   | { readonly kind: 'char' }
-  /** One of the values of an enumeration. `isOpen`: the type in the API is `number`, because a peer may send any other value. */
+  /**
+   * One of the values of an enumeration. `isOpen`: the type in the API is `number`, because a peer may send any other
+   * value.
+   */
   | { readonly kind: 'enum'; readonly encoding: Encoding | 'char'; readonly name: string; readonly isOpen: boolean }
   /** Text of a fixed length, filled up with zeros. */
   | { readonly kind: 'text'; readonly encoding: TextEncoding }
@@ -201,7 +204,9 @@ export interface Message extends Block, Named {
   readonly templateId: number;
   readonly sinceVersion: number;
   readonly doc: string;
-  /** Whether constants for the offsets of the fields are wanted, for fields that are also reached with ordered accesses. */
+  /**
+   * Whether constants for the offsets of the fields are wanted, for fields that are also reached with ordered accesses.
+   */
   readonly withOffsets: boolean;
 }
 

@@ -12,7 +12,10 @@ export interface SchemaFile {
 /** Reads a file that another one includes. `href` is relative to the folder of the other one. */
 export type ReadInclude = (href: string, from: string) => SchemaFile;
 
-/** Something in a schema that is wrong or not supported. The message has two lines: what is wrong and where, and what to do. */
+/**
+ * Something in a schema that is wrong or not supported. The message has two lines: what is wrong and where, and what to
+ * do.
+ */
 export class SchemaError extends Error {
   override readonly name = 'SchemaError';
 
@@ -138,7 +141,10 @@ function ownText({ children }: XmlElement): string {
   return children.map((child) => (child instanceof XmlText ? child.text : '')).join('');
 }
 
-/** Turns the nodes of one file into elements. Nodes come in the order of the text, so their lines are counted along the way. */
+/**
+ * Turns the nodes of one file into elements. Nodes come in the order of the text, so their lines are counted along the
+ * way.
+ */
 class FileReader {
   readonly #file: SchemaFile;
   readonly #readInclude: ReadInclude;

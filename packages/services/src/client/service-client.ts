@@ -37,14 +37,15 @@ export interface ClientBase<S extends Shape> extends TopicCalls, AsyncDisposable
   /** The events of the service, as a topic: `client.events.consume('journal')`. */
   readonly events: ConsumableTopic<ServiceEvent<S['events']>>;
   /**
-   * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission `admin`.
+   * Begins a version that has `activation: 'manual'`, and resolves after its migration. It needs the permission
+   * `admin`.
    *
    * @throws CallError NOT_READY unless all members run that version; HANDLER_FAILED if its migration has failed.
    */
   activate(version: number, options?: CallOptions): Promise<void>;
   /**
-   * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions declare.
-   * It needs the permission `admin`.
+   * Changes a limit on all members, without a new version. It holds until it is set again, whatever later versions
+   * declare. It needs the permission `admin`.
    *
    * @param length in bytes, or as text such as `'2g'`. Null goes back to the declared value or the default.
    */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same commands. An
- * operator's value wins, then one that the code declares, then a share of the first leader's heap or disk. See ADR 229.
+ * Decides how much memory and disk a service may use. The limits are replicated, so all members refuse the same
+ * commands. An operator's value wins, then one that the code declares, then a share of the first leader's heap or disk.
+ * See ADR 229.
  */
 import { isCount } from '../wire/fields.ts';
 import type { Rules } from './rules.ts';
@@ -30,7 +31,9 @@ const MEMORY_LIMIT_NAMES = Object.keys(HEAP_SHARES) as readonly (keyof MemoryLim
 const DISK_LIMIT_NAMES = ['topicDiskLength', 'deadLetterDiskLength'] as const;
 const LIMIT_NAMES = [...MEMORY_LIMIT_NAMES, ...DISK_LIMIT_NAMES];
 
-/** The replicated facts from which the limits follow. The sizes are those of the leader when the first version began. */
+/**
+ * The replicated facts from which the limits follow. The sizes are those of the leader when the first version began.
+ */
 export interface LimitFacts {
   readonly heapLength: number;
   readonly diskLength: number;

@@ -124,11 +124,12 @@ export class ServiceDefinition<S extends Shape> implements Definition<S> {
    * Says who may call a command or a query, or see an event. Unless the function returns true, the call fails with
    * FORBIDDEN, or the event is left out for that caller. Four names are special:
    *
-   * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that made it.
+   * - `consumers` is asked with the name of a consumer of the events. Without it, a name is only for the caller that
+   *   made it.
    * - `topics` is asked with an action and the name of a topic, and can forbid what a grant or an access list allows.
    *   With it, no grant is needed to create a topic, or to publish, read or consume where the topic has no access list.
-   * - `admin` allows `activate`, `setLimit`, `client.admin`, and using the consumers of others for the events. Without it,
-   *   only members may, or anybody if the cluster has neither keys nor an authenticator.
+   * - `admin` allows `activate`, `setLimit`, `client.admin`, and using the consumers of others for the events. Without
+   *   it, only members may, or anybody if the cluster has neither keys nor an authenticator.
    * - `*` applies to all other names that have no permission of their own. Without it, those are open to all clients.
    *   It never allows what would be forbidden without it. It gets no value, so it is asked before the schema.
    */

@@ -60,8 +60,8 @@ export interface ReadonlyTable<Row, Key extends TableKey = string, Indexes = Non
   /** All keys with their rows. */
   entries(): IterableIterator<[Key, Frozen<Row>]>;
   /**
-   * Keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A loop may change the
-   * table, and then goes on behind the last row that it has seen.
+   * Keys and rows in the order of an index: `orders.range('book', ['ACME', 'sell'], { lte: 100 })`. A loop may change
+   * the table, and then goes on behind the last row that it has seen.
    */
   range<Name extends keyof Indexes>(
     index: Name,
@@ -102,8 +102,8 @@ export interface TableType<Row, Key extends TableKey, Indexes = None> extends Ta
   /** Only for type inference. */
   readonly types?: { readonly row: Row; readonly key: Key; readonly indexes: Indexes };
   /**
-   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in the order in which their
-   * keys were added. A row is left out if one of the fields is null or missing.
+   * Adds an ordered index: `.index('book', ['symbol', '-price'])`. Rows with equal values are in the order in which
+   * their keys were added. A row is left out if one of the fields is null or missing.
    */
   index<Name extends string, const Fields extends readonly IndexField<Row>[]>(
     name: Name,
@@ -208,13 +208,13 @@ export interface Context<S extends Shape> {
 }
 
 /**
- * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may use
- * the memory for keys and answers, less half of what the other identities use.
+ * Bounds for what callers can make a service spend. They are rules, so a change needs a new version. An identity may
+ * use the memory for keys and answers, less half of what the other identities use.
  */
 export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /**
-   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer 20.
-   * Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
+   * The work of one handler; default 4 million. A row of a loop costs 1, a lookup 4, and a change, an event or a timer
+   * 20. Each 16 bytes that are copied cost 1 more. Beyond it, the call fails with LIMIT_REACHED.
    */
   readonly maxWork: number;
   /** How long an idempotency key is sure to hold; default 2 minutes. */
@@ -226,13 +226,16 @@ export interface ServiceLimits extends MemoryLimits, DiskLimits {
   /** Events are deleted at this age; by default never. */
   readonly eventMaxAgeMs: number;
   /**
-   * With `drop`, the default, these two limits delete the oldest events. With `refuse`, those that a named consumer lacks
-   * stay, and commands that emit are refused at `eventDiskLength`.
+   * With `drop`, the default, these two limits delete the oldest events. With `refuse`, those that a named consumer
+   * lacks stay, and commands that emit are refused at `eventDiskLength`.
    */
   readonly whenEventsFull: 'drop' | 'refuse';
 }
 
-/** The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. Those for keys and answers are also at most 1/32 of the disk. */
+/**
+ * The limits that an operator can change with `setLimit`. With a heap of less than 2 GiB, all defaults are lower. Those
+ * for keys and answers are also at most 1/32 of the disk.
+ */
 export interface MemoryLimits {
   /**
    * Bytes of heap for rows and timers; default a quarter of the first leader's heap. Beyond that, commands that would
@@ -251,8 +254,8 @@ export interface MemoryLimits {
 /** Further limits that an operator can change with `setLimit`. Each caller has a share of them. */
 export interface DiskLimits {
   /**
-   * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a third of the
-   * first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
+   * Bytes for the stored messages of one publisher. Beyond that, publishing fails with LIMIT_REACHED. The default is a
+   * third of the first leader's disk without its reserve, and does not apply in a cluster without keys and principals.
    */
   readonly topicDiskLength: number;
   /**

@@ -71,8 +71,12 @@ export interface RequestLimits {
   readonly onSent: (() => void) | undefined;
   /** The greatest length of an item for the envelope, in bytes; 0 for a message of its own. */
   readonly itemLength: number;
-  /** Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost. */
+  /**
+   * Whether the request may go on to a cluster with another history, because its answer tells the caller what is lost.
+   */
   readonly outlivesHistory?: boolean;
-  /** Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service. */
+  /**
+   * Whether the service keeps this query until it has something to tell. Then a long wait is no sign of a hung service.
+   */
   readonly waitsForNews?: boolean;
 }

@@ -58,8 +58,8 @@ const ENVELOPE: Omit<Envelope, 'pack'> = {
 /** The timeout and the abort signal of a call. */
 export interface CallOptions {
   /**
-   * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this client
-   * was answered. So a batch of any length does not fail while it makes progress.
+   * The time for the whole call. Without it, a call fails after 30 s in which neither it nor an earlier call of this
+   * client was answered. So a batch of any length does not fail while it makes progress.
    */
   readonly timeoutMs?: Duration | undefined;
   /** Ends the wait. The call then fails with ABORTED. */
@@ -68,7 +68,10 @@ export interface CallOptions {
 
 /** The options of a command. */
 export interface CommandOptions extends CallOptions {
-  /** Calls with the same key run once, whichever client of this identity makes them, and all get the first result. See `keyTtlMs`. */
+  /**
+   * Calls with the same key run once, whichever client of this identity makes them, and all get the first result. See
+   * `keyTtlMs`.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 

@@ -8,7 +8,9 @@ import { refuseUnknown, type TopicLink } from './topic-link.ts';
 export interface RemoveOptions extends CallOptions {
   /** This caller becomes the owner of the topics, the consumers and the dead letters, so that none is deleted. */
   readonly heir?: string | undefined;
-  /** Without an heir, deletes also the topics that other callers have used, or that a grant or a list lets them read. */
+  /**
+   * Without an heir, deletes also the topics that other callers have used, or that a grant or a list lets them read.
+   */
   readonly force?: boolean | undefined;
 }
 

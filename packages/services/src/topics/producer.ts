@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends the messages of one client to one topic, in batches and in the order of the calls. Each batch is a command, so it
- * is applied once, whatever happens to the leader.
+ * Sends the messages of one client to one topic, in batches and in the order of the calls. Each batch is a command, so
+ * it is applied once, whatever happens to the leader.
  */
 
 import { fail } from '@aeron/core/portable';
@@ -11,7 +11,10 @@ import { PUBLISH_RESULT } from '../wire/results.ts';
 import type { PublishResult } from '../wire/topic-values.ts';
 import { hasCode, type TopicLink } from './topic-link.ts';
 
-/** With this many batches on their way, further messages collect in one. An entry costs the members more than 100 messages do. */
+/**
+ * With this many batches on their way, further messages collect in one. An entry costs the members more than 100
+ * messages do.
+ */
 const MAX_SHORT_BATCHES = 2;
 const MAX_FULL_BATCHES = 16;
 const MAX_BATCH_COUNT = 1000;
@@ -163,8 +166,8 @@ export class Producer {
   }
 
   /**
-   * A batch that comes when the turn of the event loop is over waits for the next turn, and so do those behind it. If that
-   * were decided at the time of each call, a later message could be confirmed before an earlier one.
+   * A batch that comes when the turn of the event loop is over waits for the next turn, and so do those behind it. If
+   * that were decided at the time of each call, a later message could be confirmed before an earlier one.
    */
   #onAnswered(settle: () => void): void {
     const goOn = (): void => {

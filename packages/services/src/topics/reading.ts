@@ -17,8 +17,8 @@ const READS_AHEAD = 3;
 /** Each position that a consumer stores is an entry of the log. */
 const COMMIT_INTERVAL_MS = 100;
 /**
- * A session outlives its last message by several seconds. So an instance whose name was confirmed this recently still has
- * it. After a longer pause it asks again, before it hands out a message.
+ * A session outlives its last message by several seconds. So an instance whose name was confirmed this recently still
+ * has it. After a longer pause it asks again, before it hands out a message.
  */
 const CONFIRMED_FOR_MS = 1000;
 
@@ -109,7 +109,9 @@ class Cursor {
     this.#plan.signal?.removeEventListener('abort', this.#onAbort);
   }
 
-  /** A read names the place that the loop had when it was sent. If a new leader has gone by that, the loop asks again. */
+  /**
+   * A read names the place that the loop had when it was sent. If a new leader has gone by that, the loop asks again.
+   */
   async #nextResult(place: Place): Promise<ReadResult> {
     const { link } = this.#source;
     for (;;) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does. */
+/**
+ * What all topics of one client share: the calls to the cluster, the clock, and what has to end before the client does.
+ */
 import { DURATION_FORMS, type Duration, parseDurationMs, parseSize, SIZE_FORMS, type Size } from '@aeron/core/portable';
 import type { CallTransport, ClientHost } from '../session/call-transport.ts';
 import { type AskOptions, type CallOptions, type Calls, invalid, resultOf } from '../session/calls.ts';
@@ -15,7 +17,10 @@ import { decodeAgedOutcome, QUERY } from '../wire/envelope.ts';
 import { between, COUNT, isCount } from '../wire/fields.ts';
 import { MAX_DURATION_MS, PLAIN_NAME, parseCheckpoint, type Start, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
 
-/** How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and results. */
+/**
+ * How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and
+ * results.
+ */
 const LINGER_MS = 5000;
 /** The reads of all loops of a client ask for about this much, which the leader may have to keep for it. */
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
@@ -56,7 +61,10 @@ export class TopicLink {
     });
   }
 
-  /** Each read costs the leader a round with its followers, so it is long. The leader shortens it if its stream needs that. */
+  /**
+   * Each read costs the leader a round with its followers, so it is long. The leader shortens it if its stream needs
+   * that.
+   */
   get readLength(): number {
     const loopLength = Math.max(MIN_READ_LENGTH, Math.floor(CLIENT_READ_LENGTH / this.loopCount));
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
@@ -144,7 +152,8 @@ export class TopicLink {
   }
 
   /**
-   * A named consumer is part of a history. After a restore it is back at an older message, which its loop must not hide.
+   * A named consumer is part of a history. After a restore it is back at an older message, which its loop must not
+   * hide.
    *
    * @returns a function that throws a CallError HISTORY_CHANGED if the client has gone to another history since.
    */
@@ -162,7 +171,9 @@ export class TopicLink {
     };
   }
 
-  /** Waits for something that only tells the cluster what is done. Without a leader, the program must be able to end. */
+  /**
+   * Waits for something that only tells the cluster what is done. Without a leader, the program must be able to end.
+   */
   async linger(pending: Promise<unknown>): Promise<void> {
     let cancel = (): void => undefined;
     const overdue = new Promise<void>((resolve) => {

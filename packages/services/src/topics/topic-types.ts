@@ -25,7 +25,9 @@ export interface TopicSettingsOptions {
 
 /** The options of `client.topic`. */
 export interface TopicOptions<S extends Schema | undefined = undefined> extends TopicSettingsOptions, CallOptions {
-  /** Checks the values that this client publishes and reads, and gives them their type. Without it, values are bytes. */
+  /**
+   * Checks the values that this client publishes and reads, and gives them their type. Without it, values are bytes.
+   */
   readonly schema?: S;
   /** With false, a topic that does not exist is an error. Default: true, unless `owner` is given. */
   readonly create?: boolean | undefined;
@@ -61,9 +63,9 @@ export interface ConsumeOptions<Name = never> extends LoopOptions<Name> {
   /** Where a new consumer begins; default `start`. One that exists goes on where it was. */
   readonly from?: Exclude<Position, string> | 'start' | 'now' | undefined;
   /**
-   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. It is
-   * called each time that this instance gets the name, and takes the place of the cluster's position.
-   * A later instance has a higher `epoch`. Store it here, and check it in each transaction, to shut out the one before.
+   * Returns the checkpoint that you have stored with the effect of the last message, or undefined if there is none. It
+   * is called each time that this instance gets the name, and takes the place of the cluster's position. A later
+   * instance has a higher `epoch`. Store it here, and check it in each transaction, to shut out the one before.
    */
   readonly checkpoint?:
     | ((acquired: { readonly epoch: number }) => Promise<string | null | undefined> | string | null | undefined)
@@ -78,7 +80,9 @@ export interface WorkOptions {
   readonly concurrency?: number | undefined;
   /** A message that is not done after this time counts as failed; default 30 s. */
   readonly deadline?: Duration | undefined;
-  /** A message that has failed this often becomes a dead letter; default 5. The instance that has started last decides. */
+  /**
+   * A message that has failed this often becomes a dead letter; default 5. The instance that has started last decides.
+   */
   readonly maxDeliveries?: number | undefined;
   /** The wait after the first failure; default 1 s. It doubles with each further one. */
   readonly backoff?: Duration | undefined;
@@ -100,8 +104,8 @@ export type Only<Body, Name> = Body extends { readonly name: unknown } ? Extract
 export type WorkHandler<Body> = (message: MessageFacts & Body & Delivered) => unknown;
 
 /**
- * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client is
- * closed. They throw MESSAGES_GONE if retention has deleted their next message, and HISTORY_CHANGED after a restore.
+ * The calls that read a topic. Each rejects with a `CallError`. Loops wait through failovers, and end when the client
+ * is closed. They throw MESSAGES_GONE if retention has deleted their next message, and HISTORY_CHANGED after a restore.
  */
 export interface ReadableTopic<Body> {
   readonly name: string;
@@ -124,8 +128,9 @@ export interface ReadableTopic<Body> {
 /** The calls for named consumers. */
 export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /**
-   * The messages in their order, for the one instance that has the name. Other instances wait, and one of them takes over
-   * when it ends. A message is done when the loop asks for the next one. After a crash, the last ones can come again.
+   * The messages in their order, for the one instance that has the name. Other instances wait, and one of them takes
+   * over when it ends. A message is done when the loop asks for the next one. After a crash, the last ones can come
+   * again.
    */
   consume<Name extends NameOf<Body> = NameOf<Body>>(
     consumer: string,
@@ -188,7 +193,8 @@ export interface TopicCalls {
   /**
    * Opens a topic, and creates it if it does not exist.
    *
-   * @throws CallError INVALID_INPUT if it exists with other settings than those that are given; UNKNOWN_TOPIC; FORBIDDEN.
+   * @throws CallError INVALID_INPUT if it exists with other settings than those that are given; UNKNOWN_TOPIC;
+   * FORBIDDEN.
    */
   topic<S extends Schema | undefined = undefined>(
     name: string,

@@ -57,7 +57,9 @@ const NO_OPTIONS = {};
 const each = (messages: MessageFacts[]): MessageFacts[] => messages;
 const together = (messages: MessageFacts[]): MessageFacts[][] => (messages.length === 0 ? [] : [messages]);
 
-/** All that can be done with any topic. The public types say which part a user gets, and the service refuses the rest. */
+/**
+ * All that can be done with any topic. The public types say which part a user gets, and the service refuses the rest.
+ */
 class TopicHandle {
   readonly name: string;
   readonly #source: Source;

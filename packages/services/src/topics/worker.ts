@@ -22,7 +22,9 @@ import { type Source, untilAborted } from './reading.ts';
 import { boundedMs, hasCode } from './topic-link.ts';
 
 const WITHOUT_END = Number.POSITIVE_INFINITY;
-/** A worker asks in advance for the messages that it will handle during its next request, but for no longer than this. */
+/**
+ * A worker asks in advance for the messages that it will handle during its next request, but for no longer than this.
+ */
 const MAX_AHEAD_MS = 20;
 /** A message that no handler has begun is given back after this time, or a quarter of its deadline. */
 const MAX_QUEUED_MS = 1000;
@@ -36,7 +38,9 @@ const REPORT_ENTRY_LENGTH = 36;
 export interface Delivered {
   /** 1 for the first delivery. */
   readonly deliveryCount: number;
-  /** Fires when the deadline passes or the client closes. From then on, another worker can get the message and its key. */
+  /**
+   * Fires when the deadline passes or the client closes. From then on, another worker can get the message and its key.
+   */
   readonly signal: AbortSignal;
   /**
    * Moves the deadline to this long from now; by default, to the worker's `deadline`.
@@ -115,7 +119,10 @@ export class Worker {
   #handlerMs = WITHOUT_END;
   #requestMs = 0;
   #mayHaveWork = true;
-  /** The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without room. */
+  /**
+   * The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without
+   * room.
+   */
   #owesRequest = false;
   /** The reader id of the wait for work. */
   #awaiting: number | undefined;

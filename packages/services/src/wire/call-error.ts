@@ -60,7 +60,10 @@ export class CallError<Code extends string = string, Data = unknown> extends Err
   }
 }
 
-/** The answer for an error of the layer. Its text differs between versions of Node and of libraries, so nothing may depend on it. */
+/**
+ * The answer for an error of the layer. Its text differs between versions of Node and of libraries, so nothing may
+ * depend on it.
+ */
 export function failure(code: CallErrorCode, message: string): Failure {
   return { code, message: message.slice(0, LONGEST_MESSAGE).replace(/[\p{Cs}\ufeff]/gu, '?') };
 }

@@ -40,7 +40,9 @@ export function encode(value: unknown): Uint8Array {
   return encoder.encodeSharedRef(value);
 }
 
-/** The same with a buffer of its own. Code of the user can run while an outcome is in it, and that may call a client. */
+/**
+ * The same with a buffer of its own. Code of the user can run while an outcome is in it, and that may call a client.
+ */
 export function encodeOutcome(fields: readonly unknown[]): Uint8Array {
   return outcomeEncoder.encodeSharedRef(fields);
 }

@@ -22,7 +22,10 @@ export const MAX_LIST_LENGTH = 8000;
 export const MAX_MESSAGE_LENGTH = MAX_VALUE_LENGTH + 4096;
 /** No list of `MAX_LIST_LENGTH` bytes has more commands. */
 export const MAX_LIST_COUNT = 1000;
-/** The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may still run. */
+/**
+ * The data of a refusal that was decided before the log. The service does not remember it, so a copy of the command may
+ * still run.
+ */
 export const NOT_LOGGED = 'not-logged';
 
 export const HELLO = 0;

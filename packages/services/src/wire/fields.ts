@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The kinds of value that the fields of built-in calls have. Each checks what a client has sent, and describes itself. */
+/**
+ * The kinds of value that the fields of built-in calls have. Each checks what a client has sent, and describes itself.
+ */
 
 const MAX_NAME_LENGTH = 255;
 const SHOWN_LENGTH = 60;

@@ -20,11 +20,15 @@ const FIRST_SURROGATE = 0xd800;
 /** Added to the hash, so that 0, an empty text and an empty object differ. */
 const TAGS = { text: 1, integer: 2, float: 3, boolean: 4, bigint: 5, null: 6, array: 7, bytes: 8, record: 9 };
 const float = new DataView(new ArrayBuffer(8));
-/** Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row. */
+/**
+ * Recent short strings by their hash. Rows share them, so a name or a status is in memory once, not once for each row.
+ */
 const sharedTexts = Array<string>(16_384).fill('');
 const MAX_SHARED_LENGTH = 64;
 
-/** What V8 needs for a value besides its contents, in bytes. `heap.slow.test.ts` compares the sums with the real heap. */
+/**
+ * What V8 needs for a value besides its contents, in bytes. `heap.slow.test.ts` compares the sums with the real heap.
+ */
 const HEAP = {
   text: 24,
   number: 16,
@@ -35,7 +39,9 @@ const HEAP = {
   property: 40,
   bytes: 256,
 } as const;
-/** V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive. */
+/**
+ * V8 stores a shorter part of a string as a copy, and a longer one as a reference that keeps the whole string alive.
+ */
 const MIN_SLICE_LENGTH = 13;
 /** V8 keeps properties with whole numbers as names in an array, unless that would get a longer gap. */
 const MAX_INDEX_GAP = 1024;
@@ -60,8 +66,8 @@ function detached(text: string): string {
 
 /**
  * What a copy is for. Each does only the work that its purpose needs.
- * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes, its outermost object is not
- *   frozen, which tells that it must be copied again for a handler.
+ * - `state`: it is kept, and has a hash. It refers to nothing of the original. If it has bytes, its outermost object is
+ *   not frozen, which tells that it must be copied again for a handler.
  * - `handler`: code of the user gets it, so it is frozen and has its own bytes.
  * - `result`: it has a hash, and is encoded or dropped before other code runs. So it shares the bytes of the original.
  * - `request`: the same without a hash.
@@ -151,7 +157,8 @@ export class FrozenCopier {
       for (let i = 0; i < value.length; i++) {
         copy.push(this.#value(value[i], depth));
       }
-      return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth); // `push` has reserved room for 16 more items
+      // `push` has reserved room for 16 more items.
+      return this.#finished(this.#isForKeeping ? copy.slice() : copy, depth);
     }
     if (value instanceof Uint8Array) {
       this.#count(value.length);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of the messages of a topic. A producer writes them, the members store them as they are, and a consumer reads
- * them. All numbers are little-endian.
+ * The bytes of the messages of a topic. A producer writes them, the members store them as they are, and a consumer
+ * reads them. All numbers are little-endian.
  *
  * ```text
  * record:  u32 length of the value, + 2^31 for MessagePack | u16 length of the headers | u8 length of the key |

@@ -25,7 +25,11 @@ const FIXED_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 
 /** The number of those bytes that hold a length or a count. */
 const SIZE_LENGTHS = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4];
 
-/** Steps over MessagePack values without decoding them. @returns the offset behind `count` values. It is beyond `end` if the bytes lack something that they announce. */
+/**
+ * Steps over MessagePack values without decoding them.
+ *
+ * @returns the offset behind `count` values. It is beyond `end` if the bytes lack something that they announce.
+ */
 export function skipPackedValues(bytes: Uint8Array, offset: number, end: number, count: number): number {
   let position = offset;
   let missingCount = count;

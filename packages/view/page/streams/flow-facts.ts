@@ -58,7 +58,10 @@ function searchText({ source, publication, readers, driver }: Flow): string {
     .toLowerCase();
 }
 
-/** The least advanced position of each stage. Undefined for a stage that the stream lacks, or that is on an unknown machine. */
+/**
+ * The least advanced position of each stage. Undefined for a stage that the stream lacks, or that is on an unknown
+ * machine.
+ */
 export function stagesOf({ publication, images, readers }: Flow) {
   const least = (values: number[]) => (values.length === 0 ? undefined : values.reduce((a, b) => Math.min(a, b)));
   return {
@@ -69,7 +72,10 @@ export function stagesOf({ publication, images, readers }: Flow) {
   };
 }
 
-/** Whether the stream moves between drivers. They are sampled at different moments, so their positions can't be compared. */
+/**
+ * Whether the stream moves between drivers. They are sampled at different moments, so their positions can't be
+ * compared.
+ */
 export function isSkewed({ driver, source, readers }: Flow): boolean {
   return source.position.rate > 0 && readers.some((reader) => reader.driver !== driver);
 }

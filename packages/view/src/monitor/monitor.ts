@@ -203,7 +203,10 @@ export class History {
 // What each cluster member was during the last hour.
 
 const SPANS_MAX = 5000;
-/** Samples are rare while nobody watches. A change between samples this far apart leaves a blank, because its time is unknown. */
+/**
+ * Samples are rare while nobody watches. A change between samples this far apart leaves a blank, because its time is
+ * unknown.
+ */
 const UNOBSERVED_MS = 10_000;
 
 type OpenSpan = Span & { toMs: number };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Makes a snapshot fit for a public bug report. A host name can hide in any text that users choose, and no pattern finds them all. So
- * all such text is replaced. Equal texts get equal replacements, which keeps the picture intact.
+ * Makes a snapshot fit for a public bug report. A host name can hide in any text that users choose, and no pattern
+ * finds them all. So all such text is replaced. Equal texts get equal replacements, which keeps the picture intact.
  */
 import type { ClientState, DriverState, StreamState } from '@aeron/driver/findings';
 import type { Snapshot } from './snapshot.ts';

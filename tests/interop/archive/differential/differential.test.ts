@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The same seeded random steps on our archive and on the reference's. After each step their responses, signals, catalogs,
- * replays, segment files and error logs must be equal. AERON_DIFFERENTIAL_SEEDS=1-500 chooses other seeds.
+ * The same seeded random steps on our archive and on the reference's. After each step their responses, signals,
+ * catalogs, replays, segment files and error logs must be equal. AERON_DIFFERENTIAL_SEEDS=1-500 chooses other seeds.
  */
 import { rmSync } from 'node:fs';
 import { inspect, isDeepStrictEqual } from 'node:util';

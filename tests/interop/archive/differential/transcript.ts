@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The messages of an archive as lines, without what each archive chooses for itself: times, and ids other than of recordings. */
+/**
+ * The messages of an archive as lines, without what each archive chooses for itself: times, and ids other than of
+ * recordings.
+ */
 import { ControlResponseCode, RecordingSignal } from '@aeron/codecs/archive';
 import { correlationIdOf, type Message } from './control-link.ts';
 import { comparableText } from './known-differences.ts';

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a test asks of an archive client, of either implementation. Publications and subscriptions go by names: those of the
- * `InteropClient` beside it.
+ * What a test asks of an archive client, of either implementation. Publications and subscriptions go by names: those of
+ * the `InteropClient` beside it.
  */
 import type { MessageRun } from '../../support/interop-client.ts';
 

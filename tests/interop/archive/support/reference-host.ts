@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A process with archives and archive clients of the reference: interop.ArchivePeers. The tests of a file share one, since it takes
- * long to start.
+ * A process with archives and archive clients of the reference: interop.ArchivePeers. The tests of a file share one,
+ * since it takes long to start.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

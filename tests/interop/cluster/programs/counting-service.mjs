@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Answers each message with its number in the log and its text, as the reference's CountingService does. The number survives in snapshots.
+// Answers each message with its number in the log and its text, as the reference's CountingService does. The number
+// survives in snapshots.
 export function createService() {
   let count = 0;
   return {

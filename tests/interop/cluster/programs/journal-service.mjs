@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// As counting-service.mjs, but the number is the length of a file. The snapshot has it too, for the reference's CountingService.
+// As counting-service.mjs, but the number is the length of a file. The snapshot has it too, for the reference's
+// CountingService.
 export function createService() {
   let files;
   return {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A service that numbers the messages of the log. It answers as the reference's service of these tests does, and keeps its state in snapshots. */
+/**
+ * A service that numbers the messages of the log. It answers as the reference's service of these tests does, and keeps
+ * its state in snapshots.
+ */
 
 import type { AtomicBuffer } from '@aeron/client';
 import type { ClientSession, Cluster, ClusteredService, SnapshotMessages } from '@aeron/cluster';

@@ -79,8 +79,8 @@ export async function killForRestart(nodes: ClusterNodes, memberId: number): Pro
 }
 
 /**
- * Waits until all running nodes have committed the same log, and their services have read it. A service of the reference
- * that is behind when its leader goes never joins the next log (docs/interop.md).
+ * Waits until all running nodes have committed the same log, and their services have read it. A service of the
+ * reference that is behind when its leader goes never joins the next log (docs/interop.md).
  *
  * @returns the id of the leader.
  */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A cluster of one node, with the tools of both implementations. Each returns the exit code, a space, and the output. */
+/**
+ * A cluster of one node, with the tools of both implementations. Each returns the exit code, a space, and the output.
+ */
 import { ClusterClient, type ClusterClientOptions, ClusterTool } from '@aeron/cluster';
 import type { ClusterNodes } from '../../../support/cluster-nodes.ts';
 import { ReferencePeer } from '../../support/reference-peer.ts';

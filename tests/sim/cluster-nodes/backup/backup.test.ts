@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Backups of real members in virtual time. After a restore, the simulation compares each applied entry with the history of the old cluster. */
+/**
+ * Backups of real members in virtual time. After a restore, the simulation compares each applied entry with the history
+ * of the old cluster.
+ */
 
 import { once } from 'node:events';
 import { readCopies } from '@aeron/cluster/files/member-record';

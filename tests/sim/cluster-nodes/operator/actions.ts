@@ -33,7 +33,9 @@ const anyMember = ({ operator }: Scene): Machine => operator.cluster.random.pick
 const likelyFounder = (scene: Scene): Machine =>
   scene.operator.cluster.random.chance(0.5) ? (scene.operator.members[0] as Machine) : anyMember(scene);
 
-/** The only voter of an old history would serve it again. The command that has ended that history has warned of this. */
+/**
+ * The only voter of an old history would serve it again. The command that has ended that history has warned of this.
+ */
 function usableImages({ images, operator }: Scene): Image[] {
   return images.filter(
     ({ historyId, machine, voterCount }) =>

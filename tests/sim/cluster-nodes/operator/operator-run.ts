@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See ADR 219. */
+/**
+ * The scenario `cluster-operator`: real nodes and tools in the hands of an operator who makes mistakes. See ADR 219.
+ */
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulate } from '@aeron/cluster/testing';
 import { MemoryPool } from '@aeron/core/testing';

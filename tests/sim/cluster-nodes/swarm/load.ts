@@ -7,7 +7,10 @@ import type { Plan } from './plan.ts';
 
 const CALM_PAUSE_MS = 300;
 const MAX_BURST_STEPS = 60;
-/** A sender sends a few datagrams per duty cycle. With calm steps, a longer backlog takes more time than the checks allow. */
+/**
+ * A sender sends a few datagrams per duty cycle. With calm steps, a longer backlog takes more time than the checks
+ * allow.
+ */
 const MAX_CALM_BACKLOG_LENGTH = 1024 * 1024;
 
 /** The full load is on where it matters: around faults, and while a member catches up. Otherwise messages trickle. */

@@ -31,7 +31,10 @@ export interface Plan {
   readonly triggerRate: number;
   /** Time before the first fault. Some work in the background happens only once in a minute. */
   readonly uptimeMs: number;
-  /** Time before a round, if the cluster is healthy. In the first second after an election a member syncs and checks its files. */
+  /**
+   * Time before a round, if the cluster is healthy. In the first second after an election a member syncs and checks its
+   * files.
+   */
   readonly restMs: number;
   /** Snapshots before the first fault, each after some load. Retention gets time to act on them. */
   readonly earlySnapshotCount: number;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The course of one run: rounds of faults under load, then the checks of liveness. The kit compares all applied entries meanwhile. */
+/**
+ * The course of one run: rounds of faults under load, then the checks of liveness. The kit compares all applied entries
+ * meanwhile.
+ */
 
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import { HostileScene } from '../../hostile/hostile-scene.ts';
@@ -63,7 +66,9 @@ export class Script {
   readonly #supervisor: Supervisor;
   readonly #vandal: Vandal;
   readonly #hostile: HostileScene | undefined;
-  /** Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready. */
+  /**
+   * Members with damage, and their service at that time. Damage counts as repaired when a later start has become ready.
+   */
   readonly #damaged = new Map<SimulatedNode, unknown>();
   readonly #payloads = new TallyPayloads();
   #highestPosition = 0;
@@ -165,7 +170,9 @@ export class Script {
     return true;
   }
 
-  /** Timers and idempotency keys count in cluster time. They keep their durations if it has never left the true time. */
+  /**
+   * Timers and idempotency keys count in cluster time. They keep their durations if it has never left the true time.
+   */
   async #checkClusterTime(): Promise<void> {
     const { load } = this;
     const toleranceMs = CLOCK_TOLERANCE_MS + MAX_CLOCK_STEP_MS * (this.actions.get('clock') ?? 0);
@@ -300,7 +307,10 @@ export class Script {
     await (fault.isDamage && cluster.random.chance(0.4) ? this.#asLastWitness(node, begin) : begin());
   }
 
-  /** Damage loses an entry only if the member then forms a quorum with members that lack the entry. Chance seldom does that. */
+  /**
+   * Damage loses an entry only if the member then forms a quorum with members that lack the entry. Chance seldom does
+   * that.
+   */
   async #asLastWitness(node: SimulatedNode, damage: () => unknown): Promise<void> {
     const cluster = this.#cluster;
     const { held } = this.#supervisor;
@@ -334,7 +344,10 @@ export class Script {
     }
   }
 
-  /** Ends the faults of the network and of each node with this probability. Timed crashes stay, so they hit the recovery. */
+  /**
+   * Ends the faults of the network and of each node with this probability. Timed crashes stay, so they hit the
+   * recovery.
+   */
   #endFaults(probability: number): void {
     const { random, nodes } = this.#cluster;
     if (random.chance(probability)) {

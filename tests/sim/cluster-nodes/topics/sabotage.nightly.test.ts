@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds. */
+/**
+ * A random run must notice a product that breaks a guarantee of topics. Each test breaks one, and searches a few seeds.
+ */
 
 import { Deliveries } from '@aeron/cluster/topics/store/deliveries';
 import { Topics } from '@aeron/cluster/topics/store/topics';

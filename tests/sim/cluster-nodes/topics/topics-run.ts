@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The scenario `topics`: programs use topics on real nodes under random faults, and a checker judges what they saw. See ADR 244. */
+/**
+ * The scenario `topics`: programs use topics on real nodes under random faults, and a checker judges what they saw. See
+ * ADR 244.
+ */
 import { createHash } from 'node:crypto';
 import { SimulationFailure, simulateService } from '@aeron/cluster/testing';
 import { MemoryPool, SeededRandom, type SimulatedPlatform } from '@aeron/core/testing';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The course of one run with topics: rounds of faults, perhaps a backup and a restore, and then time for all to end. */
+/**
+ * The course of one run with topics: rounds of faults, perhaps a backup and a restore, and then time for all to end.
+ */
 import type { SimulatedCluster, SimulatedNode } from '@aeron/cluster/testing';
 import type { Moment } from '../../../support/topics/history.ts';
 import type { TopicWorkload, WorkloadPlan } from '../../../support/topics/workload.ts';

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there. */
+/**
+ * The states of one member as a graph. The rules can't be copied, so each new edge replays the events that led there.
+ */
 import type { MemberConfiguration as Configuration } from '@aeron/cluster/consensus/addresses';
 import type { Heard } from '@aeron/cluster/consensus/choose-configuration';
 import type { MemberMessage } from '@aeron/cluster/consensus/messages';

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 all,2,2,vvl,moves`: searches with each concurrency, terms, entries and roles. */
+/**
+ * `npm run script -- tests/sim/consensus/search/main.ts pairs,5,1 all,2,2,vvl,moves`: searches with each concurrency,
+ * terms, entries and roles.
+ */
 import { type Bounds, search } from './search.ts';
 
 for (const text of process.argv.slice(2)) {

@@ -24,7 +24,10 @@ export interface Bounds {
    * - `delays`: in addition, one message at a time may arrive at any later moment, and repeatedly.
    */
   readonly concurrency: 'pairs' | 'all' | 'delays';
-  /** One letter for each of three or four members at the start: `v` for a voter, `l` for a learner. Default: three fixed voters. */
+  /**
+   * One letter for each of three or four members at the start: `v` for a voter, `l` for a learner. Default: three fixed
+   * voters.
+   */
   readonly roles?: string | undefined;
   /** Needs `roles`. */
   readonly moves?: boolean | undefined;
@@ -135,8 +138,8 @@ class Search {
   }
 
   /**
-   * A member ends only by a change that no election can undo, and a change that is undone leaves no address behind. Only a
-   * leader says here that its configuration is committed; a follower learns that from it.
+   * A member ends only by a change that no election can undo, and a change that is undone leaves no address behind.
+   * Only a leader says here that its configuration is committed; a follower learns that from it.
    */
   #checkEnds(world: World): void {
     const { members } = world;

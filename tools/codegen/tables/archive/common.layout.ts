@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The archive's control protocol as tables: the schema, its enumerations, and the fields that most messages start with. */
+/**
+ * The archive's control protocol as tables: the schema, its enumerations, and the fields that most messages start with.
+ */
 import { chosen64, enumeration, i64, type Rows, schema } from '../../sbe-rows.ts';
 
 export const archive = schema('Archive', {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout tables of what an archive sends: responses, descriptors and signals to a session, and events about recordings to everybody. */
+/**
+ * Layout tables of what an archive sends: responses, descriptors and signals to a session, and events about recordings
+ * to everybody.
+ */
 import { ascii, exact64, i32, i64, message, one, varBytes } from '../../sbe-rows.ts';
 import { archive, controlResponseCode, RECORDING, recordingSignal, SESSION } from './common.layout.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Layout tables of messages that the reference does not have. Their template ids begin at 1000. The reference skips unknown template ids of the
- * cluster's schema, so the sender must not rely on an answer. See ADR 62.
+ * Layout tables of messages that the reference does not have. Their template ids begin at 1000. The reference skips
+ * unknown template ids of the cluster's schema, so the sender must not rely on an answer. See ADR 62.
  */
 import { ascii, boolean32, exact64, group, i32, i64, message } from '../../sbe-rows.ts';
 import { SNAPSHOT } from './backup.layout.ts';

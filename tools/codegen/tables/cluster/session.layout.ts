@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layout tables of what clients and the cluster send each other, and of the header in front of every application message. */
+/**
+ * Layout tables of what clients and the cluster send each other, and of the header in front of every application
+ * message.
+ */
 import { ascii, chosen64, exact64, i32, i64, message, one, type Rows, varBytes } from '../../sbe-rows.ts';
 import {
   adminRequestType,

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layouts of the commands from clients to the driver. The table in commands.ts assigns them to command ids. Code: generated/. */
+/**
+ * Layouts of the commands from clients to the driver. The table in commands.ts assigns them to command ids. Code:
+ * generated/.
+ */
 import { ascii, flags, i32, i64, layout, opaque64, varBytes } from '../../layout.ts';
 
 const CHANNEL = ascii().about('Channel URI.');

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Layouts of the events from the driver to its clients. The table in events.ts assigns them to event ids. Code: generated/. */
+/**
+ * Layouts of the events from the driver to its clients. The table in events.ts assigns them to event ids. Code:
+ * generated/.
+ */
 import { ascii, bytes, i16, i32, i64, layout, opaque64, u16 } from '../../layout.ts';
 
 const CORRELATION_ID = i64.about('Correlation id of the command.');

@@ -15,8 +15,8 @@ import type { Fingerprint } from './fingerprint.ts';
 const SYNC_POLL_MS = 1;
 
 /**
- * The progress of a consumer, as plain data. It identifies its recording by facts that a copy in another archive has too,
- * so a consumer can go on there.
+ * The progress of a consumer, as plain data. It identifies its recording by facts that a copy in another archive has
+ * too, so a consumer can go on there.
  */
 export interface Checkpoint {
   /** The id in the archive that the consumer has read last. */

@@ -25,7 +25,10 @@ const IDENTITY = ['streamId', 'initialTermId', 'startTimestamp'] as const;
 
 /** The options of `ArchiveClient.consume`. */
 export interface ConsumeOptions extends FollowListener, ReplayAddress {
-  /** Identifies the consumer. It resumes where the last consumer with this name stopped. A name belongs to one recording. */
+  /**
+   * Identifies the consumer. It resumes where the last consumer with this name stopped. A name belongs to one
+   * recording.
+   */
   readonly name: string;
   /**
    * A new consumer begins with the oldest message (`start`, the default), with what is recorded from now on (`now`), or
@@ -44,9 +47,15 @@ export interface ConsumeOptions extends FollowListener, ReplayAddress {
    * 1000.
    */
   readonly saveIntervalMs?: Duration | undefined;
-  /** The live stream. The consumer switches to it once it has read all older data. By default everything comes from the archive. */
+  /**
+   * The live stream. The consumer switches to it once it has read all older data. By default everything comes from the
+   * archive.
+   */
   readonly live?: LiveChannel | undefined;
-  /** Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested. Default false. */
+  /**
+   * Yields copies, which the application may keep. Otherwise `data` is valid only until the next message is requested.
+   * Default false.
+   */
   readonly copy?: boolean | undefined;
   /** Ends the iteration, which then rejects with the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -97,8 +106,8 @@ export class Consumer implements AsyncIterable<Message> {
   /**
    * Starts to read.
    *
-   * @throws ConfigurationError if another loop has the name, or if the name belongs to another recording; FollowError if
-   * the recording does not have the next message.
+   * @throws ConfigurationError if another loop has the name, or if the name belongs to another recording; FollowError
+   * if the recording does not have the next message.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<Message, undefined> {
     const lock = this.#file.lock(this.#client.config.errorHandler);
@@ -159,7 +168,9 @@ export class Consumer implements AsyncIterable<Message> {
     return checkpointAt({ recordingId, streamId, initialTermId, startTimestamp }, position, fingerprint);
   }
 
-  /** Reads the messages before a position, from the start of their term, which is the nearest known start of a frame. */
+  /**
+   * Reads the messages before a position, from the start of their term, which is the nearest known start of a frame.
+   */
   async #fingerprintAt(descriptor: RecordingDescriptor, end: number): Promise<Fingerprint> {
     const { recordingId, startPosition, termBufferLength } = descriptor;
     const { replayChannel, replayStreamId, signal } = this.#options;

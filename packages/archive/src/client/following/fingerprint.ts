@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A recording uses its positions again after a truncation, a restore or a power failure. So a reader keeps hashes of
- * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a replay,
- * so it also works with an archive of the reference.
+ * the messages before its position, and reads these messages again whenever it resumes. That needs nothing but a
+ * replay, so it also works with an archive of the reference.
  */
 import type { Image, Message } from '@aeron/client';
 import { ImageFragmentAssembler } from '@aeron/client/low-level';
@@ -125,7 +125,9 @@ export function* compareSpans(
   return true;
 }
 
-/** Whether an archive has refused a replay that begins within a frame. Older ones of the reference have no code for it. */
+/**
+ * Whether an archive has refused a replay that begins within a frame. Older ones of the reference have no code for it.
+ */
 export function isWithinFrame(error: unknown): boolean {
   return error instanceof ArchiveError && error.message.includes('does not point to a valid frame');
 }

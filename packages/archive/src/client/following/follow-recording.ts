@@ -73,7 +73,9 @@ export interface FollowListener {
   onLiveJoined?(joinDifference: number): void;
   /** The live stream was lost. The missing data comes from the recording, as soon as possible. */
   onLiveLeft?(): void;
-  /** A step has failed, and is retried. Without this listener the client's error handler is told, at most once in 10 s. */
+  /**
+   * A step has failed, and is retried. Without this listener the client's error handler is told, at most once in 10 s.
+   */
   onError?(error: Error): void;
 }
 

@@ -192,7 +192,9 @@ export class AskedRecording {
     };
   }
 
-  /** Our archive reports position 0 at once. One that does not know the request ignores it, and answers the next one. */
+  /**
+   * Our archive reports position 0 at once. One that does not know the request ignores it, and answers the next one.
+   */
   async #probe(): Promise<boolean> {
     const client = this.#client;
     const answered = new AbortController();

@@ -13,7 +13,8 @@ const MAX_LISTED_COUNT = 100;
 const support = new WeakMap<ArchiveSession, boolean>();
 
 /**
- * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the sync level was set to 0.
+ * Protects all later recordings and replications of the session: they get frame checksums, and are synced unless the
+ * sync level was set to 0.
  *
  * @returns the sync level of these recordings; undefined if the archive can't protect them.
  */

@@ -17,7 +17,10 @@ import type { Session } from './sessions.ts';
 
 /** Room for three texts as long as a channel URI may be. */
 const BUFFER_LENGTH = 16 * 1024;
-/** A subscriber that reads nothing at all loses the events that do not fit this memory. That is about 10,000 ordinary ones. */
+/**
+ * A subscriber that reads nothing at all loses the events that do not fit this memory. That is about 10,000 ordinary
+ * ones.
+ */
 const MAX_WAITING_LENGTH = 4 * 1024 * 1024;
 /** What an event takes besides its bytes. */
 const EVENT_LENGTH = 256;

@@ -50,7 +50,10 @@ const MAX_SESSIONS_PER_IMAGE = 10;
 /** So many sessions beyond a limit may exist to tell their clients about it. */
 const REFUSED_SESSIONS_MAX = 16;
 
-/** Listings and replications keep the texts of their requests. This length fits the four longest channels, and credentials. */
+/**
+ * Listings and replications keep the texts of their requests. This length fits the four longest channels, and
+ * credentials.
+ */
 const MAX_REQUEST_LENGTH = 32 * 1024;
 const MESSAGES = ARCHIVE_SCHEMA.messages;
 /**

@@ -67,7 +67,8 @@ function* retentionPass(archive: ServerOperations, rules: RetentionRules): Reten
     yield;
   }
   for (const cut of planRetention([...recordings.values()], rules, segmentTimes.nowMs)) {
-    // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of date.
+    // Clients were served between the steps. If one has extended, truncated or purged the recording, the cut is out of
+    // date.
     if (recordings.get(cut.recordingId)?.descriptor.stopPosition === catalog.find(cut.recordingId)?.stopPosition) {
       yield rules.isDryRun ? { ...cut, isDeleted: false } : yield* carryOut(archive, cut);
     }

@@ -90,7 +90,11 @@ export class Segments {
     });
   }
 
-  /** Deletes a recording. It answers when the catalog is on the disk. @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC. */
+  /**
+   * Deletes a recording. It answers when the catalog is on the disk.
+   *
+   * @throws ArchiveError UNKNOWN_RECORDING, ACTIVE_RECORDING, GENERIC.
+   */
   purge(request: PurgeClient, recordingId: number): void {
     const { replays, deletions } = this.#operations;
     const { catalog, durability, store } = this.#dependencies;
@@ -140,7 +144,11 @@ export class Segments {
     return this.#operations.deletions.start(request, { recordingId, fileNames });
   }
 
-  /** Detaches the segments before a position, and deletes their files. It answers as `purge` does. @throws ArchiveError. */
+  /**
+   * Detaches the segments before a position, and deletes their files. It answers as `purge` does.
+   *
+   * @throws ArchiveError.
+   */
   purgeSegments(request: PurgeClient, recordingId: number, newStartPosition: number): void {
     const recording = this.#checkNewStart(recordingId, newStartPosition);
     this.#operations.deletions.checkIdle(recordingId);
@@ -192,7 +200,8 @@ export class Segments {
     try {
       applyMigration(migration, { store, catalog });
     } catch (error) {
-      undoMigration(migration, { store, catalog }); // if this fails too, the change stays pending and the next start finishes it
+      // If this fails too, the change stays pending and the next start finishes it.
+      undoMigration(migration, { store, catalog });
       pendingChanges.remove(migration);
       throw error;
     }

@@ -17,7 +17,9 @@ const FILE_NAME = /^[\w.+-]{1,200}\.dat$/;
 
 export class SharedFiles {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
-  /** By cluster id. A share outlives its session, so that a member that restarts for a repair still helps the others. */
+  /**
+   * By cluster id. A share outlives its session, so that a member that restarts for a repair still helps the others.
+   */
   readonly #shares = new Map<number, { directory: string; readNs?: number }>();
 
   constructor(platform: Pick<Platform, 'clock' | 'files'>) {
@@ -37,7 +39,11 @@ export class SharedFiles {
     return share.readNs === undefined ? -1 : Math.floor((this.#platform.clock.nanoTime() - share.readNs) / NS_PER_MS);
   }
 
-  /** Sends the whole range. The session serves no further request until the client has taken it. @throws ArchiveError. */
+  /**
+   * Sends the whole range. The session serves no further request until the client has taken it.
+   *
+   * @throws ArchiveError.
+   */
   read({ session, correlationId }: ControlRequest, fields: ReadFileRequestFields): void {
     const bytes = this.#bytesOf(fields);
     for (let start = 0; start < bytes.length; start += CHUNK_LENGTH) {

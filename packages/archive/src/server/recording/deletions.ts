@@ -112,7 +112,10 @@ export class Deletions {
     return fileNames.length;
   }
 
-  /** Takes the same steps as `start`, but waits for each sync in the background. So retention does not hold up recordings. */
+  /**
+   * Takes the same steps as `start`, but waits for each sync in the background. So retention does not hold up
+   * recordings.
+   */
   purge(request: DeletionClient, plan: PurgePlan): void {
     const change = { type: 'delete', fileNames: plan.fileNames } as const;
     this.#active.set(plan.recordingId, plan);

@@ -16,7 +16,10 @@ import type { Recordings } from './recordings.ts';
  * again.
  */
 const HOLD_NS = 1_000_000_000;
-/** The limit for one recording and kind of position, which also holds for members and local clients. Further requests are answered at once. */
+/**
+ * The limit for one recording and kind of position, which also holds for members and local clients. Further requests
+ * are answered at once.
+ */
 const MAX_WAIT_COUNT = 10_000;
 
 interface Wait {
@@ -208,7 +211,11 @@ class RecordingWaits implements Session {
     this.#onClosed();
   }
 
-  /** Keeps the waits after the reported position, up to `endPosition`. @returns the number of waits that were answered. */
+  /**
+   * Keeps the waits after the reported position, up to `endPosition`.
+   *
+   * @returns the number of waits that were answered.
+   */
   #answer(report: PositionReport, endPosition: number): number {
     const waits = this.#waits;
     this.#waits = [];

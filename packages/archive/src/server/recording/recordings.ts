@@ -92,7 +92,8 @@ export class Recordings {
       rights.refuse(`it can't spy on the archive's driver. Record with the source location REMOTE: channel=${channel}`);
     }
     const key = requested.key ?? recordingKey(streamId, uri);
-    // Two owners may record the same channel, because each gets only its own publications. Otherwise one could block the other.
+    // Two owners may record the same channel, because each gets only its own publications. Otherwise one could block
+    // the other.
     if (this.subscriptions.some(({ facts }) => facts.key === key && facts.owner === owner)) {
       throw new ArchiveError('ACTIVE_SUBSCRIPTION', `recording exists for streamId=${streamId} channel=${channel}`);
     }

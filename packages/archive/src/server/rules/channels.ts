@@ -59,8 +59,8 @@ export function strippedChannel(uri: ChannelUri, own: Parameters = {}): string {
 }
 
 /**
- * The parameters for a publication that the archive adds for a client. For a remote client they name it as the owner, so that its limits
- * apply, and keep the log sparse, so that a request can't reserve memory.
+ * The parameters for a publication that the archive adds for a client. For a remote client they name it as the owner,
+ * so that its limits apply, and keep the log sparse, so that a request can't reserve memory.
  */
 export function requesterParameters(uri: ChannelUri, identity: Identity): Pick<Parameters, 'owner' | 'sparse'> {
   return identity.startsWith('local:') ? { sparse: uriParameter(uri, 'sparse') } : { owner: identity };

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides, without I/O, what the key of a client allows it in an archive. An authorisation service can only take rights away,
- * and only a grant adds any.
- * See ADR 224.
+ * Decides, without I/O, what the key of a client allows it in an archive. An authorisation service can only take rights
+ * away, and only a grant adds any. See ADR 224.
  */
 import type { AuthorisationSubject } from '@aeron/client/low-level';
 import { type ChannelUri, type Identity, keyNameOf, keyRoleOf, uriParameter } from '@aeron/codecs/internal';
@@ -30,7 +29,10 @@ export function subjectOf(recording: RecordingDescriptor, channel?: string): Aut
 const BORROWING_PARAMETERS = ['tags', 'response-correlation-id'];
 
 export class Rights {
-  /** The name under which the client owns recordings. Undefined if it may do everything: a member, a local client, or anybody without keys. */
+  /**
+   * The name under which the client owns recordings. Undefined if it may do everything: a member, a local client, or
+   * anybody without keys.
+   */
   readonly name: string | undefined;
   readonly #identity: Identity;
   readonly #isReplica: boolean;
@@ -72,14 +74,16 @@ export class Rights {
     (this.mayRecord && owned.owner === this.name) ||
     this.#grants.some((grant) => grant.mayChange && covers(grant, owned));
 
-  /** Whether the client may end a replay that this party has started. Clients without keys differ by their addresses. */
+  /**
+   * Whether the client may end a replay that this party has started. Clients without keys differ by their addresses.
+   */
   mayStopFor(starter: Identity | undefined): boolean {
     return this.isUnlimited || starter === this.#identity;
   }
 
   /**
-   * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the parameter
-   * `owner`, with which the driver sends only to the key of the client, and receives only from it.
+   * Limits a channel that the archive opens for the client to what the client could reach itself. The caller adds the
+   * parameter `owner`, with which the driver sends only to the key of the client, and receives only from it.
    *
    * @throws ArchiveError UNAUTHORISED_ACTION.
    */

@@ -54,7 +54,11 @@ export class Roster {
     this.#listeners.push(listener);
   }
 
-  /** Stores a configuration, with the later addresses that `withMovesOf` keeps. @param editLog see `MemberFiles.change`. */
+  /**
+   * Stores a configuration, with the later addresses that `withMovesOf` keeps.
+   *
+   * @param editLog see `MemberFiles.change`.
+   */
   store(next: MemberConfiguration, editLog?: () => void): void {
     const old = this.configuration;
     const configuration = withMovesOf(next, old, this.memberId);

@@ -67,8 +67,8 @@ export function introduction(dependencies: HostDependencies, correlationId: numb
 const MIN_PLANNED_SESSIONS = 100;
 
 /**
- * How many images one peer may have, and how many connect requests it may send at once. That is two for each session, because
- * a client that has gone stays for some seconds beside its successor.
+ * How many images one peer may have, and how many connect requests it may send at once. That is two for each session,
+ * because a client that has gone stays for some seconds beside its successor.
  */
 export function peerAllowance({ peerMaxSessions = 0 }: SessionDependencies['config']): number {
   return 2 * Math.max(peerMaxSessions, MIN_PLANNED_SESSIONS);

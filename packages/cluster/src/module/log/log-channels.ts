@@ -16,7 +16,10 @@ const RETRY_DELAY_NS = 20_000_000;
 /** The socket of the previous log has the same port, and is closed in the background. */
 const RETRY_LIMIT_NS = 1_000_000_000;
 
-/** A service reads an entry only when it is committed. The log must flow meanwhile, or each commit could carry only one window. */
+/**
+ * A service reads an entry only when it is committed. The log must flow meanwhile, or each commit could carry only one
+ * window.
+ */
 const LOG_BACKLOG = '4m';
 
 /** Must be the same for the whole log, on all members. */

@@ -15,7 +15,9 @@ export class FileRetention {
   readonly #dependencies: LogDependencies;
   readonly #trySnapshot: () => boolean;
   #checkAtNs = Number.NEGATIVE_INFINITY;
-  /** The position of the newest snapshot, and when this member first saw files wait after it, or asked for another one. */
+  /**
+   * The position of the newest snapshot, and when this member first saw files wait after it, or asked for another one.
+   */
   #waiting: { readonly snapshotPosition: number; readonly sinceNs: number; readonly hasAsked: boolean } | undefined;
 
   /** @param trySnapshot returns false if the member does not lead, or is busy. */

@@ -62,7 +62,10 @@ export class Maintenance {
     return !this.#transfers.isEmpty;
   }
 
-  /** Makes one attempt, at once, because the checks of a change hold only for now. Whoever wants the change sees from the roster whether it has happened. */
+  /**
+   * Makes one attempt, at once, because the checks of a change hold only for now. Whoever wants the change sees from
+   * the roster whether it has happened.
+   */
   changeMembers(configuration: Configuration): void {
     this.#transfers.add(this.#changeMembers(configuration, this.#view.leadershipTermId), { reject: this.#report });
   }

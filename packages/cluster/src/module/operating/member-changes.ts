@@ -4,8 +4,8 @@
  *
  *     tool, new member ─▶ any member ─▶ leader ◀─ client
  *
- * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached. So a
- * request is withdrawn by no longer asking, unless a leader has begun the change or still owes an answer.
+ * The leader keeps no request. It takes one step towards the goal, and the sender asks again until that is reached. So
+ * a request is withdrawn by no longer asking, unless a leader has begun the change or still owes an answer.
  */
 import { ALLOW_ALL_AUTHENTICATOR } from '@aeron/client/low-level';
 import { CLUSTER_SCHEMA, type MemberJoinRequestFields } from '@aeron/codecs/cluster';
@@ -417,8 +417,8 @@ export class MemberChanges {
   }
 
   /**
-   * A member gets all data and a vote, so a wrong `join` must not be enough. Without keys, it can't show the credentials
-   * that an authenticator wants. With keys, an ingress may still be open to senders that have none.
+   * A member gets all data and a vote, so a wrong `join` must not be enough. Without keys, it can't show the
+   * credentials that an authenticator wants. With keys, an ingress may still be open to senders that have none.
    */
   #denial(identity: Identity, joining: ClusterMember, isStandby: boolean): string | undefined {
     const { aeron, authenticator, authorisationService } = this.#dependencies;

@@ -171,7 +171,9 @@ function objection(
   return staysPut(leaderId) ? undefined : { type: 'transfer', text: `member ${leaderId} transfers leadership first` };
 }
 
-/** The others send to a new address, and clients are told of it, so it must name one socket that all of them can reach. */
+/**
+ * The others send to a new address, and clients are told of it, so it must name one socket that all of them can reach.
+ */
 function addressProblem(member: ClusterMember, others: readonly ClusterMember[]): string | undefined {
   const socketOf = (endpoint: string): string => endpoint.toLowerCase().replace(/^localhost:/, '127.0.0.1:');
   const isLoopback = (endpoint: string): boolean => /^(127\.[\d.]+|\[::1\]):/.test(socketOf(endpoint));

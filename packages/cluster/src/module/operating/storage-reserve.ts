@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Members store the same log, so their disks fill up together. A leader stops appending before that. The space that is
- * left is for elections, and for the snapshot that lets the log be purged. A service with typed calls goes on for longer,
- * because it can tell the calls that free space from those that need it. See ADR 237.
+ * left is for elections, and for the snapshot that lets the log be purged. A service with typed calls goes on for
+ * longer, because it can tell the calls that free space from those that need it. See ADR 237.
  */
 import { AeronError } from '@aeron/core/internal';
 import { serviceFilesRoot } from '../../files/service-file-list.ts';
@@ -18,7 +18,10 @@ export class StorageReserve {
   /** Whether the free space is less than twice the reserve. */
   isNear = false;
   isReached = false;
-  /** While true, a leader reads no ingress, and appends no timers. Otherwise the service screens each message if the reserve is reached. */
+  /**
+   * While true, a leader reads no ingress, and appends no timers. Otherwise the service screens each message if the
+   * reserve is reached.
+   */
   isClosed = false;
   readonly #dependencies: ModuleDependencies;
   #checkAtNs = Number.NEGATIVE_INFINITY;

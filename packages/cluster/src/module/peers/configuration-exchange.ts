@@ -2,8 +2,8 @@
 /**
  * Brings all members to the newest configuration, and tells a removed member that it must end. See ADR 204.
  *
- * A member sends its configuration when that changes, to a member whose trailer shows another one, and repeatedly to those
- * that it has lost touch with. The receiver answers if it knows more.
+ * A member sends its configuration when that changes, to a member whose trailer shows another one, and repeatedly to
+ * those that it has lost touch with. The receiver answers if it knows more.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core/internal';
 import { addressOf, type ClusterMember, memberWith } from '../../config/cluster-members.ts';
@@ -124,14 +124,16 @@ export class ConfigurationExchange {
     if (awaitsHistory(memberFiles.record) || this.ending !== undefined || this.#fork !== undefined) {
       return;
     }
-    // A replica is told the members, and tells nothing. It may name any address, so an unknown one gets the answer only with its key.
+    // A replica is told the members, and tells nothing. It may name any address, so an unknown one gets the answer only
+    // with its key.
     if (identity.startsWith('replica:')) {
       if (!message.isAnswer && versionOf(heard).join() !== versionOf(roster.configuration).join()) {
         this.#answer(senderOf(message), identity);
       }
       return;
     }
-    // Without a history id, only the address of the sender tells its own cluster from another one that lists this member.
+    // Without a history id, only the address of the sender tells its own cluster from another one that lists this
+    // member.
     const sender = senderOf(message);
     if (memberFiles.record.historyId === undefined && memberLike(roster.configuration.members, sender) === undefined) {
       return;

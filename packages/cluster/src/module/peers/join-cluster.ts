@@ -28,7 +28,8 @@ interface JoinDependencies {
 }
 
 /**
- * Waits without a limit, because the cluster may start later. A member that the cluster knows by its address gets its old id.
+ * Waits without a limit, because the cluster may start later. A member that the cluster knows by its address gets its
+ * old id.
  *
  * @throws AeronError CLUSTER if the cluster refuses; the reason of the signal.
  */

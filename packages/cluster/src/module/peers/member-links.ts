@@ -215,7 +215,8 @@ function channelTo({ config }: ModuleDependencies, consensusEndpoint: string, ow
 
 /**
  * Coalesces the commit positions for one follower (ADR 133). No answer waits for them, and each wakes the follower and
- * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or drops a message.
+ * its services, which would compete with the answer for a core. To the consensus rules this is a network that delays or
+ * drops a message.
  */
 export class CommitPacer {
   /** The time at which `flush` must be called; Infinity while nothing is held. */

@@ -48,7 +48,10 @@ interface CheckedFields {
 export class PeerGate {
   /** Whether the sender of the current message has another configuration. Then only the two configurations may pass. */
   hasOtherConfiguration = false;
-  /** The address of the last sender that has a history and other members or settings than this one, or is about to begin one with other members. */
+  /**
+   * The address of the last sender that has a history and other members or settings than this one, or is about to begin
+   * one with other members.
+   */
   stranger: string | undefined;
   readonly #memberFiles: GateDependencies['memberFiles'];
   readonly #config: TrailerSettings;
@@ -124,7 +127,10 @@ export class PeerGate {
       : historyField !== NO_HISTORY;
   }
 
-  /** Only a new member is refused. Others may differ for a while, or no setting could change by one restart after the other. */
+  /**
+   * Only a new member is refused. Others may differ for a while, or no setting could change by one restart after the
+   * other.
+   */
   #policyRefusal(buffer: AtomicBuffer, offset: number, length: number, header: Header): string | undefined {
     const difference = this.#trailer.policyDifference(buffer, offset, length);
     if (
@@ -233,7 +239,9 @@ const MARKER = -0x2c51a3e7;
 const ANY = 0;
 /** The result of `difference` if only the configurations differ, and the members can settle that themselves. */
 export const OTHER_CONFIGURATION = 'another configuration';
-/** Replaces the history id of a member that was restored, so that no member that it calls founds a cluster beside it. */
+/**
+ * Replaces the history id of a member that was restored, so that no member that it calls founds a cluster beside it.
+ */
 const AWAITED_HISTORY = -1;
 const SIGN_BIT = 1 << 31;
 
@@ -352,9 +360,9 @@ export function settingsDifference(
 }
 
 /**
- * The two fields of the trailer that tell configurations apart. Those of a fixed cluster come from settings, which may be
- * wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the exact
- * term of the last change, plus 1.
+ * The two fields of the trailer that tell configurations apart. Those of a fixed cluster come from settings, which may
+ * be wrong: the first is a negative hash of the ids, and the second one of the endpoints. Otherwise the first is the
+ * exact term of the last change, plus 1.
  */
 export function versionOf(configuration: MemberConfiguration): [ids: number, endpoints: number] {
   const { changeTermId, members } = configuration;

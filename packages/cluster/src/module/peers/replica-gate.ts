@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides which messages on the consensus channel count if they come with the key of a replica. Such a key may make a backup, and
- * follow the log as a standby. It can't vote, lead, speak for a voter or change the members. See ADR 223.
+ * Decides which messages on the consensus channel count if they come with the key of a replica. Such a key may make a
+ * backup, and follow the log as a standby. It can't vote, lead, speak for a voter or change the members. See ADR 223.
  */
 import type { Image } from '@aeron/client';
 import { AeronError } from '@aeron/core';
@@ -38,7 +38,10 @@ const STANDBY_MESSAGES: ReadonlySet<string> = new Set([
 ]);
 
 export class ReplicaGate {
-  /** The latest term that this member knows. A standby learns its terms from the voters, so it can't tell them of a later one. */
+  /**
+   * The latest term that this member knows. A standby learns its terms from the voters, so it can't tell them of a
+   * later one.
+   */
   knownTermId: () => number = () => Number.POSITIVE_INFINITY;
   readonly #dependencies: Pick<GateDependencies, 'roster' | 'onError'>;
   /** The standbys whose last message came with the key of a replica. */

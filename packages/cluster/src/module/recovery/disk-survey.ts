@@ -43,7 +43,9 @@ export function ofHistory(disks: readonly DiskReport[], historyId = NO_HISTORY):
 export class DiskSurvey {
   readonly #dependencies: ModuleDependencies;
   readonly #links: MemberLinks;
-  /** For each survey that runs, the members that it asks and their answers. No other member may answer in their place. */
+  /**
+   * For each survey that runs, the members that it asks and their answers. No other member may answer in their place.
+   */
   readonly #surveys = new Map<number, { askedIds: readonly number[]; reports: Map<number, DiskReport> }>();
   /** The latest surveys that have ended without all answers, and how long they have waited. */
   #expired: { correlationId: number; reports: ReadonlyMap<number, DiskReport>; waitNs: number }[] = [];
@@ -57,7 +59,8 @@ export class DiskSurvey {
 
   /**
    * @param memberIds by default the other voters.
-   * @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait longer.
+   * @returns the answers of this cluster, when all have come or the wait is over. Late answers make the next wait
+   * longer.
    */
   *ask(memberIds?: readonly number[]): Task<readonly DiskReport[]> {
     const { roster } = this.#dependencies;
@@ -129,7 +132,9 @@ export class DiskSurvey {
     }
   }
 
-  /** Answers with what the record says. Unless `facts` say otherwise, the member has nothing that others can rely on. */
+  /**
+   * Answers with what the record says. Unless `facts` say otherwise, the member has nothing that others can rely on.
+   */
   answer({ correlationId, memberId }: DiskQuery, facts: Partial<DiskReport>): void {
     const { config, memberFiles, recordingLog } = this.#dependencies;
     const { diskId, historyId = NO_HISTORY, origin, vote } = memberFiles.record;

@@ -478,7 +478,11 @@ export function noSourceError({ config }: ModuleDependencies, reason: string, fa
   return new ConfigurationError(`${message}${fileRemedyFor(reason)}`);
 }
 
-/** Records a publication of the same kind as that of a leader, on which nothing is published. @returns the recording. */
+/**
+ * Records a publication of the same kind as that of a leader, on which nothing is published.
+ *
+ * @returns the recording.
+ */
 export function* createLog(disk: Disk, position = 0, format?: LogFormat): Task<number> {
   const { aeron, archive, config, platform } = disk;
   const tags = [aeron.nextCorrelationId(), aeron.nextCorrelationId()] as const;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Gets the files of the services from the other members, for the member's own snapshots or for copied ones. See ADR 238. */
+/**
+ * Gets the files of the services from the other members, for the member's own snapshots or for copied ones. See
+ * ADR 238.
+ */
 import type { ArchiveSession } from '@aeron/archive/low-level';
 import { AeronError, isAeronError, type Task } from '@aeron/core/internal';
 import { FILE_REMEDY, type FileLists } from '../../files/service-file-list.ts';

@@ -117,7 +117,10 @@ export function* fetchStandbySnapshots(
   }
 }
 
-/** @param source undefined while the services run. They write the same bytes, so the member only waits for those and syncs them. */
+/**
+ * @param source undefined while the services run. They write the same bytes, so the member only waits for those and
+ * syncs them.
+ */
 function* completeFiles(
   { config, platform, recordingLog }: ModuleDependencies,
   archive: ArchiveSession,

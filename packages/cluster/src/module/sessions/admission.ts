@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides when a message goes from the ingress to the services. One that may not pass stays in the stream of its client,
- * which is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
+ * Decides when a message goes from the ingress to the services. One that may not pass stays in the stream of its
+ * client, which is back pressure. `turns.ts` has the rules. See ADR 220 and ADR 221.
  *
  *     ingress ─▶ screening, after junk or at a full disk ─▶ its turn ─▶ the log, or the read barrier ─▶ services
  *                                                              ▲──────────────── what it has cost ────────┘
@@ -301,7 +301,9 @@ export class Admission implements CostListener {
     return true;
   }
 
-  /** A list that the service admits is screened again call by call, or one call could take all the others into the log. */
+  /**
+   * A list that the service admits is screened again call by call, or one call could take all the others into the log.
+   */
   #offerAtFullDisk(session: Session, arrival: Arrival): boolean {
     const { bytes } = arrival.buffer;
     const end = arrival.offset + arrival.length;

@@ -102,7 +102,8 @@ export class ClientSide {
     this.connecting.clear();
     this.#open.clear();
     if (!this.readers.isServing) {
-      // Close ingress last: that reports its images as lost, which would end their sessions when this member leads again.
+      // Close ingress last: that reports its images as lost, which would end their sessions when this member leads
+      // again.
       this.ingress.close();
     }
   }

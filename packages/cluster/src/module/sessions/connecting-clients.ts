@@ -195,7 +195,8 @@ export class ConnectingClients {
   }
 
   /**
-   * If the media driver has refused the term length of the replies, the client can still be told so with the shortest one.
+   * If the media driver has refused the term length of the replies, the client can still be told so with the shortest
+   * one.
    *
    * @returns whether the client has got such a stream.
    */

@@ -262,8 +262,8 @@ export class OpenClients {
   }
 
   /**
-   * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts. Short
-   * backlogs are frequent, so counting them would keep the session of a dead client open for ever.
+   * Whether a client's keep-alive may be waiting unread in this image. Only a backlog that has lasted long counts.
+   * Short backlogs are frequent, so counting them would keep the session of a dead client open for ever.
    */
   #mayHideClients(image: Image, nowMs: number): boolean {
     const backlog = this.#backlogs.get(image);
@@ -274,7 +274,10 @@ export class OpenClients {
     return nowMs - backlog.sinceMs >= this.#dependencies.config.sessionTimeoutNs / NS_PER_MS / 2;
   }
 
-  /** Gets publications and counters from the media driver. A client can't know this leader before, so it does not time out. */
+  /**
+   * Gets publications and counters from the media driver. A client can't know this leader before, so it does not time
+   * out.
+   */
   #link(nowNs: number): void {
     let addingCount = 0;
     for (const [clusterSessionId, { counter, stream }] of this.#unlinked) {

@@ -155,8 +155,9 @@ export class Readers {
 
   /**
    * A restarted standby does not know its earlier readers, so it can't tell them that their sessions have ended. It
-   * rejects their streams instead, which makes them connect again without waiting for a timeout. A voter rejects nothing:
-   * it has no readers, so a reader's id can only come from a damaged message, which must not end a client's stream.
+   * rejects their streams instead, which makes them connect again without waiting for a timeout. A voter rejects
+   * nothing: it has no readers, so a reader's id can only come from a damaged message, which must not end a client's
+   * stream.
    */
   #rejectIfUnknown(clusterSessionId: number, image: Image): void {
     const isUnknown = (this.#sessions.get(clusterSessionId) ?? this.#sessions.former(clusterSessionId)) === undefined;

@@ -25,9 +25,9 @@ import type { ModuleDependencies } from '../base/module-dependencies.ts';
 const JOIN_DELAY_NS = 250_000_000;
 
 /**
- * The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus channel.
- * A backup with the key of a replica is restricted like a client.
- * The stream to a client that is `inherited` from an earlier leader is added only at its first poll.
+ * The party that named the channel: a client with a session, one that asks for a session, or a member on the consensus
+ * channel. A backup with the key of a replica is restricted like a client. The stream to a client that is `inherited`
+ * from an earlier leader is added only at its first poll.
  */
 type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonly isBackup?: boolean } | 'member';
 
@@ -36,14 +36,19 @@ type Requester = 'client' | 'inherited' | { readonly identity: Identity; readonl
  * port or a socket of the member.
  */
 const CLIENT_PARAMETERS = ['endpoint', 'mtu', 'term-length', 'session-id', 'alias'];
-/** Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold memory. */
+/**
+ * Nobody chooses the security or the owner of the replies. With the others, a remote client could make the member hold
+ * memory.
+ */
 const OWN_PARAMETERS = ['security', OWNER_PARAMETER];
 const MEMORY_PARAMETERS = ['sparse', 'linger', 'so-sndbuf', 'so-rcvbuf'];
 
 const writer = new MessageWriter();
 
 export class ResponseStream {
-  /** The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log. */
+  /**
+   * The client's channel with the parameters of `egressChannel`, and with its owner. Services get it through the log.
+   */
   readonly channel: string;
   readonly #onError: ErrorHandler;
   #add: (() => PendingResource<Publication>) | undefined;

@@ -4,7 +4,8 @@
  *
  * - Room: the services get only a short time of work ahead of what they have done.
  * - Turns: of those who wait, the caller goes first that will have used least time, and likewise among its sessions.
- * - Windows: an estimate can be wrong. So the number of calls ahead starts low, and grows only while they turn out cheap.
+ * - Windows: an estimate can be wrong. So the number of calls ahead starts low, and grows only while they turn out
+ *   cheap.
  */
 import { NS_PER_MS } from '@aeron/core/internal';
 
@@ -184,7 +185,10 @@ export class Turns {
     }
   }
 
-  /** Call it after a pass that has taken nothing. Whoever has not asked in it no longer waits, and must not block others. */
+  /**
+   * Call it after a pass that has taken nothing. Whoever has not asked in it no longer waits, and must not block
+   * others.
+   */
   dropAbsent(): void {
     for (const session of this.held) {
       if (session.heldPass !== this.#pass) {

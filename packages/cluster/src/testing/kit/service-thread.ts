@@ -5,8 +5,8 @@ import { AeronError, type Clock, NS_PER_MS } from '@aeron/core/internal';
 let running: ServiceThread | undefined;
 
 /**
- * Lets the callback or handler that calls it take this much virtual time, in which its service does nothing else. Use it
- * to test how a service behaves under overload. Outside of a simulated service it has no effect.
+ * Lets the callback or handler that calls it take this much virtual time, in which its service does nothing else. Use
+ * it to test how a service behaves under overload. Outside of a simulated service it has no effect.
  */
 export function simulateWork(durationMs: number): void {
   if (!(durationMs >= 0 && Number.isFinite(durationMs))) {

@@ -116,8 +116,8 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
   }
 
   /**
-   * Adds a machine whose member joins the cluster when it is started. It asks all other nodes. They let it add itself with
-   * `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
+   * Adds a machine whose member joins the cluster when it is started. It asks all other nodes. They let it add itself
+   * with `aeron.cluster.authorisation.service.supplier=ALLOW_ALL`.
    */
   addNode({ standby = false }: { readonly standby?: boolean } = {}): SimulatedNode<Service> {
     const id = this.#nodes.length;
@@ -162,13 +162,18 @@ export class SimulatedCluster<Service extends ClusteredService = ClusteredServic
     return this.leader as SimulatedNode<Service>;
   }
 
-  /** Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`. */
+  /**
+   * Lets at least this much virtual time pass, for example while a fault lasts. To wait for an outcome, use `until`.
+   */
   advance(durationMs: Duration): Promise<void> {
     const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
     return this.#timeline.when(() => this.nowMs >= endMs);
   }
 
-  /** Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step. Rejects with what it throws. */
+  /**
+   * Shows that nothing happens for a while: lets this much virtual time pass, and calls `check` after each step.
+   * Rejects with what it throws.
+   */
   throughout(durationMs: Duration, check: () => void): Promise<void> {
     const endMs = this.nowMs + millisecondsOf('durationMs', durationMs);
     return this.#timeline.when(() => {

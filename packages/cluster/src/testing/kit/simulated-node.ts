@@ -110,7 +110,9 @@ export class SimulatedNode<Service extends ClusteredService = ClusteredService> 
     return this.#failure;
   }
 
-  /** A client of the node's media driver; undefined while that does not run, and after a long pause has timed it out. */
+  /**
+   * A client of the node's media driver; undefined while that does not run, and after a long pause has timed it out.
+   */
   get aeron(): Aeron | undefined {
     const aeron = this.#process?.aeron;
     return this.isRunning && aeron?.isClosed === false ? aeron : undefined;

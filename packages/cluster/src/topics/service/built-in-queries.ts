@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the log. */
+/**
+ * Answers the built-in queries, on the leader or a standby. It changes no replicated state, and adds nothing to the
+ * log.
+ */
 
 import {
   type BuiltInQuery,

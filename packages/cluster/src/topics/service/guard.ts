@@ -219,7 +219,8 @@ export class Guard {
 
   #mayUseEventConsumer(topic: string, consumer: string): boolean {
     const { events, limits } = this.#host.rules;
-    // A consumer needs a permission where it can make the commands of others fail, or where there is nothing to consume.
+    // A consumer needs a permission where it can make the commands of others fail, or where there is nothing to
+    // consume.
     const isHarmless = limits.whenEventsFull === 'drop' && events.size > 0 && this.#owns(topic, consumer);
     return (
       (!this.#isReplica && this.#allows('consumers', consumer, this.isMember || isHarmless)) || this.#hasRole('admin')

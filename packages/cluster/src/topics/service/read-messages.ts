@@ -28,8 +28,8 @@ export function nothingAt(place: Place): Outcome {
 }
 
 /**
- * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the filter
- * has refused all that it has seen.
+ * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
+ * filter has refused all that it has seen.
  */
 export function readFrom(
   topic: Topic,

@@ -189,7 +189,9 @@ export class SharedWork {
     return this.#work.total < this.#workEnd;
   }
 
-  /** The ready messages, and then new ones whose key is free. Undefined means that retention has deleted the next one. */
+  /**
+   * The ready messages, and then new ones whose key is free. Undefined means that retention has deleted the next one.
+   */
   *#candidates(isWanted: () => boolean): Generator<Delivery | undefined> {
     const consumer = this.#consumer;
     const { deliveries } = consumer;

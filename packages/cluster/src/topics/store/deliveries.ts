@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of a shared consumer that have been looked at, but are not done. These are pure rules: they know offsets and
- * hashes of keys, and no bytes. See ADR 240.
+ * The messages of a shared consumer that have been looked at, but are not done. These are pure rules: they know offsets
+ * and hashes of keys, and no bytes. See ADR 240.
  *
  * ```text
  *  behind its key ──▶ ready ──▶ held ──▶ done

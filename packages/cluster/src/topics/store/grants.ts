@@ -6,7 +6,9 @@ export class Grants {
   count = 0;
   /** By caller, and then by pattern. */
   readonly #byCaller = new Map<string, Map<string, Grant>>();
-  /** The lengths of the prefixes in all patterns so far. A name is looked up by these, however many grants there are. */
+  /**
+   * The lengths of the prefixes in all patterns so far. A name is looked up by these, however many grants there are.
+   */
   readonly #prefixLengths = new Set<number>();
 
   all(): Grant[] {

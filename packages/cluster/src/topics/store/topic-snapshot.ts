@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The sections that topics have in a snapshot. Each field is named here, so that a rename elsewhere changes no file. */
+/**
+ * The sections that topics have in a snapshot. Each field is named here, so that a rename elsewhere changes no file.
+ */
 
 import { AeronError } from '@aeron/core/internal';
 import { deadLetterTopicOf, type Grant } from '@aeron/services/internal';

@@ -168,7 +168,9 @@ export function topicInfo(topic: Topic): TopicInfo {
 
 const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
 
-/** The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time. */
+/**
+ * The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time.
+ */
 function timeAt(log: TopicLog, consumer: Consumer, offset: number): number {
   const known = knownTimes.get(consumer);
   const timeMs = known?.offset === offset ? known.timeMs : log.batchAt(offset).timeMs;

@@ -23,7 +23,9 @@ import { BlockCache, type LogScalars, type SegmentRow, type TopicFiles, TopicLog
 
 /** The `maxBytes` of the dead letters of a topic that has none. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
-/** Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic. */
+/**
+ * Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic.
+ */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
 
 export interface TopicScalars {

@@ -148,7 +148,9 @@ export class Executor implements TopicHost {
     return execution;
   }
 
-  /** Runs the migration and builds the new indexes, in steps. If it succeeds, the state gets the tables of this version. */
+  /**
+   * Runs the migration and builds the new indexes, in steps. If it succeeds, the state gets the tables of this version.
+   */
   *migrate(): Generator<void, Execution> {
     const { rules } = this;
     const state = this.#state;

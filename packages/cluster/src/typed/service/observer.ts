@@ -305,7 +305,10 @@ export class Observer {
   }
 }
 
-/** The label of a counter is short, and has only ASCII. Other characters are escaped as in a URL, so names stay distinct. */
+/**
+ * The label of a counter is short, and has only ASCII. Other characters are escaped as in a URL, so names stay
+ * distinct.
+ */
 function labelOf(metric: string, labels: Readonly<Record<string, string | number>>): string {
   const plain = (value: unknown): string => `${value}`.replace(/[^ -~]|["%\\]/gu, encodeURIComponent).slice(0, 160);
   return `${metric}{${Object.entries(labels).map(([name, value]) => `${name}="${plain(value)}"`)}}`;

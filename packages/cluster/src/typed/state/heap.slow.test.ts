@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Compares what the state counts with what V8 really holds, for ordinary data and for data that is chosen to cost more. */
+/**
+ * Compares what the state counts with what V8 really holds, for ordinary data and for data that is chosen to cost more.
+ */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defineService } from '@aeron/services/definition/service-definition';

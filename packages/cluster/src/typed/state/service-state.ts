@@ -55,7 +55,9 @@ export class ServiceState {
     failedVersion: 0,
     /** Chosen by the first leader. An announcement must repeat it. Never send it to a client. */
     memberSecret: '',
-    /** The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics. */
+    /**
+     * The hash of the changes, results, events and timers of all handlers so far, and of the messages of all topics.
+     */
     resultHash: 0,
     heapLength: 0,
     diskLength: 0,
@@ -251,7 +253,8 @@ class Callers {
   add(callerId: number, identity: string, secret: number, timeMs: number): Caller {
     const caller = { identity, secret, oldestPendingId: 0, timeMs, lastPublishId: 0, answers: new RecordQueue() };
     this.#append(callerId, caller);
-    this.shares.add(identity, QUEUE_LENGTH); // that bounds the number of callers, and with it the sections of a snapshot
+    // That bounds the number of callers, and with it the sections of a snapshot.
+    this.shares.add(identity, QUEUE_LENGTH);
     return caller;
   }
 
@@ -273,7 +276,8 @@ class Callers {
     }
     caller.timeMs = nowMs;
     caller.oldestPendingId = Math.max(caller.oldestPendingId, oldestPendingId);
-    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that long.
+    // Answers go in the order of their commands. If a caller's ids do not rise, some stay longer, and are counted that
+    // long.
     const { answers } = caller;
     const { memoryLength } = answers;
     for (let left = MAX_DROPS_PER_STEP; left > 0 && answers.dropOldest(oldestPendingId); left--) {
@@ -297,7 +301,10 @@ class Callers {
     this.shares.add(identity, answers.memoryLength - memoryLength);
   }
 
-  /** Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this identity. */
+  /**
+   * Forgets the longest silent callers: those of anybody that has gone while room is short, then those of this
+   * identity.
+   */
   trim(identity: string, nowMs: number, { answerMemoryLength: limit, keyTtlMs }: ServiceLimits): void {
     const { shares } = this;
     if (shares.isFull(identity, limit)) {

@@ -22,7 +22,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a AuthConnectRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a AuthConnectRequest. */
 const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of AuthConnectRequest as a plain object. */

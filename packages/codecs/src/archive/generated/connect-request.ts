@@ -20,7 +20,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ConnectRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ConnectRequest. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ConnectRequest as a plain object. */

@@ -21,7 +21,7 @@ const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ExtendRecordingRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ExtendRecordingRequest. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ExtendRecordingRequest as a plain object. */

@@ -18,7 +18,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a FileChunk until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a FileChunk. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of FileChunk as a plain object. */

@@ -28,7 +28,7 @@ const BLOCK_LENGTH = 128;
 const SCHEMA_ID = 100;
 const SCHEMA_VERSION = 2;
 
-/** What follows the fixed fields of a MarkFileHeader until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a MarkFileHeader. */
 const EMPTY_TAIL = new Uint8Array(16);
 
 /** The fields of MarkFileHeader as a plain object. */

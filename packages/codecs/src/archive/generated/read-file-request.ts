@@ -20,7 +20,7 @@ const BLOCK_LENGTH = 36;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ReadFileRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ReadFileRequest. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ReadFileRequest as a plain object. */

@@ -34,7 +34,7 @@ const BLOCK_LENGTH = 80;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a RecordingDescriptor until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a RecordingDescriptor. */
 const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of RecordingDescriptor as a plain object. */

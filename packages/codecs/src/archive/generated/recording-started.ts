@@ -18,7 +18,7 @@ const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a RecordingStarted until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a RecordingStarted. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of RecordingStarted as a plain object. */

@@ -21,7 +21,7 @@ const BLOCK_LENGTH = 28;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a RecordingSubscriptionDescriptor until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a RecordingSubscriptionDescriptor. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of RecordingSubscriptionDescriptor as a plain object. */

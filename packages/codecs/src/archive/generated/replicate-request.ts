@@ -21,7 +21,7 @@ const BLOCK_LENGTH = 36;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ReplicateRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ReplicateRequest. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of ReplicateRequest as a plain object. */

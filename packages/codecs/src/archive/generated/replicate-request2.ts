@@ -22,7 +22,7 @@ const BLOCK_LENGTH = 68;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ReplicateRequest2 until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ReplicateRequest2. */
 const EMPTY_TAIL = new Uint8Array(20);
 
 /** The fields of ReplicateRequest2 as a plain object. */

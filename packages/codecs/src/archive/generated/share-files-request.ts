@@ -21,7 +21,7 @@ const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 101;
 const SCHEMA_VERSION = 14;
 
-/** What follows the fixed fields of a ShareFilesRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ShareFilesRequest. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ShareFilesRequest as a plain object. */

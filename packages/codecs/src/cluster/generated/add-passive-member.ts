@@ -20,7 +20,7 @@ const BLOCK_LENGTH = 8;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a AddPassiveMember until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a AddPassiveMember. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of AddPassiveMember as a plain object. */

@@ -19,7 +19,7 @@ const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a AdminResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a AdminResponse. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of AdminResponse as a plain object. */

@@ -19,7 +19,7 @@ const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a BackupQuery until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a BackupQuery. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of BackupQuery as a plain object. */

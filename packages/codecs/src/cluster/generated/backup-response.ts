@@ -19,12 +19,10 @@ const BLOCK_LENGTH = 60;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a BackupResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a BackupResponse. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 0, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of BackupResponseSnapshots until something is set: empty groups and data.
- */
+/** The empty groups and data behind the fixed fields of an element of BackupResponseSnapshots. */
 const BACKUP_RESPONSE_SNAPSHOTS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of BackupResponseSnapshots as a plain object. */

@@ -20,7 +20,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a ChallengeResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ChallengeResponse. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ChallengeResponse as a plain object. */

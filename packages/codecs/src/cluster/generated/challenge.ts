@@ -18,7 +18,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a Challenge until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a Challenge. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of Challenge as a plain object. */

@@ -17,7 +17,7 @@ const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a ClientSession until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ClientSession. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of ClientSession as a plain object. */

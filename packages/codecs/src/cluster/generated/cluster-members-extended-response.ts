@@ -22,13 +22,10 @@ const BLOCK_LENGTH = 24;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a ClusterMembersExtendedResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ClusterMembersExtendedResponse. */
 const EMPTY_TAIL = Uint8Array.of(28, 0, 0, 0, 28, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of ClusterMembersExtendedResponseActiveMembers until something is set:
- * empty groups and data.
- */
+/** The empty groups and data behind the fixed fields of an element of ClusterMembersExtendedResponseActiveMembers. */
 const CLUSTER_MEMBERS_EXTENDED_RESPONSE_ACTIVE_MEMBERS_EMPTY_TAIL = Uint8Array.of(
   0,
   0,
@@ -354,10 +351,7 @@ export class ClusterMembersExtendedResponseActiveMembers {
   }
 }
 
-/**
- * What follows the fixed fields of an element of ClusterMembersExtendedResponsePassiveMembers until something is set:
- * empty groups and data.
- */
+/** The empty groups and data behind the fixed fields of an element of ClusterMembersExtendedResponsePassiveMembers. */
 const CLUSTER_MEMBERS_EXTENDED_RESPONSE_PASSIVE_MEMBERS_EMPTY_TAIL = new Uint8Array(20);
 
 /** The fields of ClusterMembersExtendedResponsePassiveMembers as a plain object. */

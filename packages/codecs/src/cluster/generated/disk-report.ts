@@ -16,10 +16,10 @@ const BLOCK_LENGTH = 96;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a DiskReport until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a DiskReport. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 8, 0, 0, 0);
 
-/** What follows the fixed fields of an element of DiskReportSnapshots until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of DiskReportSnapshots. */
 const DISK_REPORT_SNAPSHOTS_EMPTY_TAIL = Uint8Array.of(8, 0, 0, 0);
 
 /** The fields of DiskReportSnapshots as a plain object. */

@@ -31,7 +31,7 @@ const BLOCK_LENGTH = 128;
 const SCHEMA_ID = 110;
 const SCHEMA_VERSION = 2;
 
-/** What follows the fixed fields of a MarkFileHeader until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a MarkFileHeader. */
 const EMPTY_TAIL = new Uint8Array(24);
 
 /** The fields of MarkFileHeader as a plain object. */

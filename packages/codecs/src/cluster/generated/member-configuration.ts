@@ -19,13 +19,10 @@ const BLOCK_LENGTH = 36;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a MemberConfiguration until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a MemberConfiguration. */
 const EMPTY_TAIL = Uint8Array.of(12, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of MemberConfigurationMembers until something is set: empty groups and
- * data.
- */
+/** The empty groups and data behind the fixed fields of an element of MemberConfigurationMembers. */
 const MEMBER_CONFIGURATION_MEMBERS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of MemberConfigurationMembers as a plain object. */

@@ -18,7 +18,7 @@ const BLOCK_LENGTH = 32;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a MemberRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a MemberRequest. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of MemberRequest as a plain object. */

@@ -18,12 +18,10 @@ const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a MemberResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a MemberResponse. */
 const EMPTY_TAIL = Uint8Array.of(32, 0, 0, 0, 0, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of MemberResponseStates until something is set: empty groups and data.
- */
+/** The empty groups and data behind the fixed fields of an element of MemberResponseStates. */
 const MEMBER_RESPONSE_STATES_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of MemberResponseStates as a plain object. */

@@ -19,7 +19,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 112;
 const SCHEMA_VERSION = 10;
 
-/** What follows the fixed fields of a NodeStateClusterMembers until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a NodeStateClusterMembers. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of NodeStateClusterMembers as a plain object. */

@@ -16,7 +16,7 @@ const BLOCK_LENGTH = 12;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a OperatorResponse until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a OperatorResponse. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of OperatorResponse as a plain object. */

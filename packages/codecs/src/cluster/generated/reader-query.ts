@@ -16,7 +16,7 @@ const BLOCK_LENGTH = 28;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a ReaderQuery until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ReaderQuery. */
 const EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of ReaderQuery as a plain object. */

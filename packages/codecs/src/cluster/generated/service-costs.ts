@@ -8,7 +8,7 @@ const BLOCK_LENGTH = 20;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a ServiceCosts until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a ServiceCosts. */
 const EMPTY_TAIL = Uint8Array.of(24, 0, 0, 0);
 
 /** The fields of ServiceCostsSessions as a plain object. */

@@ -22,7 +22,7 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a SessionConnectRequest until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a SessionConnectRequest. */
 const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of SessionConnectRequest as a plain object. */

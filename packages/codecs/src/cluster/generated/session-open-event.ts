@@ -20,7 +20,7 @@ const BLOCK_LENGTH = 36;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a SessionOpenEvent until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a SessionOpenEvent. */
 const EMPTY_TAIL = new Uint8Array(8);
 
 /** The fields of SessionOpenEvent as a plain object. */

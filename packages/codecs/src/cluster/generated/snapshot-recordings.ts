@@ -21,13 +21,10 @@ const BLOCK_LENGTH = 8;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a SnapshotRecordings until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a SnapshotRecordings. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 0, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of SnapshotRecordingsSnapshots until something is set: empty groups and
- * data.
- */
+/** The empty groups and data behind the fixed fields of an element of SnapshotRecordingsSnapshots. */
 const SNAPSHOT_RECORDINGS_SNAPSHOTS_EMPTY_TAIL = new Uint8Array(4);
 
 /** The fields of SnapshotRecordingsSnapshots as a plain object. */

@@ -20,13 +20,10 @@ const BLOCK_LENGTH = 16;
 const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
-/** What follows the fixed fields of a StandbySnapshot until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a StandbySnapshot. */
 const EMPTY_TAIL = Uint8Array.of(44, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-/**
- * What follows the fixed fields of an element of StandbySnapshotSnapshots until something is set: empty groups and
- * data.
- */
+/** The empty groups and data behind the fixed fields of an element of StandbySnapshotSnapshots. */
 const STANDBY_SNAPSHOT_SNAPSHOTS_EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of StandbySnapshotSnapshots as a plain object. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Requirements for every datagram transport. All traffic stays on the loopback interface, which real and simulated hosts have. */
+/**
+ * Requirements for every datagram transport. All traffic stays on the loopback interface, which real and simulated
+ * hosts have.
+ */
 import type { DatagramOptions, DatagramSocket, SocketAddress } from '../ports.ts';
 import { codeOf, eventually, type MakeSubject, pattern, type Subject, withSubject } from './subjects.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The subject of a conformance suite: an implementation of the ports, with functions that differ between real and simulated ones. The
- * suites use jest's globals when they are called, not when they are imported.
+ * The subject of a conformance suite: an implementation of the ports, with functions that differ between real and
+ * simulated ones. The suites use jest's globals when they are called, not when they are imported.
  */
 import type { Platform } from '../ports.ts';
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The memory limit of a container. Files in `/dev/shm` count against it, however large that file system claims to be. */
+/**
+ * The memory limit of a container. Files in `/dev/shm` count against it, however large that file system claims to be.
+ */
 import * as fs from 'node:fs';
 import * as os from 'node:os';
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The clocks of the operating system. `nanoTime` has the same zero in all threads of a process: the first thread sets it, and others inherit it.
- * Allocates nothing but its result, because it is called in every duty cycle.
+ * The clocks of the operating system. `nanoTime` has the same zero in all threads of a process: the first thread sets
+ * it, and others inherit it. Allocates nothing but its result, because it is called in every duty cycle.
  *
- * A breakpoint, a signal or a sleeping laptop can stop all threads at once. None of them may blame another for that time, so it can be left
- * out: the threads note when they have last read the clock, and the first one that finds a long gap takes it off for all. See ADR 179.
+ * A breakpoint, a signal or a sleeping laptop can stop all threads at once. None of them may blame another for that
+ * time, so it can be left out: the threads note when they have last read the clock, and the first one that finds a long
+ * gap takes it off for all. See ADR 179.
  */
 
 import { hrtime } from 'node:process';
@@ -33,7 +34,8 @@ const readClock = hrtime.bigint;
 function zeroWords(): Uint32Array {
   const inherited = getEnvironmentData(ZERO_KEY);
   const zero = typeof inherited === 'bigint' ? inherited : readClock();
-  setEnvironmentData(ZERO_KEY, zero as unknown as number); // accepts any cloneable value, although its type does not say so
+  // Accepts any cloneable value, although its type does not say so.
+  setEnvironmentData(ZERO_KEY, zero as unknown as number);
   return new Uint32Array(BigInt64Array.of(zero).buffer);
 }
 

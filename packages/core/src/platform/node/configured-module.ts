@@ -38,7 +38,8 @@ export async function importConfigured(
  * Calls the function that a configured module exports, and returns its result.
  *
  * @param property as in `importConfigured`.
- * @throws ConfigurationError if the module can't be loaded, or does not export the function; whatever the function throws.
+ * @throws ConfigurationError if the module can't be loaded, or does not export the function; whatever the function
+ * throws.
  */
 export async function createConfigured<T>(
   property: string,

@@ -68,7 +68,8 @@ export class NodeFiles implements Files {
     return isOfOtherUser(fs.statSync(name));
   }
 
-  // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never returns (Node 20).
+  // Does not use mkdir's `recursive` option: on file systems that reject new names with ENOENT, such as /proc, it never
+  // returns (Node 20).
   createDirectories(name: string): void {
     const absolute = path.resolve(name);
     refuseForeignLinks(absolute);

@@ -106,7 +106,8 @@ export class NodeHost implements Host {
   }
 
   offerSharedMemory(name: string, memory: SharedArrayBuffer): void {
-    setEnvironmentData(name, memory as unknown as string); // accepts any cloneable value, although its type does not say so
+    // Accepts any cloneable value, although its type does not say so.
+    setEnvironmentData(name, memory as unknown as string);
   }
 }
 
@@ -137,7 +138,9 @@ function runExitCallbacks(): void {
   }
 }
 
-/** On Linux each thread has an id that can be used like a process id. On other platforms only the main thread has one. */
+/**
+ * On Linux each thread has an id that can be used like a process id. On other platforms only the main thread has one.
+ */
 function threadId(): number {
   const id = linkedNumber('/proc/thread-self', /\/(\d+)$/);
   return id === 0 && isMainThread ? process.pid : id;
@@ -164,6 +167,7 @@ function userName(): string {
   try {
     return os.userInfo().username;
   } catch {
-    return process.env['USER'] ?? process.env['USERNAME'] ?? 'default'; // the user database has no entry for this user id
+    // The user database has no entry for this user id.
+    return process.env['USER'] ?? process.env['USERNAME'] ?? 'default';
   }
 }

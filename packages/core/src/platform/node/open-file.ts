@@ -159,7 +159,8 @@ function seekInFile(descriptor: number, position: number, what: 'data' | 'hole')
     return undefined;
   }
   const { size, blocks } = fs.fstatSync(descriptor);
-  // File systems without support for holes report the whole file as data. Fewer allocated blocks than its length reveal that.
+  // File systems without support for holes report the whole file as data. Fewer allocated blocks than its length reveal
+  // that.
   if (blocks * BLOCK_LENGTH < size && Number(seek(descriptor, 0, whence.hole)) >= size) {
     return undefined;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * AES-256-GCM through the OpenSSL inside of Node, called with koffi. A key keeps its context, and messages are read and written in place.
- * That is several times faster than a cipher object for each message. See ADR 120.
+ * AES-256-GCM through the OpenSSL inside of Node, called with koffi. A key keeps its context, and messages are read and
+ * written in place. That is several times faster than a cipher object for each message. See ADR 120.
  *
  * @hot
  */

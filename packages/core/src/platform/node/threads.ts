@@ -66,8 +66,9 @@ class NodeThread implements ThreadHandle {
 }
 
 /**
- * A thread inherits all options of Node. They can't be listed without some, because Node rejects those of the whole process in a list, and
- * reads NODE_OPTIONS anyway. With --input-type Node refuses a file as the first module, so a module without a file imports it.
+ * A thread inherits all options of Node. They can't be listed without some, because Node rejects those of the whole
+ * process in a list, and reads NODE_OPTIONS anyway. With --input-type Node refuses a file as the first module, so a
+ * module without a file imports it.
  */
 function entryOf(module: string): URL {
   const url = module.startsWith('file:') ? new URL(module) : pathToFileURL(module);
@@ -139,7 +140,10 @@ export function threadModule(name: string, sourceFolder: string, callerUrl: stri
   return new URL(entry, installedUrl(callerUrl)).href;
 }
 
-/** False in a bundle that has kept no trace of the installed files, as those of esbuild, or if the module could not import its dependencies. */
+/**
+ * False in a bundle that has kept no trace of the installed files, as those of esbuild, or if the module could not
+ * import its dependencies.
+ */
 export function isModulePresent(url: string): boolean {
   return url.startsWith('file:') && existsSync(new URL(url)) && hasLinks(url);
 }

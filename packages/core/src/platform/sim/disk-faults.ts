@@ -4,8 +4,8 @@ import type { SeededRandom } from './seeded-random.ts';
 import { systemError } from './system-error.ts';
 
 /**
- * Kinds of calls. `create` opens a file that does not exist or creates a directory; `stat` asks for the kind, length, time, link
- * count or free space; `sync` covers files, directories and mapped memory.
+ * Kinds of calls. `create` opens a file that does not exist or creates a directory; `stat` asks for the kind, length,
+ * time, link count or free space; `sync` covers files, directories and mapped memory.
  */
 export type DiskOperation =
   | 'open'
@@ -53,11 +53,16 @@ export function changesDisk(operation: DiskOperation): boolean {
 export class DiskFaults {
   /** Probability that a call fails with EIO. */
   errorRate = 0;
-  /** Changes and syncs in this directory fail with EROFS, also through open files. A kernel does that after an error of the device. */
+  /**
+   * Changes and syncs in this directory fail with EROFS, also through open files. A kernel does that after an error of
+   * the device.
+   */
   readOnlyDirectory: string | undefined;
   /** Virtual time that a sync takes. Infinity stalls syncs until the value is lowered. */
   syncMs = 1;
-  /** Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it. */
+  /**
+   * Whether a failed sync marks the data as clean, as Linux does. The data stays readable, but no later sync stores it.
+   */
   failedSyncDropsData = false;
   /** Sees each call before it takes effect. What it throws, the call throws. */
   onCall: ((operation: DiskOperation, path: string) => void) | undefined;

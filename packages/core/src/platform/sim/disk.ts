@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced and names
- * whose directory was synced are still there; the rest may be lost.
+ * The directory tree of a simulated host, shared by all its processes. After a power failure, content that was synced
+ * and names whose directory was synced are still there; the rest may be lost.
  */
 
 import type { FileMode } from '../ports.ts';
@@ -336,9 +336,9 @@ function prefixOf(path: string): string {
   return path === '/' ? path : `${path}/`;
 }
 
-// Changes of file names that are not on the simulated disk yet. Files that were created, renamed or deleted survive a power
-// failure for certain only once their directory was synced, or after the time in which a journalling file system commits by
-// itself.
+// Changes of file names that are not on the simulated disk yet. Files that were created, renamed or deleted survive a
+// power failure for certain only once their directory was synced, or after the time in which a journalling file system
+// commits by itself.
 
 /** Commit interval of ext4. */
 const COMMIT_INTERVAL_MS = 5000;

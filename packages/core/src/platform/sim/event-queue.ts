@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Virtual time: runs callbacks in the order of their times; those with the same time, in the order in which they were added. */
+/**
+ * Virtual time: runs callbacks in the order of their times; those with the same time, in the order in which they were
+ * added.
+ */
 
 /** A handle for `cancel`. Has no callback once it was cancelled. */
 export interface SimulatedEvent {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The bytes of a simulated file, in consecutive pieces. A mapped piece is pinned: it keeps its ArrayBuffer, so that all mappings, reads and writes of the same bytes use the
- * same memory. The zeros behind the last piece take no memory: most of a segment file is never written.
+ * The bytes of a simulated file, in consecutive pieces. A mapped piece is pinned: it keeps its ArrayBuffer, so that all
+ * mappings, reads and writes of the same bytes use the same memory. The zeros behind the last piece take no memory:
+ * most of a segment file is never written.
  */
 import type { MemoryPool } from './memory.ts';
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated file without its name: the content, which part of it has reached the disk, and the disk space it takes. In a power
- * failure each sector that was not synced is kept or lost on its own.
+ * A simulated file without its name: the content, which part of it has reached the disk, and the disk space it takes.
+ * In a power failure each sector that was not synced is kept or lost on its own.
  */
 
 import { FileContent, type PinnedRange } from './file-content.ts';
@@ -10,11 +10,17 @@ import type { SeededRandom } from './seeded-random.ts';
 import type { Volume } from './volume.ts';
 
 const SECTOR_LENGTH = 512;
-/** Most sectors of mapped files are empty. They share this content, because allocating it for each would slow down simulations. */
+/**
+ * Most sectors of mapped files are empty. They share this content, because allocating it for each would slow down
+ * simulations.
+ */
 const EMPTY_SECTOR = new Uint8Array(SECTOR_LENGTH);
 const scratch = new Uint8Array(SECTOR_LENGTH);
 
-/** What happens to unsynced data in a power failure. `random` decides for each sector, and how many of the last name changes are lost. */
+/**
+ * What happens to unsynced data in a power failure. `random` decides for each sector, and how many of the last name
+ * changes are lost.
+ */
 export type UnsyncedFate = 'random' | 'lost' | 'kept';
 
 interface Sector {
@@ -209,11 +215,14 @@ export class Inode {
     this.#durableSectors.clear();
     this.#durableLength = this.length;
     for (const range of this.#writableRanges) {
-      this.#remember(range.offset, range.length); // stores to mapped memory are not observed, so any of it may change after this
+      // Stores to mapped memory are not observed, so any of it may change after this.
+      this.#remember(range.offset, range.length);
     }
   }
 
-  /** After a failed sync. Mapped files are spared, because stores that would dirty their pages again are not observed. */
+  /**
+   * After a failed sync. Mapped files are spared, because stores that would dirty their pages again are not observed.
+   */
   dropUnsynced(): void {
     if (this.#writableRanges.size === 0) {
       for (const [sector, durable] of this.#durableSectors) {
@@ -244,7 +253,9 @@ export class Inode {
     return bytes;
   }
 
-  /** Moves the content of an unused file to new memory, where the former mappings of an ended process can't reach it. */
+  /**
+   * Moves the content of an unused file to new memory, where the former mappings of an ended process can't reach it.
+   */
   detach(): void {
     if (this.#references === 0) {
       const content = new FileContent();

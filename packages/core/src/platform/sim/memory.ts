@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Memory for simulated files and datagrams. Each new ArrayBuffer costs a call of the allocator, and large ones cause full collections. */
+/**
+ * Memory for simulated files and datagrams. Each new ArrayBuffer costs a call of the allocator, and large ones cause
+ * full collections.
+ */
 
 const SLAB_LENGTH = 32 * 1024;
 /** V8 keeps shorter arrays in its heap, where they are cheap. */

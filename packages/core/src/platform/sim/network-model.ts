@@ -7,7 +7,10 @@ export interface LinkModel {
   readonly lossRate: number;
   /** Probability that a datagram is duplicated. */
   readonly duplicateRate: number;
-  /** Probability that a datagram is delayed by up to `reorderNs`, so that others can overtake it. All others keep their order. */
+  /**
+   * Probability that a datagram is delayed by up to `reorderNs`, so that others can overtake it. All others keep their
+   * order.
+   */
   readonly reorderRate: number;
   readonly reorderNs: number;
   readonly delayNs: number;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The network between simulated hosts. It carries datagrams in virtual time over links that lose, delay, duplicate and reorder them, and has partitions.
+ * The network between simulated hosts. It carries datagrams in virtual time over links that lose, delay, duplicate and
+ * reorder them, and has partitions.
  */
 
 import { PORT_MAX, type SocketAddress, UNBOUNDED_BURST } from '../ports.ts';
@@ -42,7 +43,10 @@ export class SimulatedNetwork {
   runLimit = 1;
   /** Value of `burstLength` for sockets. */
   burstLength = UNBOUNDED_BURST;
-  /** Whether a socket on the wildcard address also receives from groups that other sockets of its host have joined, as on Linux. */
+  /**
+   * Whether a socket on the wildcard address also receives from groups that other sockets of its host have joined, as
+   * on Linux.
+   */
   multicastAll = true;
   /** Each drops the datagrams between hosts for which it returns true, as a firewall does. */
   readonly filters: ((datagram: DatagramInFlight) => boolean)[] = [];
@@ -101,7 +105,10 @@ export class SimulatedNetwork {
     this.#applyModels();
   }
 
-  /** Cuts both directions between each address of `a` and each of `b`. Datagrams that are already in the network still arrive. */
+  /**
+   * Cuts both directions between each address of `a` and each of `b`. Datagrams that are already in the network still
+   * arrive.
+   */
   partition(a: string | readonly string[], b: string | readonly string[]): void {
     for (const from of [a].flat()) {
       for (const to of [b].flat()) {
@@ -382,7 +389,10 @@ class SocketTable {
     }
   }
 
-  /** Returns at most one socket: preferably one that is connected to the sender, then one bound to the exact address, then one on the wildcard address; the newest of several. */
+  /**
+   * Returns at most one socket: preferably one that is connected to the sender, then one bound to the exact address,
+   * then one on the wildcard address; the newest of several.
+   */
   unicastReceiver(host: SimulatedHost, datagram: DatagramInFlight): readonly SimulatedSocket[] {
     let best: SimulatedSocket | undefined;
     let bestRank = 0;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Random numbers that are repeatable by a seed: xoshiro128** seeded by splitmix32. For simulations and tests, not for secrets. Users that draw
- * numbers independently of each other need a `fork` each, or the results would depend on their order.
+ * Random numbers that are repeatable by a seed: xoshiro128** seeded by splitmix32. For simulations and tests, not for
+ * secrets. Users that draw numbers independently of each other need a `fork` each, or the results would depend on their
+ * order.
  */
 
 const TWO_POW_32 = 4294967296;

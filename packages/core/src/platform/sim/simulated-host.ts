@@ -93,7 +93,9 @@ export class SimulatedProcess {
   readonly host: SimulatedHost;
   readonly pid: number;
   readonly startedNs: number;
-  /** Syncs that the process has waited for. They take no virtual time, so a simulation can hold the process afterwards. */
+  /**
+   * Syncs that the process has waited for. They take no virtual time, so a simulation can hold the process afterwards.
+   */
   blockingSyncCount = 0;
   #isAlive = true;
   readonly #owned = new Set<() => void>();
@@ -116,7 +118,11 @@ export class SimulatedProcess {
     }
   }
 
-  /** Registers the release of a resource at the end of the process. @returns a function that releases it now. Idempotent. */
+  /**
+   * Registers the release of a resource at the end of the process.
+   *
+   * @returns a function that releases it now. Idempotent.
+   */
   own(release: () => void): () => void {
     const once = (): void => {
       if (this.#owned.delete(once)) {

@@ -7,7 +7,9 @@ import { isLoopback, isMulticast, isWildcard } from './network-model.ts';
 import type { SimulatedHost } from './simulated-host.ts';
 import { systemError } from './system-error.ts';
 
-/** As with real sockets, the next datagram overwrites it. The driver keeps a wrapper for each buffer that it has seen. */
+/**
+ * As with real sockets, the next datagram overwrites it. The driver keeps a wrapper for each buffer that it has seen.
+ */
 const receiveBuffer = new Uint8Array(64 * 1024);
 
 interface Received {

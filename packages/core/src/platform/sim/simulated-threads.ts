@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Threads of a simulated process. A registered function stands for the module of a thread and runs in the calling thread. Messages are
- * copied, as between real threads, and delivered in virtual time.
+ * Threads of a simulated process. A registered function stands for the module of a thread and runs in the calling
+ * thread. Messages are copied, as between real threads, and delivered in virtual time.
  *
- * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each of them fall behind the others, as if
- * it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
+ * The agents of driver, archive and cluster all run in one thread here. `SimulatedLag` lets each of them fall behind
+ * the others, as if it had a thread of its own. It is the only source of such orders in all simulations (ADR 210).
  */
 
 import type { Clock, Lag, Scheduler, ThreadContext, ThreadHandle, Threads } from '../ports.ts';
@@ -14,10 +14,15 @@ import type { SimulatedProcess } from './simulated-host.ts';
 
 /** The share of the stages with work before which an agent begins to lag. */
 const LAG_RATE = 0.08;
-/** Most lags are one pass, which swaps the order of two agents. The others let a request and its answer overtake the agent. */
+/**
+ * Most lags are one pass, which swaps the order of two agents. The others let a request and its answer overtake the
+ * agent.
+ */
 const LONG_LAG_RATE = 0.25;
 const LONGEST_LAG_PASSES = 8;
-/** Some simulations leave much time between passes. There a lag ends early, because it would otherwise cause timeouts. */
+/**
+ * Some simulations leave much time between passes. There a lag ends early, because it would otherwise cause timeouts.
+ */
 const LONGEST_LAG_NS = 20 * NS_PER_MS;
 
 /** The argument of a thread's function. `onExit` callbacks also run if the thread is terminated. */
@@ -127,7 +132,10 @@ class SimulatedThread implements ThreadHandle {
   }
 }
 
-/** Decides by the seed where an agent stops, and for how many passes. The agent runs at least one stage between two lags. */
+/**
+ * Decides by the seed where an agent stops, and for how many passes. The agent runs at least one stage between two
+ * lags.
+ */
 export class SimulatedLag implements Lag {
   readonly #random: SeededRandom;
   readonly #clock: Pick<Clock, 'nanoTime'>;

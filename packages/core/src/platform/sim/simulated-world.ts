@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated world: hosts with disks and processes, a network and a name service between them, and virtual time. Everything runs in one thread without real clocks, sockets or
- * files. All random decisions follow from one seed, so a failure can be repeated.
+ * A simulated world: hosts with disks and processes, a network and a name service between them, and virtual time.
+ * Everything runs in one thread without real clocks, sockets or files. All random decisions follow from one seed, so a
+ * failure can be repeated.
  *
- * Time moves only in `step` and `runUntil`. Tests either call the `doWork` of agents between steps, or use runners on the simulated schedulers.
- * In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
+ * Time moves only in `step` and `runUntil`. Tests either call the `doWork` of agents between steps, or use runners on
+ * the simulated schedulers. In both cases the seed lets agents fall behind each other: see `SimulatedLag`.
  */
 
 import type { NetworkInterface } from '../ports.ts';
@@ -114,7 +115,10 @@ export class SimulatedWorld {
     this.host(hostName).losePower(fate);
   }
 
-  /** Gives a host new addresses, as a container gets them when it is created again. Its name follows. End its processes first. */
+  /**
+   * Gives a host new addresses, as a container gets them when it is created again. Its name follows. End its processes
+   * first.
+   */
   moveHost(hostName: string): void {
     const host = this.host(hostName);
     this.network.removeHost(host);

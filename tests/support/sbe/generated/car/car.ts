@@ -37,10 +37,10 @@ const BLOCK_LENGTH = 45;
 const SCHEMA_ID = 1;
 const SCHEMA_VERSION = 0;
 
-/** What follows the fixed fields of a Car until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a Car. */
 const EMPTY_TAIL = Uint8Array.of(6, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-/** What follows the fixed fields of an element of CarFuelFigures until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of CarFuelFigures. */
 const CAR_FUEL_FIGURES_EMPTY_TAIL = Uint8Array.of(0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
 /** The fields of CarFuelFigures as a plain object. */
@@ -232,7 +232,7 @@ export class CarFuelFigures {
   }
 }
 
-/** What follows the fixed fields of an element of CarPerformanceFiguresAcceleration until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of CarPerformanceFiguresAcceleration. */
 const CAR_PERFORMANCE_FIGURES_ACCELERATION_EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of CarPerformanceFiguresAcceleration as a plain object. */
@@ -395,7 +395,7 @@ export class CarPerformanceFiguresAcceleration {
   }
 }
 
-/** What follows the fixed fields of an element of CarPerformanceFigures until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of CarPerformanceFigures. */
 const CAR_PERFORMANCE_FIGURES_EMPTY_TAIL = Uint8Array.of(6, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
 /** The fields of CarPerformanceFigures as a plain object. */

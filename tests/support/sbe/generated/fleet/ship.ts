@@ -39,10 +39,10 @@ const BLOCK_LENGTH = 112;
 const SCHEMA_ID = 7001;
 const SCHEMA_VERSION = 3;
 
-/** What follows the fixed fields of a Ship until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of a Ship. */
 const EMPTY_TAIL = Uint8Array.of(0, 4, 0, 0, 0, 0, 0);
 
-/** What follows the fixed fields of an element of ShipRoutesLegsStops until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of ShipRoutesLegsStops. */
 const SHIP_ROUTES_LEGS_STOPS_EMPTY_TAIL = new Uint8Array(7);
 
 /** The fields of ShipRoutesLegsStops as a plain object. */
@@ -223,7 +223,7 @@ export class ShipRoutesLegsStops {
   }
 }
 
-/** What follows the fixed fields of an element of ShipRoutesLegs until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of ShipRoutesLegs. */
 const SHIP_ROUTES_LEGS_EMPTY_TAIL = Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0);
 
 /** The fields of ShipRoutesLegs as a plain object. */
@@ -435,7 +435,7 @@ export class ShipRoutesLegs {
   }
 }
 
-/** What follows the fixed fields of an element of ShipRoutes until something is set: empty groups and data. */
+/** The empty groups and data behind the fixed fields of an element of ShipRoutes. */
 const SHIP_ROUTES_EMPTY_TAIL = Uint8Array.of(18, 0, 0, 0, 0, 0, 0);
 
 /** The fields of ShipRoutes as a plain object. */

@@ -10,8 +10,8 @@ import { AF_INET, type NativeSockets, SocketName } from '../native/native-socket
 import { NativeBlock } from './native-block.ts';
 import { ADDRESS_TEXT_LENGTH, type SocketNames } from './socket-names.ts';
 
-// Converts the source addresses of datagrams to text. There are only a few, so each text is created once: two records are compared word by word, and only an
-// unknown one is decoded.
+// Converts the source addresses of datagrams to text. There are only a few, so each text is created once: two records
+// are compared word by word, and only an unknown one is decoded.
 
 /** Maximum number of texts. When it is exceeded, all are removed. */
 const KNOWN_MAX = 4096;
@@ -91,8 +91,8 @@ export class SourceAddresses {
   }
 }
 
-// Caches the kernel's records of target addresses. Callers pass the same address objects again and again, so each one is encoded once and found by its
-// identity.
+// Caches the kernel's records of target addresses. Callers pass the same address objects again and again, so each one
+// is encoded once and found by its identity.
 
 /** Maximum number of targets. A further one replaces the oldest. */
 const TARGETS_KEPT = 4096;
@@ -113,7 +113,11 @@ export class TargetNames {
     this.#nextSlot = 0;
   }
 
-  /** Writes the address of the target's record to a register. The record is valid until the next call. @throws Error unless the address is numeric. */
+  /**
+   * Writes the address of the target's record to a register. The record is valid until the next call.
+   *
+   * @throws Error unless the address is numeric.
+   */
   locate(target: SocketAddress, registers: Float64Array, register: number): void {
     registers[register] = this.#block.address + (this.#offsets.get(target) ?? this.#add(target));
   }

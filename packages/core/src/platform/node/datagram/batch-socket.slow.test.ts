@@ -250,7 +250,11 @@ onLinux('the source memory of a send', () => {
   });
 });
 
-/** Opens two sockets on one port, each in its own group, and sends to both groups. @returns the lengths that each socket received. */
+/**
+ * Opens two sockets on one port, each in its own group, and sends to both groups.
+ *
+ * @returns the lengths that each socket received.
+ */
 function heardByGroups(family: 'IPv4' | 'IPv6', groups: readonly [string, string], address: string): number[][] {
   const transport = new BatchTransport('offload');
   const wildcard = family === 'IPv6' ? '::' : '0.0.0.0';
@@ -281,7 +285,8 @@ onLinux('a socket in a multicast group', () => {
     expect(heardByGroups('IPv4', ['224.20.30.51', '224.20.30.52'], '127.0.0.1')).toEqual([[8], [9]]);
   });
 
-  // IPv6 groups are unreachable over loopback, so this uses another interface. The ttl keeps the datagrams on this machine.
+  // IPv6 groups are unreachable over loopback, so this uses another interface. The ttl keeps the datagrams on this
+  // machine.
   const there = listInterfaces().find(
     ({ family, address, supportsMulticast }) => family === 'IPv6' && supportsMulticast && !/^(fe80|::1$)/.test(address),
   );

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket over system calls. It needs no event loop: received datagrams wait in the kernel until `poll`, and sent datagrams have left when the call
- * returns, so the caller's memory is not used afterwards.
+ * A datagram socket over system calls. It needs no event loop: received datagrams wait in the kernel until `poll`, and
+ * sent datagrams have left when the call returns, so the caller's memory is not used afterwards.
  *
  * @hot
  * @source aeron-driver/UdpChannelTransport
@@ -40,9 +40,9 @@ export interface BatchDependencies {
 /** Maximum number of datagrams per call of `sendRun`. */
 const RUN_LIMIT = 64;
 /**
- * Applies if the kernel does not join datagrams. It charges more bytes to the receive buffer than they have (2,304 for 1,408; 16,640 for 8 KiB), and releases a quarter of
- * them late. A buffer of 128 KiB, which Linux doubles, then has room for at least 85 datagrams of 1,408 bytes, which is less than the receiver
- * window allows.
+ * Applies if the kernel does not join datagrams. It charges more bytes to the receive buffer than they have (2,304 for
+ * 1,408; 16,640 for 8 KiB), and releases a quarter of them late. A buffer of 128 KiB, which Linux doubles, then has
+ * room for at least 85 datagrams of 1,408 bytes, which is less than the receiver window allows.
  */
 export const BURST_LENGTH = 64 * 1024;
 
@@ -212,7 +212,8 @@ export class BatchSocket implements DatagramSocket {
    */
   #mayRetry(errno: number, length: number, isPartial: boolean): boolean {
     if (this.#dependencies.sendBatch.refusedCount > 1 && NOT_CUT.has(errno)) {
-      // The path does not support packets of this length, or the device can't compute their checksums. That does not change for this socket.
+      // The path does not support packets of this length, or the device can't compute their checksums. That does not
+      // change for this socket.
       this.#segmentLengthMax = errno === EINVAL || errno === EMSGSIZE ? length - 1 : 0;
       return true;
     }

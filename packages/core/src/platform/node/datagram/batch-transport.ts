@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each thread has its own. Its memory and its
- * descriptor are released when the thread ends.
+ * The datagram transport for Linux. It sends and receives several datagrams per system call, without copying them. Each
+ * thread has its own. Its memory and its descriptor are released when the thread ends.
  */
 import { AeronError } from '../../../base/aeron-error.ts';
 import type {
@@ -94,7 +94,8 @@ function unusable(kind: BatchTransportKind, reason: string, cause: unknown): Aer
   return new AeronError('CONFIGURATION', `datagram transport can't be used: transport=${kind}: ${reason}`, { cause });
 }
 
-// Tests the kernel by sending datagrams over loopback when a transport is created. A sandbox may have a system call, but reject its use.
+// Tests the kernel by sending datagrams over loopback when a transport is created. A sandbox may have a system call,
+// but reject its use.
 
 const LOOPBACK: SocketAddress = { family: 'IPv4', address: '127.0.0.1', port: 0 };
 /** At least two fit into one message. */

@@ -36,7 +36,10 @@ function measure(socket: Socket): SocketBufferLimits {
   };
 }
 
-/** Linux accepts any length and limits it. BSD systems reject lengths that are too large, so the largest accepted one is searched. */
+/**
+ * Linux accepts any length and limits it. BSD systems reject lengths that are too large, so the largest accepted one is
+ * searched.
+ */
 function largest(set: (length: number) => void, get: () => number): number {
   let low = 1;
   let high = LENGTH_TRIED;

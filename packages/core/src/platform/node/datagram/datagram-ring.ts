@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Bounded memory for received datagrams that wait for the next poll: a ring of bytes, and a descriptor per datagram. Datagrams are rejected if there is no
- * room. A datagram is never split: if it does not fit at the end of the ring, it is stored at the start.
+ * Bounded memory for received datagrams that wait for the next poll: a ring of bytes, and a descriptor per datagram.
+ * Datagrams are rejected if there is no room. A datagram is never split: if it does not fit at the end of the ring, it
+ * is stored at the start.
  *
  * @hot
  */
 import type { DatagramHandler } from '../../ports.ts';
 
-/** A ring of this length always has room for one datagram of the maximum length once it is empty, wherever its head is. */
+/**
+ * A ring of this length always has room for one datagram of the maximum length once it is empty, wherever its head is.
+ */
 export const RING_LENGTH_MIN = 2 * 65536;
 
 /** Filled and drained by the same thread. */

@@ -25,7 +25,8 @@ const hasIPv6 = networkInterfaces()['lo']?.some(({ address }) => address === '::
 const onLinuxWithIPv6 = process.platform === 'linux' && hasIPv6 ? it : it.skip;
 
 describe('DgramSocket', () => {
-  // The loopback interface carries no IPv6 multicast. But only sockets that are bound to their groups can share a port without reuse.
+  // The loopback interface carries no IPv6 multicast. But only sockets that are bound to their groups can share a port
+  // without reuse.
   onLinuxWithIPv6('binds to its IPv6 group, so that it receives no other group of the same port', async () => {
     const sockets: DatagramSocket[] = [];
     for (const address of ['ff01::1235', 'ff01::1237']) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A datagram socket over node:dgram, the portable transport. Datagrams arrive as events on the event loop of this thread, and wait in a bounded ring for
- * `poll`. The socket does not keep the process alive.
+ * A datagram socket over node:dgram, the portable transport. Datagrams arrive as events on the event loop of this
+ * thread, and wait in a bounded ring for `poll`. The socket does not keep the process alive.
  */
 
 import { createSocket, type Socket } from 'node:dgram';
@@ -33,8 +33,9 @@ const PORT_TRIES = 4; // another process can take the port before it is bound
 const PAYLOAD_LENGTH_MAX = { IPv4: 65507, IPv6: 65527 } as const;
 
 /**
- * On Windows, Node stops reading a socket for good after most errors. A connected socket gets one whenever its peer does not listen yet. So
- * there the socket stays unconnected: it names its target in each send, and drops the datagrams of others.
+ * On Windows, Node stops reading a socket for good after most errors. A connected socket gets one whenever its peer
+ * does not listen yet. So there the socket stays unconnected: it names its target in each send, and drops the datagrams
+ * of others.
  */
 const CAN_CONNECT = process.platform !== 'win32';
 
@@ -182,8 +183,8 @@ export class DgramSocket implements DatagramSocket {
   }
 
   /**
-   * On Linux, a connected socket whose port was chosen by the system gets another port when it is reconnected. So a free port is searched first, and bound by
-   * its number.
+   * On Linux, a connected socket whose port was chosen by the system gets another port when it is reconnected. So a
+   * free port is searched first, and bound by its number.
    */
   #bindFreePort(triesLeft: number): void {
     this.#onBindFailed = triesLeft > 0 ? () => this.#bindFreePort(triesLeft - 1) : undefined;
@@ -329,9 +330,9 @@ export class DgramSocket implements DatagramSocket {
 }
 
 /**
- * Returns the address to bind to. On Linux, a socket on the wildcard address receives the datagrams of all groups that any socket of the machine has joined, unless
- * IP_MULTICAST_ALL is disabled, which dgram can't do. A socket that is bound to its group receives only those of the group, and still sends from the
- * address of its interface.
+ * Returns the address to bind to. On Linux, a socket on the wildcard address receives the datagrams of all groups that
+ * any socket of the machine has joined, unless IP_MULTICAST_ALL is disabled, which dgram can't do. A socket that is
+ * bound to its group receives only those of the group, and still sends from the address of its interface.
  */
 function bindAddress({ bind, multicast }: DatagramOptions): string {
   const isOnAny = (bind.address === '0.0.0.0' || bind.address === '::') && process.platform === 'linux';
@@ -383,8 +384,9 @@ function findFreePort(bind: SocketAddress, callback: (error: Error | undefined, 
   });
 }
 
-// The datagrams that dgram is sending. dgram reads the bytes one tick after the call, when the caller may have reused or unmapped them. So each datagram is copied into
-// a slot, which is in use until dgram has finished. The number of slots is the limit for datagrams in progress.
+// The datagrams that dgram is sending. dgram reads the bytes one tick after the call, when the caller may have reused
+// or unmapped them. So each datagram is copied into a slot, which is in use until dgram has finished. The number of
+// slots is the limit for datagrams in progress.
 
 const SLOT_LENGTH_MIN = 2048;
 

@@ -12,7 +12,8 @@ export function listInterfaces(): readonly NetworkInterface[] {
   const found: NetworkInterface[] = [];
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
     const flags = readSysfs(name, 'flags');
-    // The scope of a link-local address is the index. It is also right in a network namespace that sees the sysfs of another one.
+    // The scope of a link-local address is the index. It is also right in a network namespace that sees the sysfs of
+    // another one.
     const index = addresses?.find(({ scopeid }) => scopeid)?.scopeid ?? readSysfs(name, 'ifindex') ?? 0;
     for (const { address, cidr, family, internal } of addresses ?? []) {
       found.push({

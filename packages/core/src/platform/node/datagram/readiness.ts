@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Waits until a datagram arrives at a socket of this thread, and tells which sockets have one. Only polled sockets are watched, because a socket that
- * nobody reads would end every wait at once.
+ * Waits until a datagram arrives at a socket of this thread, and tells which sockets have one. Only polled sockets are
+ * watched, because a socket that nobody reads would end every wait at once.
  *
  * @hot
  */
@@ -87,8 +87,9 @@ export class Readiness {
   }
 
   /**
-   * Whether reading the socket can be skipped. One system call surveys all sockets, and each may use the result once. So it can be one duty cycle old.
-   * That is safe only in a thread that sleeps in `wait`, because a datagram that was missed ends the sleep at once.
+   * Whether reading the socket can be skipped. One system call surveys all sockets, and each may use the result once.
+   * So it can be one duty cycle old. That is safe only in a thread that sleeps in `wait`, because a datagram that was
+   * missed ends the sleep at once.
    */
   isEmpty(watch: Watch): boolean {
     if (this.#isSurveyed || !this.#hasWaited || this.#watches.size <= FEW_SOCKETS) {
@@ -140,8 +141,8 @@ export class Readiness {
   }
 
   /**
-   * On a machine with too few cores, the thread that has the next datagram may be waiting for this core. But a thread that spins keeps the core for
-   * its whole time slice. After such a yield there are no others for a while.
+   * On a machine with too few cores, the thread that has the next datagram may be waiting for this core. But a thread
+   * that spins keeps the core for its whole time slice. After such a yield there are no others for a while.
    */
   #yield(): void {
     const startMs = performance.now();

@@ -9,7 +9,10 @@ export interface MulticastCalls {
   leave(): void;
 }
 
-/** Joining twice is refused, with EADDRINUSE or, on Windows, EADDRNOTAVAIL. That tells whether the membership has survived. */
+/**
+ * Joining twice is refused, with EADDRINUSE or, on Windows, EADDRNOTAVAIL. That tells whether the membership has
+ * survived.
+ */
 export function rejoinGroup({ select, join, leave }: MulticastCalls): boolean {
   try {
     select();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends consecutive datagrams with one system call, without copying them. If the kernel supports it (UDP_SEGMENT), datagrams of the same length are sent as one message, which the
- * kernel splits. The last datagram of a message can be shorter.
+ * Sends consecutive datagrams with one system call, without copying them. If the kernel supports it (UDP_SEGMENT),
+ * datagrams of the same length are sent as one message, which the kernel splits. The last datagram of a message can be
+ * shorter.
  *
  *     run        [1376][1376][1376][ 512 ][1376][1376]
  *     messages   └─── split by 1376 ─────┘└ by 1376 ─┘
@@ -135,7 +136,10 @@ export class SendBatch {
   }
 }
 
-/** Returns how many datagrams from `from` on fit into one message: those of the same length, and a shorter one after them. */
+/**
+ * Returns how many datagrams from `from` on fit into one message: those of the same length, and a shorter one after
+ * them.
+ */
 export function messageCountAt(lengths: Int32Array, from: number, to: number, segmentLengthMax: number): number {
   const segmentLength = lengths[from] as number;
   if (segmentLength > segmentLengthMax || segmentLength === 0) {

@@ -73,7 +73,10 @@ export class SocketNames {
     return index;
   }
 
-  /** Returns the index of an interface by name, index or address. 0 for the wildcard address: then the system selects one. */
+  /**
+   * Returns the index of an interface by name, index or address. 0 for the wildcard address: then the system selects
+   * one.
+   */
   indexOfInterface(scope: string | undefined, address: string): number {
     if (scope !== undefined) {
       return this.interfaceIndex(scope);

@@ -104,8 +104,8 @@ export class SocketOpener {
     if (isCoalescing) {
       this.trySetUdpOption(descriptor, linux.UDP_GRO, 1);
     }
-    // Otherwise a socket on the wildcard address would receive datagrams of all groups that any socket of this machine has joined. Kernels before
-    // 4.20 do not have this option for IPv6.
+    // Otherwise a socket on the wildcard address would receive datagrams of all groups that any socket of this machine
+    // has joined. Kernels before 4.20 do not have this option for IPv6.
     this.#scratch.putInt32(0, 0);
     const [level, option] =
       bind.family === 'IPv6'

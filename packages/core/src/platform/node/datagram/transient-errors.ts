@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Temporary errors of a socket, and errors caused by the peer. The datagram counts as not sent. Does not include an unreachable network: sending is tried again
- * then, too, but the error is reported.
+ * Temporary errors of a socket, and errors caused by the peer. The datagram counts as not sent. Does not include an
+ * unreachable network: sending is tried again then, too, but the error is reported.
  */
 import * as os from 'node:os';
 

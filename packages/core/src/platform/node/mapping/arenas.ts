@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Lets many long mappings share one ArrayBuffer. V8 takes each new ArrayBuffer for allocated memory, and answers each 64 MiB with a full
- * garbage collection. With one for each log, 1,000 streams would cost 1,000 collections of a growing heap. See ADR 189.
+ * Lets many long mappings share one ArrayBuffer. V8 takes each new ArrayBuffer for allocated memory, and answers each
+ * 64 MiB with a full garbage collection. With one for each log, 1,000 streams would cost 1,000 collections of a growing
+ * heap. See ADR 189.
  */
 
 import type { NativeMemory } from '../native/memory-calls.ts';

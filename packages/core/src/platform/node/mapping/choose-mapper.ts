@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting can select one of them. */
+/**
+ * Selects the provider of mapped files: mmap-io if it is installed and can map the range, otherwise koffi. A setting
+ * can select one of them.
+ */
 
 import { AeronError } from '../../../base/aeron-error.ts';
 import type { FileMapper, MapOptions, MappedFile } from '../../ports.ts';

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all threads, and needs no compiler. Each thread maps files itself.
+ * Maps files with mmap(2), or its counterpart on Windows, called through koffi. Works for all lengths and in all
+ * threads, and needs no compiler. Each thread maps files itself.
  *
- * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which can't, and in an arena, empty pages
- * take its place until the garbage collector finds that no view is left.
+ * `unmap` releases the file at once. Where the runtime can detach the views, the memory is unmapped. On Node 20, which
+ * can't, and in an arena, empty pages take its place until the garbage collector finds that no view is left.
  */
 
 import { AeronError } from '../../../base/aeron-error.ts';
@@ -132,7 +133,8 @@ class KoffiMappedFile implements MappedFile {
     if (this.#unmapMemory !== undefined && detach(this.#memory)) {
       this.#unmapMemory();
     } else {
-      region.native.release(region.address, region.length); // the empty pages are unmapped when the last view was collected
+      // The empty pages are unmapped when the last view was collected.
+      region.native.release(region.address, region.length);
     }
     this.#memoryOffset = 0;
     this.#memory = new ArrayBuffer(0); // otherwise this object would keep the pages from being collected

@@ -62,8 +62,8 @@ export function withNewFile<T>(
 }
 
 /**
- * Completes the sync of a mapping. On macOS and Windows that sync leaves the pages in the cache of the drive. Node's sync of the file
- * empties it, by F_FULLFSYNC and FlushFileBuffers.
+ * Completes the sync of a mapping. On macOS and Windows that sync leaves the pages in the cache of the drive. Node's
+ * sync of the file empties it, by F_FULLFSYNC and FlushFileBuffers.
  */
 export function flushDrive(path: string): void {
   if (process.platform === 'linux') {
@@ -105,7 +105,8 @@ interface Transferable {
 /**
  * Detaches all views of `memory`: they are empty afterwards.
  *
- * @returns whether that was possible. Only then may the memory be unmapped, because an access to unmapped memory would crash the process.
+ * @returns whether that was possible. Only then may the memory be unmapped, because an access to unmapped memory would
+ * crash the process.
  */
 export function detach(memory: ArrayBuffer): boolean {
   const { transfer } = memory as Transferable;

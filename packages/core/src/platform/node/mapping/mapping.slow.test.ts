@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Properties of real mappings that the conformance suite can't test: released pages, sizes beyond 2 GiB, threads, and providers. */
+/**
+ * Properties of real mappings that the conformance suite can't test: released pages, sizes beyond 2 GiB, threads, and
+ * providers.
+ */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -99,7 +102,8 @@ describe.each(providers)('mapping by %s', (name, makeMapper) => {
   onLinux('reports a full file system, and leaves no file', () => {
     const path = join('/dev/shm', `aeron-mapping-${process.pid}.dat`);
     const create = (): unknown => makeMapper().create(path, 2 ** 45, { sparse: false });
-    expect(codeOf(create)).toBe(name === 'mmap-io' ? 'MAPPING' : 'STORAGE_SPACE'); // mmap-io reaches its own limit first
+    // mmap-io reaches its own limit first.
+    expect(codeOf(create)).toBe(name === 'mmap-io' ? 'MAPPING' : 'STORAGE_SPACE');
     expect(create).toThrow(`path=${path}`);
     expect(existsSync(path)).toBe(false);
   });

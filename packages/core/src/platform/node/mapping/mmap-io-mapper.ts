@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Maps files with the optional package mmap-io. It has signed 32-bit lengths and offsets, and only one thread of a process can load it. So it is used on the
- * main thread, for ranges below 2 GiB.
+ * Maps files with the optional package mmap-io. It has signed 32-bit lengths and offsets, and only one thread of a
+ * process can load it. So it is used on the main thread, for ranges below 2 GiB.
  */
 
 import { isMainThread } from 'node:worker_threads';
@@ -15,8 +15,8 @@ import { countSingle } from './arenas.ts';
 import { detach, type FileRange, flushDrive, withExistingFile, withNewFile } from './mapped-path.ts';
 
 /**
- * The package removes `sync` from its native add-on when it is loaded. If it is loaded again in the same process, as test runners do, it has none. So
- * the first one is kept with the add-on, of which there is only one.
+ * The package removes `sync` from its native add-on when it is loaded. If it is loaded again in the same process, as
+ * test runners do, it has none. So the first one is kept with the add-on, of which there is only one.
  */
 const FIRST_SYNC = Symbol.for('aeron.mmap-io.sync');
 
@@ -152,7 +152,10 @@ class MmapIoMappedFile implements MappedFile {
     return native.discard?.(this.#buffer.subarray(offset, offset + length), length) ?? false;
   }
 
-  /** The package unmaps a Buffer when it is detached or collected. On Node 20, which can't detach it, koffi releases the file at once. */
+  /**
+   * The package unmaps a Buffer when it is detached or collected. On Node 20, which can't detach it, koffi releases the
+   * file at once.
+   */
   unmap(): void {
     const buffer = this.#buffer;
     if (buffer !== undefined) {

@@ -6,8 +6,8 @@ import { nativeMemory } from '../native/native-memory.ts';
 const ZEROS_LENGTH = 1024 * 1024;
 
 /**
- * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file system supports it.
- * Elsewhere it extends the file by writing zeros.
+ * Reserves the first `length` bytes of the open file and extends a shorter file. Uses posix_fallocate where the file
+ * system supports it. Elsewhere it extends the file by writing zeros.
  *
  * @throws Error with the operating system's code; the length of the file is then as before.
  */

@@ -6,7 +6,8 @@ import { installedUrl, unlinkedPackage } from './installed-file.ts';
  * Binds functions of the C library with koffi.
  *
  * @param bind creates the functions. Type koffi as far as you use it.
- * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such function.
+ * @returns what `bind` returned, or why it failed: koffi does not support this machine, or the library has no such
+ * function.
  */
 export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | Error {
   const { module, error } = loadKoffi();
@@ -21,8 +22,8 @@ export function bindKoffi<Koffi, Bound>(bind: (koffi: Koffi) => Bound): Bound | 
 }
 
 /**
- * A traced deployment has only the package with the binary, which has all functions of koffi. The package `koffi` merely chooses the binary,
- * with code that makes @vercel/nft fail in a project of pnpm (ADR 247).
+ * A traced deployment has only the package with the binary, which has all functions of koffi. The package `koffi`
+ * merely chooses the binary, with code that makes @vercel/nft fail in a project of pnpm (ADR 247).
  */
 function loadKoffi(): OptionalModule {
   const koffi = loadOptionalModule('koffi');
@@ -36,7 +37,9 @@ function loadKoffi(): OptionalModule {
 
 const bindings: (() => unknown)[] = [];
 
-/** @returns a function that calls `load` at its first use in a thread, or at `bindAllNow`, and then keeps the result. */
+/**
+ * @returns a function that calls `load` at its first use in a thread, or at `bindAllNow`, and then keeps the result.
+ */
 export function boundOnce<Bound extends object>(load: () => Bound): () => Bound {
   let loaded: Bound | undefined;
   const get = (): Bound => {
@@ -48,8 +51,8 @@ export function boundOnce<Bound extends object>(load: () => Bound): () => Bound 
 }
 
 /**
- * For a worker thread, before it reports that it is ready. From then on the process can exit, which ends the thread wherever it is.
- * koffi aborts the process if that happens while it binds a function.
+ * For a worker thread, before it reports that it is ready. From then on the process can exit, which ends the thread
+ * wherever it is. koffi aborts the process if that happens while it binds a function.
  */
 export function bindAllNow(): void {
   for (const get of bindings) {

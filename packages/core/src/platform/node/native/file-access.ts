@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who may use new files, and which symbolic links are followed. All ports create and write files through this module. See ADR 191. */
+/**
+ * Who may use new files, and which symbolic links are followed. All ports create and write files through this module.
+ * See ADR 191.
+ */
 import * as fs from 'node:fs';
 import * as path from 'node:path';
 import { AeronError } from '../../../base/aeron-error.ts';
@@ -37,7 +40,12 @@ export function modesFor(name: string, access: FileAccess | undefined): Modes {
   return (mode & SHARED_DIRECTORY_BITS) === SHARED_DIRECTORY_BITS ? MODES.group : MODES.owner;
 }
 
-/** An existing file keeps its mode. @returns the descriptor. @throws AeronError FILE_ACCESS for a link that is not trusted. */
+/**
+ * An existing file keeps its mode.
+ *
+ * @returns the descriptor.
+ * @throws AeronError FILE_ACCESS for a link that is not trusted.
+ */
 export function openForWriting(name: string, flags: number, access?: FileAccess): number {
   // Each commit of a cluster opens a file that exists. The error of a failed attempt would cost more than the rest.
   if ((flags & O_CREAT) !== 0 && ((flags & O_EXCL) !== 0 || !fs.existsSync(name))) {
@@ -80,10 +88,11 @@ function createFile(name: string, flags: number, { file, ignoresUmask }: Modes):
 }
 
 /**
- * Below a directory such as /dev/shm, anybody can put a link where a path is going to lead. Linux refuses such links, too, but only
- * if it is set up for that, and not in `realpath`.
+ * Below a directory such as /dev/shm, anybody can put a link where a path is going to lead. Linux refuses such links,
+ * too, but only if it is set up for that, and not in `realpath`.
  *
- * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users can write.
+ * @throws AeronError FILE_ACCESS if the path leads through a link of another user, below a directory in which all users
+ * can write.
  */
 export function refuseForeignLinks(absolute: string, linkCount = 0): void {
   let current = path.parse(absolute).root;

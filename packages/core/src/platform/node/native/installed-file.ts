@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the installed file of a module, also when a bundler has copied its code. Native modules and the scripts of threads lie there. See ADR 247. */
+/**
+ * Finds the installed file of a module, also when a bundler has copied its code. Native modules and the scripts of
+ * threads lie there. See ADR 247.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -21,8 +24,8 @@ export function installedUrl(moduleUrl: string | undefined): string {
 }
 
 /**
- * webpack writes the URL that a module had during the build into the bundle. A deployment moves the bundle and `node_modules` together, so
- * the module's folder is looked for above the bundle, as Node looks for a package.
+ * webpack writes the URL that a module had during the build into the bundle. A deployment moves the bundle and
+ * `node_modules` together, so the module's folder is looked for above the bundle, as Node looks for a package.
  *
  * @returns `builtUrl` if the folder is not there.
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The addresses of the memory that callers send from. Each view is looked up once. An address is used only during the call that passed the view, and only within the
- * present length of the view: a view of unmapped memory is empty, so it is never read.
+ * The addresses of the memory that callers send from. Each view is looked up once. An address is used only during the
+ * call that passed the view, and only within the present length of the view: a view of unmapped memory is empty, so it
+ * is never read.
  *
  * @hot
  */

@@ -18,8 +18,8 @@ export interface NativeMemory {
   reserveAddresses?(length: number): bigint | undefined;
   unmap(address: bigint, length: number): boolean;
   /**
-   * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the memory stay valid, but read
-   * zeros.
+   * Replaces mapped pages by empty private ones at the same address. The file is released at once, and views of the
+   * memory stay valid, but read zeros.
    *
    * @param memory address or buffer of the mapping.
    * @returns false if the platform can't do that.

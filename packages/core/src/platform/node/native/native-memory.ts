@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread, so that other providers work without
- * koffi.
+ * The functions of the C library for mapping files, called through koffi. They are loaded on first use, in each thread,
+ * so that other providers work without koffi.
  */
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
 import type { NativeMemory } from './memory-calls.ts';
@@ -132,8 +132,9 @@ function bind(koffi: Koffi): NativeMemory {
 }
 
 /**
- * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an accidental write changes a private copy
- * instead of crashing the process. On other platforms, private mappings may not show the changes of others.
+ * On Linux, a read-only mapping is private and writable. It shows the changes of others like a shared one, but an
+ * accidental write changes a private copy instead of crashing the process. On other platforms, private mappings may not
+ * show the changes of others.
  */
 function protectionAndFlags(isWritable: boolean): { protection: number; flags: number } {
   if (isWritable) {

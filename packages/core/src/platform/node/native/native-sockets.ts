@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The functions of the C library for sockets, called through koffi. They are loaded on first use, in each thread. Addresses are numbers, which is exact because user
- * space ends below 2^53. Frequent calls take views instead, because a large number has to be allocated.
+ * The functions of the C library for sockets, called through koffi. They are loaded on first use, in each thread.
+ * Addresses are numbers, which is exact because user space ends below 2^53. Frequent calls take views instead, because
+ * a large number has to be allocated.
  */
 import { getSystemErrorName } from 'node:util';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
@@ -25,7 +26,10 @@ export interface NativeSockets {
   ppoll(descriptors: Uint8Array, count: number, timespec: Uint8Array, signalMask: null): number;
   inetPton(family: number, text: string, target: number): number;
   inetNtop(family: number, source: number, target: number, length: number): string | null;
-  /** Returns the address of a view. Its memory must not move: that holds for mapped memory, and for views of more than 64 bytes. */
+  /**
+   * Returns the address of a view. Its memory must not move: that holds for mapped memory, and for views of more than
+   * 64 bytes.
+   */
   addressOf(memory: Uint8Array, value: number, length: number): number;
   errno(): number;
 }

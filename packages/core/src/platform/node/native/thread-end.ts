@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Releases descriptors and mappings when a worker thread ends. They belong to the process, and a terminated thread runs no JavaScript any
- * more. But Node still calls native cleanup hooks, each with one argument. See ADR 178.
+ * Releases descriptors and mappings when a worker thread ends. They belong to the process, and a terminated thread runs
+ * no JavaScript any more. But Node still calls native cleanup hooks, each with one argument. See ADR 178.
  */
 import { isMainThread } from 'node:worker_threads';
 import { bindKoffi, boundOnce } from './bind-koffi.ts';
@@ -21,7 +21,10 @@ interface Hooks {
   addUnmap(address: bigint, length: number): () => void;
 }
 
-/** `v8::ArrayBuffer::NewBackingStore(data, length, deleter, deleterData)` and `v8::BackingStore::~BackingStore()`, of V8's API for add-ons. */
+/**
+ * `v8::ArrayBuffer::NewBackingStore(data, length, deleter, deleterData)` and `v8::BackingStore::~BackingStore()`, of
+ * V8's API for add-ons.
+ */
 const NEW_BACKING_STORE = '_ZN2v811ArrayBuffer15NewBackingStoreEPvmPFvS1_mS1_ES1_';
 const DESTROY_BACKING_STORE = '_ZN2v812BackingStoreD1Ev';
 
