@@ -32,7 +32,7 @@ it('no declaration offers an internal member', () => {
     const dist = join(root, 'packages', name, 'dist');
     return readdirSync(dist).flatMap((file) => (file.endsWith('.d.cts') ? readFileSync(join(dist, file), 'utf8') : []));
   });
-  expect(texts.join().match(/.*(@internal|useEnvelope).*/g)).toBeNull();
+  expect(texts.join().match(/.*(@internal|addRequest<).*/g)).toBeNull();
   expect(texts.join()).toMatch(/class Subscription \{(?:(?!\n\}).)*protected constructor\(\);/s);
 });
 

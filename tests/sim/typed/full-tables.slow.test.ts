@@ -64,7 +64,7 @@ it('at the limit only growing fails, on each member and after a snapshot, until 
       expect.stringContaining('expected a size'),
       expect.stringContaining('name=maxWork'),
       expect.stringContaining('tableMemoryLength=204800'),
-      expect.stringContaining('--max-old-space-size=427'),
+      expect.stringContaining('--max-old-space-size=345'),
     ]);
     await cluster.snapshot();
     (await cluster.awaitLeader()).kill();

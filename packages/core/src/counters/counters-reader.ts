@@ -20,7 +20,6 @@ import {
   COUNTER_REGISTRATION_ID_OFFSET,
   COUNTER_TYPE_ID_OFFSET,
   CounterState,
-  counterMetadataOffset,
   MAX_COUNTER_KEY_LENGTH,
   MAX_COUNTER_LABEL_LENGTH,
   NULL_COUNTER_ID,
@@ -103,7 +102,7 @@ export class CountersReader {
   /** @returns the first id of an allocated counter from `counterId` on, or NULL_COUNTER_ID. */
   nextAllocated(counterId: number): number {
     for (let id = Math.max(counterId, 0); id <= this.maxCounterId; id++) {
-      const state = this.metadataBuffer.getInt32Volatile(counterMetadataOffset(id));
+      const state = this.metadataBuffer.getInt32Volatile(id * COUNTER_METADATA_LENGTH);
       if (state === CounterState.ALLOCATED) {
         return id;
       }

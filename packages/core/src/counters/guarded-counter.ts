@@ -7,7 +7,9 @@
 import { storeInt32Release } from '../buffer/memory-order.ts';
 import { AtomicCounter } from './atomic-counter.ts';
 import {
+  COUNTER_METADATA_LENGTH,
   COUNTER_REGISTRATION_ID_OFFSET,
+  COUNTER_TYPE_ID_OFFSET,
   CounterState,
   counterMetadataOffset,
   counterOffset,
@@ -80,7 +82,8 @@ export function readCounters<T>(
   const readIfOfType = (id: number): T | undefined => (counters.getCounterTypeId(id) === typeId ? read(id) : undefined);
   for (let id = counters.nextAllocated(0); id !== NULL_COUNTER_ID; id = counters.nextAllocated(id + 1)) {
     // This first look at the type keeps the search away from the cache lines of other counters' values.
-    const result = counters.getCounterTypeId(id) === typeId ? readCounter(counters, id, readIfOfType) : undefined;
+    const foundTypeId = counters.metadataBuffer.getInt32(id * COUNTER_METADATA_LENGTH + COUNTER_TYPE_ID_OFFSET);
+    const result = foundTypeId === typeId ? readCounter(counters, id, readIfOfType) : undefined;
     if (result !== undefined) {
       results.push(result);
     }

@@ -47,10 +47,6 @@ const MIN_SLICE_LENGTH = 13;
 const MAX_INDEX_GAP = 1024;
 const [DIGIT_0, DIGIT_9] = [0x30, 0x39];
 
-function hashOfBytes(bytes: Uint8Array): number {
-  return bytes.length > MAX_LOOP_LENGTH ? crc32(bytes) : fnv1a(0, bytes);
-}
-
 function shared(text: string, hash: number): string {
   const slot = hash & (sharedTexts.length - 1);
   if (sharedTexts[slot] !== text) {
@@ -165,7 +161,8 @@ export class FrozenCopier {
       this.hasBytes = true;
       this.heapLength += HEAP.bytes + value.length;
       if (this.#isHashed) {
-        this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes(value));
+        const hashOfBytes = value.length > MAX_LOOP_LENGTH ? crc32(value) : fnv1a(0, value);
+        this.hash = mix(mix(this.hash + TAGS.bytes, value.length), hashOfBytes);
       }
       return this.#isPassing ? value : new Uint8Array(value);
     }

@@ -122,7 +122,17 @@ const FORGERIES: readonly (readonly [string, FindingKind, RegExp, (history: Hist
       return handlings.filter(({ message }) => message.call === call).map((each) => delete each.done);
     },
   ],
-  ['two holders of one key', 'two holders', /one key/, (history) => delete lastOfKey(history)[0].released],
+  [
+    'two holders of one key',
+    'two holders',
+    /one key/,
+    (history) => {
+      // The delivery before it may be from before a reset or the restore, where the checker allows two holders.
+      const [, last] = lastOfKey(history);
+      delete last.released;
+      consumerOf(history, 'shared').handlings.push({ ...last, program: last.program + 1 });
+    },
+  ],
   [
     'a key that is handled out of order',
     'reordered',

@@ -7,7 +7,7 @@
 import { CounterState, type CountersReader, NULL_COUNTER_ID, NULL_VALUE } from '@aeron/client/low-level';
 import { ARCHIVE_COUNTERS, type RecordingCounterKey, readRecordingCounterKey } from '@aeron/codecs/internal';
 import { COUNTER_KEY_OFFSET, counterMetadataOffset } from '@aeron/core';
-import { readCounter, readCounters } from '@aeron/core/internal';
+import { COUNTER_METADATA_LENGTH, COUNTER_TYPE_ID_OFFSET, readCounter, readCounters } from '@aeron/core/internal';
 
 /** Pass it as the archive id to find a recording of any archive. */
 const ANY_ARCHIVE = BigInt(NULL_VALUE);
@@ -73,10 +73,11 @@ function readKey(counters: CountersReader, counterId: number): RecordingCounterK
   );
 }
 
-function isRecordingCounter(counters: CountersReader, counterId: number): boolean {
+function isRecordingCounter({ metadataBuffer }: CountersReader, counterId: number): boolean {
+  const offset = counterId * COUNTER_METADATA_LENGTH;
   return (
     counterId !== NULL_COUNTER_ID &&
-    counters.getCounterState(counterId) === CounterState.ALLOCATED &&
-    counters.getCounterTypeId(counterId) === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
+    metadataBuffer.getInt32Volatile(offset) === CounterState.ALLOCATED &&
+    metadataBuffer.getInt32(offset + COUNTER_TYPE_ID_OFFSET) === ARCHIVE_COUNTERS.RECORDING_POSITION.typeId
   );
 }

@@ -280,7 +280,10 @@ export class Executor implements TopicHost {
   #permittedInput(handler: Handler, input: unknown, name: string): unknown {
     const { permissions } = this.rules;
     const own = permissions.get(name);
-    this.#requirePermission(name, own === undefined ? permissions.get('*') : undefined, undefined);
+    if (own === undefined) {
+      this.#requirePermission(name, permissions.get('*'), undefined);
+      return validInputOf(handler, input);
+    }
     const valid = validInputOf(handler, input);
     this.#requirePermission(name, own, valid);
     return valid;

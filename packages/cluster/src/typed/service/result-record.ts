@@ -6,7 +6,7 @@
  * The file is not replicated. A hash in the log would let one faulty leader stop all members at each replay.
  */
 import { AeronError, AgentTerminationError } from '@aeron/core';
-import { mix } from '@aeron/core/internal';
+import { FNV_OFFSET_BASIS, fnv1a } from '@aeron/core/internal';
 import { messageOf } from '@aeron/services/internal';
 import type { Cluster } from '../../service/cluster.ts';
 
@@ -99,9 +99,5 @@ export function newestNote(view: DataView): { logPosition: number; time: number;
 }
 
 function checksumOf(view: DataView, offset: number): number {
-  let checksum = 0;
-  for (let field = 0; field < CHECKSUM; field += Int32Array.BYTES_PER_ELEMENT) {
-    checksum = mix(checksum, view.getInt32(offset + field, true));
-  }
-  return checksum;
+  return fnv1a(FNV_OFFSET_BASIS, new Uint8Array(view.buffer, view.byteOffset + offset, CHECKSUM));
 }
