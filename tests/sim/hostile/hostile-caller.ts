@@ -120,7 +120,13 @@ export class HostileCaller {
     const inputOf = chooseInput(this.#random, name);
     if (kind === 'request') {
       const [type] = Object.entries(REQUEST_NAMES).find(([, each]) => each === name) ?? [];
-      return (id) => [Number(type), ...Object.values(inputOf({ ...GUESSES, ...HELLO_FIELDS, id }))];
+      // With a random id, the answer to this request would be taken for that of another call.
+      return (id) => [
+        Number(type),
+        ...Object.entries(inputOf({ ...GUESSES, ...HELLO_FIELDS })).map(([field, value]) =>
+          field === 'id' ? id : value,
+        ),
+      ];
     }
     const extra = mutations.includes('unknown-field') ? { extra: PADDING } : {};
     return (id, known) => {

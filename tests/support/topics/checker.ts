@@ -332,8 +332,17 @@ class TopicCheck {
     const calls = new Set([...done, ...deadLetters].map(({ call }) => call));
     const startOffset = Math.max(0, ...resets.map(({ offset }) => offset ?? 0));
     const highestOffset = done.reduce((highest, { offset }) => Math.max(highest, offset), -1);
+    // Dead letters end with the age of their topic. Each deleted one explains one message that has left the topic too.
+    const { firstOffset, deletedLetterCount } = this.#remains;
+    const lettersExpire = name === 'shared' && this.#plan.maxAge !== undefined && !this.#plan.keepUnread;
+    let expiredCount = lettersExpire ? deletedLetterCount : 0;
     for (const { call, offset } of this.#entriesOf(this.#history.restores.length)) {
-      if (offset >= startOffset && !calls.has(call)) {
+      if (offset < startOffset || calls.has(call)) {
+        continue;
+      }
+      if (offset < firstOffset && expiredCount > 0) {
+        expiredCount--;
+      } else {
         const kind = offset > highestOffset ? 'stalled' : 'gap';
         this.#report(kind, `a consumer has not handled a message: consumer=${name} offset=${offset} call=${call}`);
       }

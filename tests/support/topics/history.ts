@@ -100,6 +100,8 @@ export interface Remains {
   readonly messages: Seen[];
   /** With the offsets and times that they had in the topic. */
   readonly deadLetters: Seen[];
+  /** The dead letters that were written, and that retention has deleted since. */
+  readonly deletedLetterCount: number;
   readonly at: Moment;
 }
 

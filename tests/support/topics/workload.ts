@@ -153,8 +153,16 @@ export class TopicWorkload implements Scene {
 
   async #readRemains(topic: Topic): Promise<void> {
     const { firstOffset, nextOffset } = await topic.info();
+    const { firstOffset: deletedLetterCount } = await topic.deadLetters('shared').info();
     const [messages, deadLetters]: [Seen[], Seen[]] = [[], []];
-    this.history.remains[topic.name] = { firstOffset, nextOffset, messages, deadLetters, at: this.now() };
+    this.history.remains[topic.name] = {
+      firstOffset,
+      nextOffset,
+      messages,
+      deadLetters,
+      deletedLetterCount,
+      at: this.now(),
+    };
     this.#world.note(`the consumers at the end: ${JSON.stringify(await topic.consumers())}`);
     for await (const message of topic.read({ end: 'now' })) {
       messages.push(seenOf(message));
