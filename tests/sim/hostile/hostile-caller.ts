@@ -33,6 +33,8 @@ const PATIENCE_MS = 400;
 const PADDING = new Uint8Array(12_000);
 /** Junk that shares a list with a valid command. */
 const STOWAWAY = [new Uint8Array(3000)];
+/** The short terms of the simulation carry no longer message, so the attack leaves such a one out. */
+const MAX_SENT_LENGTH = 32_000;
 /** An attack ends at these limits, which keep a seed short. The bytes are those of both directions. */
 const MAX_ATTACK_MS = 8000;
 const MAX_ATTACK_LENGTH = 12 * 1024 ** 2;
@@ -167,9 +169,9 @@ export class HostileCaller {
     const padded = requests.map((each) => (isPadded ? [...each, PADDING] : each));
     const all = mutations.includes('copies') ? [...padded, ...padded, ...padded] : padded;
     const listed = mutations.includes('stowaways') ? all.flatMap((each) => [each, STOWAWAY]) : all;
-    const messages = (kind === 'command' && mutations.includes('lists') ? listsOf(listed) : all).map((each) =>
-      encode(each),
-    );
+    const messages = (kind === 'command' && mutations.includes('lists') ? listsOf(listed) : all)
+      .map((each) => encode(each))
+      .filter(({ length }) => length <= MAX_SENT_LENGTH);
     this.#progressMs = this.#cluster.nowMs;
     await this.#cluster.until(() => {
       while (messages[0] !== undefined && this.#client[isQuery ? 'offerQuery' : 'offer'](messages[0]) > 0) {
