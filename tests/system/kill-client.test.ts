@@ -148,7 +148,7 @@ async function publishUntilKilled(
   const client = await stage.startClient(directory);
   const handle = await client.publication(STREAM);
   const progressFile = join(stage.folder, `progress-${publisher}`);
-  // It never ends.
+  // This call publishes until the test kills its client, so its rejection is expected.
   client.call('publish', { handle, publisher, count: 1e9, progressFile, maxLength: LONG }).catch(() => undefined);
   await until(() => existsSync(progressFile) && progressOf(progressFile) >= messages, 'the publisher in full flight');
   await client.child.kill();

@@ -67,7 +67,9 @@ export function chooseInput(random: SeededRandom, name: BuiltInName): (known: Kn
   const fields = Object.entries(row.fields).map(([field, { accepts }]) => {
     const accepted = CANDIDATES.filter((candidate) => accepts(candidate(GUESSES)));
     if (accepted.length === 0) {
-      throw new Error(`the field accepts none of the candidates, so add one: call=${name} field=${field}`);
+      throw new Error(
+        `the hostile key has no valid value for a field: call=${name} field=${field}. Add one to CANDIDATES`,
+      );
     }
     // A larger amount does more harm. A time or a number of attempts does harm at both ends.
     const extreme = accepted.at(/Ms$|Deliveries$/.test(field) && random.chance(0.5) ? 0 : -1) as Candidate;

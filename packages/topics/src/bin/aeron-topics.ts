@@ -25,7 +25,7 @@ type Call = ProgramCall<typeof toolSettings>;
 
 void runProgram({
   name: 'aeron-topics',
-  description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.\nRights are ${RIGHTS}.`,
+  description: `Runs a topic server, and works with its topics\n\nA place is ${PLACES}.\nFor rights, write ${RIGHTS}.`,
   commands: ALL,
   arguments: [
     { usage: '<command>', doc: 'what to do' },

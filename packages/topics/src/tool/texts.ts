@@ -15,7 +15,7 @@ import { TOPIC_RIGHTS } from '@aeron/services/internal';
 import type { ToolSettings } from './tool-settings.ts';
 
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
-export const RIGHTS = `all, or some of ${TOPIC_RIGHTS} with commas between them`;
+export const RIGHTS = `the word "all", or a list such as read,consume. The rights are ${TOPIC_RIGHTS.join(', ')}`;
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** A terminal would act on these, and a producer chooses them. */
@@ -43,7 +43,7 @@ export function parseRights(text: string): TopicRight[] {
   const words = text.split(',');
   const rights = TOPIC_RIGHTS.filter((right) => text === 'all' || words.includes(right));
   if (text !== 'all' && rights.length !== new Set(words).size) {
-    throw new ConfigurationError(`expected ${RIGHTS}: rights=${text}`);
+    throw new ConfigurationError(`the list has an unknown right: rights=${text}. Write ${RIGHTS}`);
   }
   return rights;
 }
