@@ -35,5 +35,5 @@ it('a backup has the files, a restore brings them back, and damage restarts the 
   const path = join(nodes.directory(0, 'cluster'), 'service-files/0/a.dat');
   writeFileSync(path, readFileSync(path).fill(0, 1_550_000, 1_550_001));
   expect(await ask('check a')).toBe('1600000');
-  expect(readFileSync(path).indexOf(0)).toBe(-1);
+  expect(readFileSync(path)[1_550_000]).toBe(120);
 }, 300_000);

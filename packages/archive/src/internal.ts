@@ -8,6 +8,7 @@ export { openReplay, type ReplayTarget, settled } from './client/replay/open-rep
 export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
+export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
 export { copyRange } from './storage/segment-store.ts';
 export { type StoredMessage, type StoredRecording, storedRecordings } from './storage/stored-recordings.ts';

@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: 'The member {{ $labels.instance }} pauses more often than every 10 seconds, so some calls are slow.'
           description: 'The lines with "has paused" in its output name the cause.'
+      - alert: AeronFilesDamaged
+        expr: 'aeron_cluster_service_damaged_bytes > 0'
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The member {{ $labels.instance }} has {{ $value | humanize1024 }}B of damaged data that no other member has replaced.'
+          description: 'Its output names the files. Start the members that are down, or run the command repair with a backup.'
       # A member counts the loss of its leader as an error. The other alerts cover that.
       - alert: AeronErrors
         expr: '(increase(aeron_cluster_errors_total[5m]) > 0 unless increase(aeron_cluster_elections_total[10m]) > 0) or increase(aeron_cluster_service_errors_total[5m]) > 0 or increase(aeron_archive_errors_total[5m]) > 0'

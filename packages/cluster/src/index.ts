@@ -41,6 +41,7 @@ export {
 export type { AppVersionValidator } from './config/versions.ts';
 export { CLUSTER_PROTOCOL_VERSION, MEMBER_PROTOCOL_VERSION } from './config/versions.ts';
 export type { MemberRole } from './consensus/configuration.ts';
+export { type FilePiece, PIECE_HEADER_LENGTH } from './files/file-pieces.ts';
 export type { RecordingLogEntry, RecordingLogEntryType } from './files/recording-log-entry.ts';
 export type {
   ConsensusModuleControl,
@@ -70,7 +71,7 @@ export type {
 } from './service/container-settings.ts';
 export { type ContainerSettings, containerSettings } from './service/container-settings.ts';
 export { ClusteredServiceContainer } from './service/service-container.ts';
-export { ServiceFiles } from './service/service-files.ts';
+export { type FileDamage, ServiceFiles } from './service/service-files.ts';
 export type { ClusterTimeUnitName, SessionCloseReason } from './state/service-log-state.ts';
 export { CLUSTER_ROLES, type ClusterRole } from './state/service-log-state.ts';
 export { ClusterTool, type ClusterToolDependencies, type ClusterToolOptions } from './tools/cluster-tool.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A service that keeps all its state in files. Each byte follows from its file and its position, so the service can
- * verify what it reads.
+ * A service that keeps all its state in files. Each byte follows from its file and its position, so a test can
+ * verify it. Lengths include the headers.
  *
- *     append NAME LENGTH [COUNT] │ delete NAME │ check NAME │ swallow NAME
+ *     append NAME LENGTH [COUNT] │ delete NAME │ check NAME │ swallow NAME │ give-up NAME FROM TO
  */
-import type { Cluster, ClusteredService } from '@aeron/cluster';
+import { type Cluster, type ClusteredService, PIECE_HEADER_LENGTH } from '@aeron/cluster';
 
 export interface FileService extends ClusteredService {
   cluster?: Cluster;
@@ -36,19 +36,27 @@ export function createService(): FileService {
       const text = Buffer.from(buffer.subarray(offset, length)).toString();
       const [verb, name = '', appendLength = '0', count = '1'] = text.split(' ');
       const check = (): void => {
-        const bytes = files.read(name, 0, files.length(name) ?? 0);
-        if (Buffer.compare(bytes, contentOf(name, 0, bytes.length)) !== 0) {
-          files.reportDamage(name, 'the service has read wrong bytes');
+        for (let position = 0; position < (files.length(name) ?? 0); ) {
+          position += PIECE_HEADER_LENGTH + files.read(name, position).length;
         }
       };
       if (verb === 'append') {
         // With a count, it appends to NAME, NAME1, NAME2 and so on.
         for (let index = 0; index < Number(count); index++) {
           const each = `${name}${index || ''}`;
-          files.append(each, contentOf(each, (files.length(each) ?? 0) + Number(this.isFaulty), Number(appendLength)));
+          files.append(
+            each,
+            contentOf(
+              each,
+              (files.length(each) ?? 0) + Number(this.isFaulty),
+              Number(appendLength) - PIECE_HEADER_LENGTH,
+            ),
+          );
         }
       } else if (verb === 'delete') {
         files.delete(name);
+      } else if (verb === 'give-up') {
+        files.giveUp(name, Number(appendLength), Number(count));
       } else if (verb === 'check') {
         check();
       } else {

@@ -83,13 +83,20 @@ export class FileSite {
     const isCurrent = ({ isReady, service }: FileNode): boolean =>
       isReady && expected.every(([name, length]) => service.cluster?.files.length(name) === length);
     await this.cluster.until(() => nodes.every(isCurrent));
-    for (const { id, service } of nodes) {
-      const wrong = expected.filter(
-        ([name, length]) =>
-          Buffer.compare(service.cluster?.files.read(name, 0, length) as Uint8Array, contentOf(name, 0, length)) !== 0,
-      );
-      expect({ id, wrong }).toEqual({ id, wrong: [] });
+    for (const node of nodes) {
+      const wrong = expected.filter(([name]) => this.holes(node, name) !== '');
+      expect({ id: node.id, wrong }).toEqual({ id: node.id, wrong: [] });
     }
+  }
+
+  /** Scans a file, and expects the right bytes in all that it delivers. @returns the other ranges. */
+  holes({ service }: FileNode, name: string): string {
+    const pieces = service.cluster?.files.scan(name, 0, this.lengths.get(name) ?? 0) ?? [];
+    const wrong = pieces.filter(
+      ({ position, bytes }) => bytes && Buffer.compare(bytes, contentOf(name, position, bytes.length)) !== 0,
+    );
+    expect(wrong.map(({ position }) => position)).toEqual([]);
+    return pieces.flatMap(({ position, end, bytes }) => (bytes ? [] : `${position}-${end}`)).join();
   }
 }
 
@@ -113,7 +120,9 @@ export const PURGING = {
 
 /** Afterwards no member has the start of the log, so none can write the files again by a replay. */
 export async function writeAndPurge(site: FileSite): Promise<void> {
-  await site.append('a', 70_000, 3);
+  for (let count = 0; count < 7; count++) {
+    await site.append('a', 10_000, 3);
+  }
   await site.fillLog();
   await site.cluster.snapshot();
   await site.cluster.until(() =>

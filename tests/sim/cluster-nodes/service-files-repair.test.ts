@@ -18,9 +18,9 @@ it('a start copies only the missing and the short file, and keeps its snapshots'
     await node.stop();
     node.disk.delete(pathOf('a'));
     node.disk.cut(pathOf('a1'), 69_000);
-    expect(await copiesOf(site, node)).toEqual(['a.copy', 'a1.dat']);
+    expect(await copiesOf(site, node)).toEqual(['a.dat', 'a1.dat']);
     expect(site.notes(/has copied/)).toEqual([
-      expect.stringContaining('files of its services: fileCount=2 length=71000'),
+      expect.stringContaining('files of its services: fileCount=2 length=80000'),
     ]);
   }));
 
@@ -35,13 +35,13 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await site.expectWhole();
     await behind.stop();
     await site.append('a', 600_000);
-    await site.append('new', 10);
+    await site.append('new', 20);
     await site.delete('gone');
     await site.fillLog();
     await cluster.snapshot();
     await cluster.until(() => [site.leader, wiped].every((node) => !site.has(node, 'gone')));
-    expect(await copiesOf(site, behind)).toEqual(['a.dat', 'new.copy']);
-    expect(site.notes(/has copied files/).at(-1)).toContain('fileCount=2 length=600010');
+    expect(await copiesOf(site, behind)).toEqual(['a.dat', 'new.dat']);
+    expect(site.notes(/has copied files/).at(-1)).toContain('fileCount=2 length=600020');
     await cluster.until(() => !site.has(behind, 'gone'));
     cluster.addNode().start();
     await site.expectWhole();
@@ -49,7 +49,7 @@ it('an empty disk, a member that joins and a standby get all files, and one left
     await site.expectWhole();
   }));
 
-it('a file whose last sector is bad is copied as a whole, because nothing can be appended to it', () =>
+it('a file whose last sector is bad gets its rest, and that sector', () =>
   onFileSite(PURGING, async (site) => {
     const [behind, other] = site.followers;
     await site.append('gone', 100);
@@ -61,10 +61,10 @@ it('a file whose last sector is bad is copied as a whole, because nothing can be
     await site.fillLog();
     await site.cluster.snapshot();
     await site.cluster.until(() => [site.leader, other].every((node) => !site.has(node, 'gone')));
-    expect(await copiesOf(site, behind)).toContain('a1.copy');
+    expect(await copiesOf(site, behind)).toContain('a1.dat');
   }));
 
-it('reportDamage ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
+it('a read of a damaged piece ends the entry without an answer, even if the service catches it, and the file is repaired', () =>
   onFileSite(PURGING, async (site) => {
     const { cluster, leader } = site;
     await writeAndPurge(site);
@@ -72,8 +72,8 @@ it('reportDamage ends the entry without an answer, even if the service catches i
     const writes = site.watch(leader, 'write');
     expect(await site.call('swallow a1')).toBe('70000');
     await site.expectWhole();
-    expect(writes).toEqual(['a1.copy']);
-    expect(hasReported(leader, `path=${pathOf('a1')}: the service has read wrong bytes`)).toBe(true);
+    expect(writes).toEqual(['a1.dat']);
+    expect(hasReported(leader, `path=${pathOf('a1')}: the service needs a piece that is not intact`)).toBe(true);
     expect(cluster.nodes.some((node) => hasReported(node, 'diverged'))).toBe(false);
   }));
 
@@ -90,12 +90,12 @@ it('a member alone repairs from its log what lies after a snapshot, and otherwis
     const intact = leader.disk.copy(pathOf('a2'));
     leader.disk.flip(pathOf('a2'), 7);
     cluster.setCalmStep(50);
-    await cluster.until(() => hasReported(leader, 'No other member can repair it'), 130_000);
+    await cluster.until(() => hasReported(leader, 'there is no other member'), 130_000);
     expect(leader.isReady).toBe(true);
     site.call('check a2').catch(() => undefined);
     await cluster.until(() => !leader.isRunning);
     expect(leader.failure?.message).toMatch(
-      /a2\.dat: its checksum is wrong.*restore the same backup.*intact copy of that file/s,
+      /a2\.dat: the service needs a piece.*cluster repair BACKUP_DIR.*restore the same backup/s,
     );
     leader.disk.restore(intact);
     await cluster.recover();
@@ -111,8 +111,8 @@ it('the scrub finds a flipped bit that nobody reads, and the repair passes over 
       node.disk.flip(pathOf('a'), 1000 + node.id);
     }
     cluster.setCalmStep(50);
-    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: its checksum is wrong')), 130_000);
-    await cluster.until(() => site.notes(/has copied files/).length === 2);
+    await cluster.until(() => damaged.every((node) => hasReported(node, 'a.dat: pieces are not intact')), 130_000);
+    await cluster.until(() => site.notes(/is repaired/).length === 2);
     await site.expectWhole();
   }));
 
@@ -130,9 +130,10 @@ it('members that each lack other files repair each other, in whatever order they
     cluster.setCalmStep(50);
     for (const node of cluster.nodes.slice(0, 2)) {
       node.start();
-      await cluster.until(() => hasReported(node, 'If no member has an intact copy, restore a backup'));
+      await cluster.until(() => hasReported(node, 'member 2: it could not be reached'));
     }
     await cluster.recover();
+    await cluster.until(() => site.notes(/is repaired/).length === 3);
     await site.expectWhole();
   }));
 

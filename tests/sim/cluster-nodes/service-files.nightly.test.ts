@@ -22,7 +22,7 @@ it.each(Array.from({ length: 6 }, (_, index) => FIRST_SEED + index))(
       // Each name is appended to for a while, and deleted long after that.
       const message = (): string => {
         const age = Math.floor(++count / 40);
-        const text = count % 40 === 0 ? `delete f${age - 8}` : `append f${age} ${cluster.random.nextInt(9000)} 1`;
+        const text = count % 40 === 0 ? `delete f${age - 8}` : `append f${age} ${16 + cluster.random.nextInt(9000)} 1`;
         return `${text} ${'x'.repeat(1000)}`;
       };
       await cluster.runFaults({ message });
@@ -34,7 +34,7 @@ it.each(Array.from({ length: 6 }, (_, index) => FIRST_SEED + index))(
           return (
             length &&
             createHash('sha1')
-              .update(files?.read(`f${age}`, 0, length) ?? '')
+              .update(Buffer.concat(files?.scan(`f${age}`, 0, length).map(({ bytes }) => bytes as Uint8Array) ?? []))
               .digest('hex')
           );
         }).join();

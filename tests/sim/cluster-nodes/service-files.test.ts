@@ -12,7 +12,7 @@ it('a start reads no file, cuts them back to its snapshot, and replays the rest,
     await site.append('a', 100_000, 3);
     await site.append('..', 50);
     await site.append('A', 70);
-    await site.append('empty', 0);
+    await site.append('empty', 16);
     await site.append('many', 60, 300);
     await cluster.snapshot();
     await site.append('a', 70_000, 2);
@@ -42,7 +42,7 @@ it('short appends share their writes, and a snapshot syncs only what has changed
     }
     expect(writes.length).toBeLessThanOrEqual(1);
     const files = leader.service.cluster?.files;
-    expect(files?.read('new', 2400, 100)).toEqual(contentOf('new', 2400, 100));
+    expect(files?.read('new', 2400)).toEqual(contentOf('new', 2400, 34));
     await site.append('new', 50, 40);
     const syncs = site.watch(leader, 'sync');
     leader.disk.slowSyncs(20);
@@ -62,13 +62,15 @@ it('short appends share their writes, and a snapshot syncs only what has changed
 
 it('refuses bad names and ranges, and changes outside an entry', () =>
   onFileSite({ nodes: 1, allowsServiceErrors: true }, async (site) => {
-    await site.append('a', 10);
+    await site.append('a', 40);
     const files = site.leader.service.cluster?.files;
     expect(() => files?.append('a', new Uint8Array(1))).toThrow('files.append is not possible outside');
     expect(() => files?.delete('a')).toThrow('files.delete is not possible outside');
-    expect(() => files?.read('a', 5, 6)).toThrow('name=a position=5 length=6 fileLength=10');
-    expect(() => files?.read('b', 0, 0)).toThrow('no such file: name=b');
-    site.call('append ../x 1').catch(() => undefined);
+    expect(() => files?.scan('a', 0, 41)).toThrow('name=a from=0 to=41 fileLength=40');
+    expect(() => files?.read('a', 5)).toThrow('no piece begins at this position: name=a position=5');
+    expect(() => files?.giveUp('a', 0, 40)).toThrow('files.giveUp is not possible outside');
+    expect(() => files?.read('b', 0)).toThrow('no such file: name=b');
+    site.call('append ../x 20').catch(() => undefined);
     await site.cluster.until(() => hasReported(site.leader, 'name="../x"'));
   }));
 
@@ -115,11 +117,11 @@ it('a disk that takes no writes loses nothing: the snapshot fails, and the log w
     faults.failNext({ operation: 'write', pathIncludes: FILES_DIRECTORY, count: 1e6 }, 'ENOSPC');
     await site.append('a', 70_000);
     await cluster.until(() => hasReported(node, "a file of a service can't be written") && !node.isReady);
-    expect(node.service.cluster?.files.read('a', 69_000, 2000)).toEqual(contentOf('a', 69_000, 2000));
+    expect(site.holes(node, 'a')).toBe('');
     cluster.requestSnapshot();
     await cluster.until(() => hasReported(node, 'taking a snapshot has failed'));
     await site.append('long', 6_000_000, 3);
-    await site.append('after', 1);
+    await site.append('after', 20);
     await cluster.throughout(500, () => expect(node.service.cluster?.files.length('after')).toBeUndefined());
     faults.clear();
     await site.expectWhole();
@@ -155,7 +157,7 @@ it('a start that takes long, as with many files, ends although the replay of its
     };
   };
   return onFileSite({ service, nodes: 1, stepMs: 8 }, async (site) => {
-    await site.append('a', 10);
+    await site.append('a', 40);
     await site.cluster.snapshot();
     pause = () => site.cluster.advance(8000);
     site.leader.kill();

@@ -118,6 +118,7 @@ export const MEMBER_METRICS = [
   { name: 'errors_total', counter: 'CONSENSUS_MODULE_ERRORS', type: 'counter', divisor: 1 },
   { name: 'service_errors_total', counter: 'CONTAINER_ERRORS', type: 'counter', divisor: 1 },
   { name: 'pauses_total', counter: 'PAUSES', type: 'counter', divisor: 1 },
+  { name: 'service_damaged_bytes', counter: 'CONTAINER_DAMAGED_BYTES', type: 'gauge', divisor: 1 },
   { name: 'service_pauses_total', counter: 'CONTAINER_PAUSES', type: 'counter', divisor: 1 },
   { name: 'open_sessions', counter: 'OPEN_SESSIONS', type: 'gauge', divisor: 1 },
   { name: 'held_back_callers', counter: 'HELD_BACK_CALLERS', type: 'gauge', divisor: 1 },

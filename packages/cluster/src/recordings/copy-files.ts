@@ -1,48 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Gives a directory the files that a set of snapshots names. Repairs, standby snapshots, backups and restores all use
- * it. See ADR 238. For each file, the first step that gives the right checksum counts:
- *
- *     the local bytes ─▶ the local bytes and the rest from a source ─▶ all bytes from a source ─▶ the next source
+ * it. It verifies the local bytes, and fetches the pieces that are not among them. See ADR 238.
  */
+import { AeronError, directoryOf, type Platform, polling, startFileSync, type Task } from '@aeron/core/internal';
+import { rangesText } from '../files/byte-ranges.ts';
+import { type FilePrefix, NO_PREFIX } from '../files/file-pieces.ts';
 import {
-  AeronError,
-  directoryOf,
-  type FileSync,
-  type OpenFile,
-  type Platform,
-  startFileSync,
-  type Task,
-  toError,
-  until,
-  withOpenFile,
-} from '@aeron/core/internal';
-import {
-  checksumOfRange,
   deleteIfPresent,
-  extendChecksum,
   type FileLists,
   filePath,
+  inspectFile,
   type ListedFile,
-  markSuspect,
+  markFile,
+  neededStretches,
   serviceFilesDirectory,
 } from '../files/service-file-list.ts';
+import { problemsText, SourcePool } from './fetch-file.ts';
 import type { FileSource } from './file-sources.ts';
-
-const READ_LENGTH = 512 * 1024;
-/** The next source is asked too if one has not answered in this time. */
-const PATIENCE_NS = 1e9;
+import { type Mended, mendFile, synced } from './mend-file.ts';
 
 export interface CopiedFiles {
   readonly fileCount: number;
   /** The bytes that have come from the sources. */
   readonly length: number;
+  /** The files with pieces that no source has delivered. They are marked as suspect. */
+  readonly incomplete: readonly (Target & Mended)[];
 }
-
-/** The start of a file, or all of it. */
-type Prefix = Pick<ListedFile, 'length' | 'checksum'>;
-
-const NOTHING: Prefix = { length: 0, checksum: 0 };
 
 interface Target {
   readonly serviceId: number;
@@ -50,19 +34,11 @@ interface Target {
   readonly file: ListedFile;
 }
 
-/** A source has not delivered. Other errors are those of the local disk, and end the copy. */
-class SourceFailure extends Error {}
-
 export class FileCopier {
   readonly #platform: Pick<Platform, 'clock' | 'files'>;
   readonly #clusterDirectory: string;
   /** By path, what the disk is known to have durably. So an attempt that has failed is not lost. */
-  readonly #known = new Map<string, Prefix>();
-  #sources: readonly FileSource[] = [];
-  /** This many of the sources were asked to connect. */
-  #askedCount = 0;
-  #askedNs = 0;
-  #copied = { fileCount: 0, length: 0 };
+  readonly #known = new Map<string, FilePrefix>();
 
   /**
    * @param known the lists of snapshots that count in this directory. Their bytes are not read again, unless they are
@@ -85,229 +61,95 @@ export class FileCopier {
    * fails.
    */
   *copy(wanted: FileLists, sources: readonly FileSource[]): Task<CopiedFiles> {
+    const pool = new SourcePool(this.#platform.clock, sources);
+    try {
+      const copied = yield* this.copyAvailable(wanted, pool);
+      if (copied.incomplete[0] !== undefined) {
+        throw new AeronError('SNAPSHOT_UNUSABLE', incompleteText(copied.incomplete[0]));
+      }
+      return copied;
+    } finally {
+      pool.close();
+    }
+  }
+
+  /** As `copy`, but pieces that no source has are only a part of the result. */
+  *copyAvailable(wanted: FileLists, pool: SourcePool): Task<CopiedFiles> {
     const { files } = this.#platform;
     const targets = this.#targetsOf(wanted);
     const directories = [...new Set(targets.map(({ directory }) => directory))];
-    this.#sources = sources;
-    this.#askedCount = 0;
-    this.#copied = { fileCount: 0, length: 0 };
-    let failure: string | undefined;
-    try {
-      for (const directory of directories) {
-        files.createDirectories(directory);
+    const copied = { fileCount: 0, length: 0, incomplete: [] as (Target & Mended)[] };
+    for (const directory of directories) {
+      files.createDirectories(directory);
+    }
+    for (const [index, target] of targets.entries()) {
+      const mended = yield* polling(pool, this.#complete(target, pool));
+      copied.fileCount += mended?.writtenLength ? 1 : 0;
+      copied.length += mended?.writtenLength ?? 0;
+      if (mended !== undefined && mended.missing.length > 0) {
+        copied.incomplete.push({ ...target, ...mended });
       }
-      for (const [index, target] of targets.entries()) {
-        // The other files are still copied. Another member may need them before it can supply this one.
-        const problem = yield* this.#complete(target);
-        failure ??= problem;
-        if (index % 200 === 199) {
-          yield 'CHECK_FILES';
-        }
-      }
-    } finally {
-      for (const source of sources) {
-        source.close();
+      if (index % 200 === 199) {
+        yield 'CHECK_FILES';
       }
     }
-    for (const path of [
-      ...directories,
-      ...directories.slice(0, 1).flatMap((each) => [directoryOf(each), this.#clusterDirectory]),
-    ]) {
+    const parents = directories.slice(0, 1).flatMap((each) => [directoryOf(each), this.#clusterDirectory]);
+    for (const path of [...directories, ...parents]) {
       yield* synced(files.startDirectorySync(path));
     }
-    if (failure !== undefined) {
-      throw new AeronError('SNAPSHOT_UNUSABLE', failure);
-    }
-    return this.#copied;
+    return copied;
   }
 
   #targetsOf(lists: FileLists): Target[] {
     return lists.flatMap((list, serviceId) => {
       const directory = serviceFilesDirectory(this.#clusterDirectory, serviceId);
-      return list.filter(({ length }) => length > 0).map((file) => ({ serviceId, directory, file }));
+      return list.filter((file) => neededStretches(file).length > 0).map((file) => ({ serviceId, directory, file }));
     });
   }
 
-  /** @returns why the file is still lacking. */
-  *#complete(target: Target): Task<string | undefined> {
+  /** @returns undefined if the file is known to be whole. */
+  *#complete(target: Target, pool: SourcePool): Task<Mended | undefined> {
+    const { files } = this.#platform;
     const { directory, file } = target;
     const path = filePath(directory, file.name);
     const trusted = this.#trustedPrefix(target);
-    if (isSame(trusted, file)) {
+    if (trusted.length === file.length) {
       return undefined;
     }
-    const local = yield* this.#readLocal(target, trusted);
-    if (isSame(local, file)) {
-      yield* synced(startFileSync(this.#platform.files, path));
-    } else {
-      const problem = yield* this.#fetchFromAny(target, local.length < file.length ? local : NOTHING);
-      if (problem !== undefined) {
-        return `no intact copy of a service's file was found: path=${path} length=${file.length}${problem}`;
-      }
-      this.#copied.fileCount++;
+    const { damaged } = yield* inspectFile(files, directory, file, neededStretches(file, trusted));
+    if (damaged.length > 0 && pool.sources.length > 0) {
+      // Without the mark, a crash could leave a file of the right length with holes that only the scrub finds.
+      markFile(files, directory, file.name, 'suspect');
+      yield* synced(files.startDirectorySync(directory));
     }
-    this.#known.set(path, file);
-    return undefined;
+    const onBadSector = (): void => void this.#known.delete(path);
+    const mended = yield* mendFile(pool, { ...target, files, onBadSector }, damaged);
+    if (trusted.length > 0 && !this.#known.has(path)) {
+      return yield* this.#complete(target, pool);
+    }
+    if (mended.writtenLength === 0 && files.kind(path) === 'file') {
+      yield* synced(startFileSync(files, path));
+    }
+    if (mended.missing.length === 0) {
+      this.#known.set(path, file);
+      if (pool.sources.length > 0) {
+        deleteIfPresent(files, filePath(directory, file.name, 'suspect'));
+      }
+    }
+    return mended;
   }
 
-  #trustedPrefix({ directory, file }: Target): Prefix {
+  #trustedPrefix({ directory, file }: Target): FilePrefix {
     const { files } = this.#platform;
     const path = filePath(directory, file.name);
     const known = this.#known.get(path);
     const isTrusted =
       known !== undefined &&
-      known.length <= file.length &&
+      (known.length < file.length || (known.length === file.length && known.checksum === file.checksum)) &&
       files.kind(filePath(directory, file.name, 'suspect')) === 'none' &&
       files.kind(path) === 'file' &&
       files.length(path) >= known.length;
-    return isTrusted ? known : NOTHING;
-  }
-
-  /** @returns as much as the local file has of the wanted length. */
-  *#readLocal({ directory, file }: Target, trusted: Prefix): Task<Prefix> {
-    let open: OpenFile | undefined;
-    try {
-      open = this.#platform.files.open(filePath(directory, file.name), 'read');
-      const length = Math.min(open.length(), file.length);
-      return { length, checksum: yield* checksumOfRange(open, trusted.length, length, trusted.checksum) };
-    } catch {
-      return NOTHING; // a file that is missing or unreadable is copied
-    } finally {
-      open?.close();
-    }
-  }
-
-  /** @returns what each source has said, if none has delivered. */
-  *#fetchFromAny(target: Target, local: Prefix): Task<string | undefined> {
-    const problems = new Map<FileSource, string>();
-    for (
-      let source = yield* this.#nextSource(problems);
-      source !== undefined;
-      source = yield* this.#nextSource(problems)
-    ) {
-      try {
-        if (
-          (local.length > 0 && (yield* this.#extend(target, source, local))) ||
-          (yield* this.#replace(target, source))
-        ) {
-          return undefined;
-        }
-        problems.set(source, 'its copy has a wrong checksum');
-      } catch (error) {
-        if (!(error instanceof SourceFailure)) {
-          throw error;
-        }
-        problems.set(source, error.message);
-      }
-    }
-    return [...problems].map(([{ label }, problem]) => `; ${label}: ${problem}`).join('');
-  }
-
-  /** @param problems of the sources that are out of the question. It gets those that can't be reached. */
-  *#nextSource(problems: Map<FileSource, string>): Task<FileSource | undefined> {
-    const { clock } = this.#platform;
-    for (;;) {
-      const asked = this.#sources.slice(0, this.#askedCount);
-      const states = asked.map((source) => source.poll());
-      for (const [index, state] of states.entries()) {
-        if (typeof state === 'string' && !problems.has(asked[index] as FileSource)) {
-          problems.set(asked[index] as FileSource, state);
-        }
-      }
-      const ready = asked.find((source, index) => states[index] === true && !problems.has(source));
-      if (ready !== undefined || problems.size === this.#sources.length) {
-        return ready;
-      }
-      if (
-        asked.length < this.#sources.length &&
-        (problems.size === asked.length || clock.nanoTime() >= this.#askedNs + PATIENCE_NS)
-      ) {
-        this.#askedCount++;
-        this.#askedNs = clock.nanoTime();
-      }
-      yield 'CONNECT_TO_SOURCE';
-    }
-  }
-
-  /**
-   * Appends the rest in place. The mark keeps a crash from leaving bytes of the right length that nobody has verified.
-   */
-  *#extend(target: Target, source: FileSource, local: Prefix): Task<boolean> {
-    const { files } = this.#platform;
-    const { directory, file } = target;
-    const path = filePath(directory, file.name);
-    markSuspect(files, directory, file.name);
-    yield* synced(files.startDirectorySync(directory));
-    let isIntact = false;
-    try {
-      try {
-        isIntact = yield* this.#fetch(target, source, path, local);
-      } finally {
-        if (!isIntact) {
-          withOpenFile(files, path, 'read-write', (open) => open.truncate(local.length));
-        }
-      }
-    } catch (error) {
-      // Bytes that a snapshot names were not read again, so their last sector can be bad. A whole copy gets new
-      // sectors.
-      if ((error as { readonly code?: unknown }).code !== 'EIO') {
-        throw error;
-      }
-    }
-    if (isIntact) {
-      files.deleteFile(filePath(directory, file.name, 'suspect'));
-    }
-    return isIntact;
-  }
-
-  /** The old file stays until the new one is verified. An older snapshot or another member may need its start. */
-  *#replace(target: Target, source: FileSource): Task<boolean> {
-    const { files } = this.#platform;
-    const { directory, file } = target;
-    const path = filePath(directory, file.name, 'copy');
-    try {
-      deleteIfPresent(files, path);
-      if (!(yield* this.#fetch(target, source, path, NOTHING))) {
-        return false;
-      }
-      files.rename(path, filePath(directory, file.name));
-    } finally {
-      deleteIfPresent(files, path);
-    }
-    if (files.kind(filePath(directory, file.name, 'suspect')) !== 'none') {
-      yield* synced(files.startDirectorySync(directory)); // a crash must not bring back the old file without its mark
-      files.deleteFile(filePath(directory, file.name, 'suspect'));
-    }
-    return true;
-  }
-
-  /** Writes all that follows `start`. @returns whether the checksum is right. Then the bytes are durable. */
-  *#fetch({ serviceId, file }: Target, source: FileSource, path: string, start: Prefix): Task<boolean> {
-    const open = this.#platform.files.open(path, 'open-or-create');
-    try {
-      let { checksum } = start;
-      for (let position = start.length; position < file.length; position += READ_LENGTH) {
-        const length = Math.min(READ_LENGTH, file.length - position);
-        let bytes: Uint8Array;
-        try {
-          bytes = yield* source.read({ serviceId, name: file.name, position, length });
-        } catch (error) {
-          throw new SourceFailure(toError(error).message);
-        }
-        open.write(position, bytes, 0, length);
-        checksum = extendChecksum(checksum, bytes);
-        this.#copied.length += length;
-        for (const other of this.#sources.slice(0, this.#askedCount)) {
-          other.poll(); // an archive closes a session that is not read
-        }
-      }
-      if (checksum === file.checksum) {
-        yield* synced(open.startSync());
-      }
-      return checksum === file.checksum;
-    } finally {
-      open.close();
-    }
+    return isTrusted ? known : NO_PREFIX;
   }
 }
 
@@ -315,13 +157,8 @@ export function copiedText({ fileCount, length }: CopiedFiles): string {
   return `fileCount=${fileCount} length=${length}`;
 }
 
-function isSame(prefix: Prefix, file: ListedFile): boolean {
-  return prefix.length === file.length && prefix.checksum === file.checksum;
-}
-
-function* synced(sync: FileSync): Task<void> {
-  yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
-  if (sync.error !== undefined) {
-    throw sync.error;
-  }
+export function incompleteText({ directory, file, missing, problems }: Target & Mended): string {
+  const facts = `path=${filePath(directory, file.name)} ${rangesText(missing)}`;
+  const answers = problems.size > 0 ? `; ${problemsText(problems)}` : '';
+  return `no intact copy of a part of a service's file was found: ${facts}${answers}`;
 }

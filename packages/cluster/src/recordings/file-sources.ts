@@ -3,7 +3,8 @@
 import { settled } from '@aeron/archive/internal';
 import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, type Files, polling, type Task, toError, withOpenFile } from '@aeron/core/internal';
+import { AeronError, type Files, polling, type Task, toError } from '@aeron/core/internal';
+import { readerOfPath } from '../files/piece-reader.ts';
 import { filePath, serviceFilesDirectory, serviceFilesRoot, storedName } from '../files/service-file-list.ts';
 import type { CopySource } from './replicate.ts';
 
@@ -28,9 +29,18 @@ export interface FileSource {
    * @returns whether it can be read; the reason if it never can.
    */
   poll(): boolean | string;
-  /** @returns the whole range. @throws Error. */
+  /**
+   * The first step sends the request. A second read may begin before the first has ended, and may be left unfinished.
+   *
+   * @returns unverified bytes: zeros for what can't be read, and fewer only where the copy ends.
+   * @throws Error if the source has nothing more of this file.
+   */
   read(range: FileRange): Task<Uint8Array>;
   close(): void;
+}
+
+export interface MemberArchive extends CopySource {
+  readonly memberId: number;
 }
 
 /** The archive of a member, which reads the files for us. */
@@ -43,8 +53,15 @@ export class ArchiveFileSource implements FileSource {
   #failure: string | undefined;
 
   /** @param local the session with our own archive. */
-  constructor({ aeron, config }: ArchiveSession, source: CopySource, clusterId: number) {
-    this.label = `archiveEndpoint=${ChannelUri.parse(source.controlChannel).get('endpoint')}`;
+  constructor(
+    { aeron, config }: Pick<ArchiveSession, 'aeron' | 'config'>,
+    source: CopySource & Partial<MemberArchive>,
+    clusterId: number,
+  ) {
+    this.label =
+      source.memberId === undefined
+        ? `archiveEndpoint=${ChannelUri.parse(source.controlChannel).get('endpoint')}`
+        : `member ${source.memberId}`;
     this.#clusterId = clusterId;
     this.#connect = () => {
       const response = ChannelUri.parse(source.responseChannel ?? source.replicationChannel);
@@ -87,7 +104,7 @@ export class ArchiveFileSource implements FileSource {
     const request = (this.#session as ArchiveSession).request('ReadFileRequest', fields);
     try {
       const bytes = Buffer.concat((yield* polling(this, settled('READ_FILE', request))).descriptors);
-      if (bytes.length !== range.length) {
+      if (bytes.length > range.length) {
         throw new AeronError(
           'CLUSTER',
           `the archive has sent another length: length=${bytes.length} expected=${range.length}`,
@@ -112,15 +129,8 @@ export function directorySource(files: Files, clusterDirectory: string): FileSou
   return {
     label: `directory=${clusterDirectory}`,
     poll: () => true,
-    *read({ serviceId, name, position, length }) {
-      const path = filePath(serviceFilesDirectory(clusterDirectory, serviceId), name);
-      const bytes = new Uint8Array(length);
-      if (withOpenFile(files, path, 'read', (file) => file.read(position, bytes, 0, length)) < length) {
-        throw new AeronError('FILE_ACCESS', `the file is too short: path=${path}`);
-      }
-      yield 'READ_FILE';
-      return bytes;
-    },
+    read: ({ serviceId, name, position, length }) =>
+      readerOfPath(files, filePath(serviceFilesDirectory(clusterDirectory, serviceId), name))(position, length),
     close: () => undefined,
   };
 }

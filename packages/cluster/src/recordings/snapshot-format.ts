@@ -215,7 +215,7 @@ export function* openSnapshot(
   let label: SnapshotLabel | undefined;
   let isComplete = false;
   const files: ListedFile[] = [];
-  const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => files.push(...parseFileList(lines)) });
+  const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, files) });
   const replay = yield* openRange(archive, range);
   try {
     yield* readReplay(replay, range, (buffer, offset, length) => {

@@ -32,6 +32,7 @@ import {
 } from '../files/cluster-mark-file.ts';
 import { hasRecord } from '../files/member-record.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
+import { ArchiveFileSource } from '../recordings/file-sources.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import { addContainerCounters } from '../status/component-counters.ts';
 import type { TimedWork } from '../status/pauses.ts';
@@ -43,6 +44,7 @@ import type { ContainerConfig } from './container-settings.ts';
 import { CostMeter } from './cost-meter.ts';
 import { DigestBuilder } from './digest-builder.ts';
 import { FileKeeper } from './file-keeper.ts';
+import { FileMender } from './file-mender.ts';
 import { FileStore } from './file-store.ts';
 import { LagWatch } from './lag-watch.ts';
 import { LogEntries, LogReader } from './log-entries.ts';
@@ -171,13 +173,22 @@ async function assemble(
   const entries = new LogEntries({ service, link, meter, callbacks, state, tap, sessions, config, onError });
   const readiness = new Readiness(counters.problems, plan.notice);
   const store = new FileStore(platform.files, serviceFilesDirectory(config.clusterDirectoryName, serviceId));
-  const files = new FileKeeper({ platform, serviceId, store, link, state, tap, readiness, onError });
-  const serviceFiles = new ServiceFiles({ store, state, callbacks, onDamage: files.onDamage });
+  const archiveConfig = archiveConfigOf(plan, aeron, errors);
+  const forFiles = { platform, store, link, state, tap, onError };
+  const mender = new FileMender({
+    ...forFiles,
+    config,
+    damagedLength: counters.damagedLength,
+    notice: plan.notice,
+    openSource: (archive) => new ArchiveFileSource({ aeron, config: archiveConfig }, archive, config.clusterId),
+  });
+  const files = new FileKeeper({ ...forFiles, serviceId, mender, readiness });
+  const serviceFiles = new ServiceFiles({ store, state, callbacks, damage: mender });
   const dependencies = {
     aeron,
     clock: platform.clock,
     config,
-    archiveConfig: archiveConfigOf(plan, aeron, errors),
+    archiveConfig,
     service,
     cluster: new Cluster(
       aeron,

@@ -15,31 +15,24 @@ import {
   until,
   withOpenFile,
 } from '@aeron/core/internal';
-import { parseClusterMembers } from '../config/cluster-members.ts';
 import {
   deleteIfPresent,
-  extendChecksum,
-  FILE_REMEDY,
-  fileDamageText,
   filePath,
   findLacking,
   formatFileList,
+  inspectFile,
   type ListedFile,
-  lackText,
-  markSuspect,
   namesOnDisk,
-  verifyFile,
 } from '../files/service-file-list.ts';
-import { restartRequest } from '../protocol/restart-request.ts';
 import type { SnapshotEntry } from '../recordings/snapshot-format.ts';
 import type { LogState } from '../state/service-log-state.ts';
 import type { Readiness } from '../status/readiness.ts';
+import type { FileMender } from './file-mender.ts';
 import { type FileStore, LostContents, type StoredFile } from './file-store.ts';
 import type { ModuleLink } from './module-link.ts';
 import type { ServiceTap } from './service-tap.ts';
 
 const SUBJECT = 'files';
-const NO_BYTES: Uint8Array = new Uint8Array(0);
 const CHECK_INTERVAL_NS = 50e6;
 /** A buffer is written after about this time, so that a file that is no longer appended to holds no memory. */
 const FLUSH_INTERVAL_NS = 2e9;
@@ -52,14 +45,15 @@ const MAX_SYNC_COUNT = 2;
 /** Syncs begin before a snapshot at these lengths. One long sync would hold up those of the log on the same disk. */
 const UNSYNCED_FILE_LENGTH = 4 * 1024 * 1024;
 const UNSYNCED_TOTAL_LENGTH = 64 * 1024 * 1024;
-/** A step of the scrub reads 256 KiB, so it reads 1 MiB in a second. */
-const SCRUB_STEP_NS = 250e6;
+/** A step of the scrub reads 512 KiB, so it reads 1 MiB in a second. */
+const SCRUB_STEP_NS = 500e6;
 const SCRUB_PAUSE_NS = 60e9;
 
 interface FileKeeperDependencies {
   readonly platform: Pick<Platform, 'clock' | 'files' | 'host'>;
   readonly serviceId: number;
   readonly store: FileStore;
+  readonly mender: FileMender;
   readonly link: ModuleLink;
   readonly state: LogState;
   readonly tap: ServiceTap;
@@ -69,6 +63,7 @@ interface FileKeeperDependencies {
 
 export class FileKeeper {
   readonly store: FileStore;
+  readonly mender: FileMender;
   /** Files that were deleted up to this log position may leave the disk. The consensus module says so. */
   releasedPosition = -1;
   /** Whether the next duty cycle has work. */
@@ -78,7 +73,6 @@ export class FileKeeper {
   /** The files of the current snapshot that were not durable when it began, and their lengths then. */
   #changed: (readonly [StoredFile, number])[] = [];
   #isSyncingForSnapshot = false;
-  #hasSyncedParents = false;
   #toFlush: StoredFile[] = [];
   #toRemove: string[] = [];
   #postedPosition = -1;
@@ -92,20 +86,17 @@ export class FileKeeper {
   constructor(dependencies: FileKeeperDependencies) {
     this.#dependencies = dependencies;
     this.store = dependencies.store;
+    this.mender = dependencies.mender;
     this.#scrubAtNs = dependencies.platform.clock.nanoTime() + SCRUB_PAUSE_NS;
   }
 
-  /** Cuts the files back to a snapshot. The log has the rest. @throws AeronError if the disk lacks a part. */
+  /** Cuts the files back to a snapshot. The log has the rest. */
   *load(listed: readonly ListedFile[]): Task<void> {
     const { platform, state } = this.#dependencies;
     const { files } = platform;
     const { store } = this;
     const { directory } = store;
-    // Our consensus module has repaired them by now. That of the reference knows nothing of them.
-    const lack = lackText(directory, yield* findLacking(files, directory, listed));
-    if (lack !== undefined) {
-      throw new AeronError('SNAPSHOT_UNUSABLE', `${lack}. Restore a backup. ${FILE_REMEDY}`);
-    }
+    const lacking = yield* findLacking(files, directory, listed);
     const names = namesOnDisk(files, directory);
     for (const [index, file] of listed.entries()) {
       const path = filePath(directory, file.name);
@@ -117,13 +108,17 @@ export class FileKeeper {
         yield 'CUT_FILES';
       }
     }
-    for (const kind of ['suspect', 'copy'] as const) {
+    const lackingNames = new Set(lacking.map(({ file }) => file.name));
+    for (const kind of ['suspect', 'needed'] as const) {
       for (const name of names[kind]) {
         // An older snapshot may name a suspect file that this one does not.
-        if (kind === 'copy' || !names.dat.has(name)) {
+        if (kind === 'needed' || !(names.dat.has(name) || lackingNames.has(name))) {
           deleteIfPresent(files, filePath(directory, name, kind));
         }
       }
+    }
+    for (const each of lacking) {
+      this.mender.onLoaded(each);
     }
     // The other files belong to older snapshots, or the replay creates them again.
     for (const name of names.dat) {
@@ -139,12 +134,8 @@ export class FileKeeper {
     const listed: ListedFile[] = [];
     this.#changed = [];
     for (const file of this.store.live.values()) {
-      const { name, length, buffer, bufferedLength, writtenChecksum } = file;
-      const checksum = extendChecksum(
-        writtenChecksum,
-        bufferedLength === 0 ? NO_BYTES : buffer.subarray(0, bufferedLength),
-      );
-      listed.push({ name, length, checksum });
+      const { name, length, checksum, givenUp } = file;
+      listed.push({ name, length, checksum, givenUp });
       if (file.syncedLength < length) {
         this.#changed.push([file, length]);
       }
@@ -185,34 +176,21 @@ export class FileKeeper {
 
   /** Call it in each duty cycle while the store is used. @returns the work count. @throws a `restartRequest`. */
   poll(nowNs: number): number {
-    if (!this.isBusy && nowNs < this.#checkAtNs && this.store.failure === undefined) {
+    if (!this.isBusy && nowNs < this.#checkAtNs && nowNs < this.mender.dueNs && this.store.failure === undefined) {
       return 0;
     }
     this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
     this.#pollSyncs();
-    const workCount = this.#flush(nowNs) + this.#removeReleased();
+    const workCount = this.#flush(nowNs) + this.#removeReleased() + this.mender.poll(nowNs);
     this.#syncEarly();
     this.#pollScrub(nowNs);
-    this.isBusy = workCount > 0;
+    this.isBusy = workCount > 0 || this.mender.isBusy;
     return workCount;
   }
 
-  /** Ends this run of the service. The mark makes the next start verify the file. */
-  readonly onDamage = (name: string, problem: string): never => {
-    const { onError, platform, tap } = this.#dependencies;
-    const { directory } = this.store;
-    tap.termination ??= restartRequest(fileDamageText(directory, name, problem));
-    try {
-      platform.files.createDirectories(directory);
-      markSuspect(platform.files, directory, name);
-    } catch (error) {
-      onError(toError(error));
-    }
-    throw tap.termination;
-  };
-
   close(): void {
     this.#scrub?.return();
+    this.mender.close();
     this.store.close();
   }
 
@@ -241,7 +219,7 @@ export class FileKeeper {
     const { onError, readiness } = this.#dependencies;
     const { store } = this;
     if (error instanceof LostContents && !file.isDiscarded) {
-      this.onDamage(file.name, error.message);
+      this.mender.onLostWrites(file.name, error.message);
     }
     if (this.#retryAtNs === undefined) {
       const text = `a file of a service can't be written; the member tries again: path=${filePath(store.directory, file.name)}`;
@@ -316,12 +294,11 @@ export class FileKeeper {
   #startSync(file: StoredFile): void {
     const { store } = this;
     try {
-      const open = store.opened(file);
-      store.checkPresent(file, open);
+      const open = store.openedForWriting(file);
       this.#syncs.add({ file, length: file.writtenLength, sync: open.startSync() });
       store.unsynced.delete(file);
     } catch (error) {
-      this.onDamage(file.name, toError(error).message);
+      this.mender.onLostWrites(file.name, toError(error).message);
     }
   }
 
@@ -332,7 +309,7 @@ export class FileKeeper {
       if (sync.state === 'failed' && !file.isDiscarded) {
         // A later sync could succeed without these bytes. The next start cuts them off, and its replay writes them
         // again.
-        this.onDamage(file.name, `a sync has failed: ${sync.error?.message}`);
+        this.mender.onLostWrites(file.name, `a sync has failed: ${sync.error?.message}`);
       }
       if (sync.state !== 'pending') {
         file.syncedLength = Math.max(file.syncedLength, length);
@@ -347,7 +324,7 @@ export class FileKeeper {
     const root = directoryOf(store.directory);
     store.hasNewNames = false;
     try {
-      for (const path of this.#hasSyncedParents ? [store.directory] : [store.directory, root, directoryOf(root)]) {
+      for (const path of store.hasNewDirectory ? [store.directory, root, directoryOf(root)] : [store.directory]) {
         const sync = this.#dependencies.platform.files.startDirectorySync(path);
         yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
         if (sync.error !== undefined) {
@@ -358,7 +335,7 @@ export class FileKeeper {
       store.hasNewNames = true;
       throw error;
     }
-    this.#hasSyncedParents = true;
+    store.hasNewDirectory = false;
   }
 
   #pollScrub(nowNs: number): void {
@@ -372,24 +349,15 @@ export class FileKeeper {
 
   /** A pass begins anywhere, so that a member that restarts often does not always read the same files. */
   *#scrubAll(): Task<void> {
-    const { platform, state } = this.#dependencies;
+    const { platform } = this.#dependencies;
     const { directory, live } = this.store;
     const all = [...live.values()];
     const first = (platform.host.randomInt32() >>> 0) % Math.max(1, all.length);
     for (const file of [...all.slice(first), ...all.slice(0, first)]) {
-      const { name, writtenLength: length, writtenChecksum: checksum } = file;
-      const isLive = (): boolean => live.get(name) === file;
-      const problem =
-        length > 0 && isLive() && (yield* verifyFile(platform.files, directory, { name, length, checksum }));
-      if (problem && isLive()) {
-        if (
-          state.members !== undefined &&
-          parseClusterMembers(state.members.voters).some(({ id }) => id !== state.memberId)
-        ) {
-          this.onDamage(name, problem);
-        }
-        // A restart could not repair it, and would end the service for all other files too.
-        this.#reportOnce(`${fileDamageText(directory, name, problem)}. No other member can repair it. ${FILE_REMEDY}`);
+      const isLive = (): boolean => live.get(file.name) === file;
+      const found = isLive() && (yield* inspectFile(platform.files, directory, file.written));
+      if (found && isLive()) {
+        this.mender.onFound(file.name, found.damaged);
       }
     }
   }

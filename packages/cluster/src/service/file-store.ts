@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The contents of a service's files. Each file is partly on the disk, and its end may still be in a buffer. */
+
+import { readAroundBadSectors, writeOverBadSectors } from '@aeron/archive/internal';
 import { AeronError, type Files, isRemoved, type OpenFile, toError } from '@aeron/core/internal';
-import { deleteIfPresent, extendChecksum, filePath, type ListedFile } from '../files/service-file-list.ts';
+import { type ByteRange, withRange } from '../files/byte-ranges.ts';
+import { hashOfName, PIECE_HEADER_LENGTH, writeHeader } from '../files/file-pieces.ts';
+import { deleteIfPresent, filePath, type ListedFile } from '../files/service-file-list.ts';
 
 /** This much of one file is worth a system call. */
 const WRITE_LENGTH = 64 * 1024;
@@ -10,25 +14,37 @@ const SMALLEST_BUFFER_LENGTH = 1024;
 const BUFFERS_LENGTH = 16 * 1024 * 1024;
 const MAX_OPEN_COUNT = 256;
 const NO_BYTES: Uint8Array = new Uint8Array(0);
+const header = new Uint8Array(PIECE_HEADER_LENGTH);
+const headerView = new DataView(header.buffer);
 
-export class StoredFile {
+export class StoredFile implements ListedFile {
   readonly name: string;
-  /** The bytes that the operating system has, and their checksum. */
+  readonly nameHash: number;
+  checksum = 0;
+  /** It is replaced, never changed. */
+  givenUp: readonly ByteRange[] = [];
+  /** The pieces that the operating system has, and their checksum. */
   writtenLength = 0;
   writtenChecksum = 0;
   syncedLength = 0;
   /** Holds the bytes after `writtenLength`. */
   buffer = NO_BYTES;
   bufferedLength = 0;
-  /** Whether its contents are given up. */
+  /** Whether it has left the disk, or another file has its name. */
   isDiscarded = false;
 
   constructor(name: string) {
     this.name = name;
+    this.nameHash = hashOfName(name);
   }
 
   get length(): number {
     return this.writtenLength + this.bufferedLength;
+  }
+
+  /** The part that the disk should have by now. */
+  get written(): ListedFile {
+    return { name: this.name, length: this.writtenLength, checksum: this.writtenChecksum, givenUp: this.givenUp };
   }
 }
 
@@ -49,17 +65,20 @@ export class FileStore {
   readonly unsynced = new Set<StoredFile>();
   /** The files that are deleted but may be on the disk, and the log position from which no snapshot names them. */
   readonly deleted = new Map<string, { readonly logPosition: number; readonly file?: StoredFile }>();
+  /** The files of which a write has found that the disk has lost a part. The owner takes them out. */
+  readonly suspects = new Set<StoredFile>();
   /** Stays false for a service without files, which then pays nothing for them. */
   isUsed = false;
   /** Whether files were created since the directory was last synced. */
   hasNewNames = false;
+  /** Whether the name of the directory itself may not be durable. */
+  hasNewDirectory = true;
   /** The last write, if it has failed. Until the owner clears this, `append` only buffers. */
   failure: { readonly file: StoredFile; readonly error: Error } | undefined;
   readonly #files: Files;
   /** The file that was used last comes last. */
   readonly #open = new Map<StoredFile, OpenFile>();
   #buffersLength = 0;
-  #hasDirectory = false;
 
   constructor(files: Files, directory: string) {
     this.#files = files;
@@ -71,27 +90,38 @@ export class FileStore {
     return this.#buffersLength > BUFFERS_LENGTH;
   }
 
-  length(name: string): number | undefined {
-    return this.live.get(name)?.length;
+  fileOf(name: string): ListedFile | undefined {
+    return this.live.get(name);
   }
 
-  append(name: string, bytes: Uint8Array): void {
+  /** @param length of the piece with its header. @returns its checksum. */
+  append(name: string, parts: readonly Uint8Array[], length: number): number {
     const file = this.live.get(name) ?? this.#create(name);
-    const isLong = bytes.length >= WRITE_LENGTH;
-    if (file.bufferedLength + bytes.length > WRITE_LENGTH && this.failure === undefined) {
+    if (file.bufferedLength + length > WRITE_LENGTH && this.failure === undefined) {
       this.#writeBuffer(file);
     }
-    if (isLong && this.failure === undefined && this.#write(file, bytes)) {
-      return;
+    file.checksum = writeHeader(headerView, file.nameHash, file, parts);
+    if (length >= WRITE_LENGTH && this.failure === undefined && this.#write(file, inFewWrites(parts))) {
+      return file.checksum;
     }
-    if (file.bufferedLength + bytes.length > file.buffer.length) {
-      this.#grow(file, file.bufferedLength + bytes.length);
+    if (file.bufferedLength + length > file.buffer.length) {
+      this.#grow(file, file.bufferedLength + length);
     }
-    file.buffer.set(bytes, file.bufferedLength);
-    file.bufferedLength += bytes.length;
+    file.buffer.set(header, file.bufferedLength);
+    file.bufferedLength += PIECE_HEADER_LENGTH;
+    for (const part of parts) {
+      file.buffer.set(part, file.bufferedLength);
+      file.bufferedLength += part.length;
+    }
     while (this.#buffersLength > BUFFERS_LENGTH && this.failure === undefined) {
       this.flush(this.buffered.values().next().value as StoredFile);
     }
+    return file.checksum;
+  }
+
+  giveUp(name: string, range: ByteRange): void {
+    const file = this.live.get(name) as StoredFile;
+    file.givenUp = withRange(file.givenUp, range);
   }
 
   delete(name: string, logPosition: number): void {
@@ -103,13 +133,17 @@ export class FileStore {
     }
   }
 
-  /** The range must be within the file. @throws Error if the disk fails. */
+  /** The range must be within the file. @returns unverified bytes, with zeros for what the disk does not deliver. */
   read(name: string, position: number, length: number): Uint8Array {
     const file = this.live.get(name) as StoredFile;
     const bytes = new Uint8Array(length);
     const diskLength = Math.max(0, Math.min(length, file.writtenLength - position));
-    if (diskLength > 0 && this.opened(file).read(position, bytes, 0, diskLength) < diskLength) {
-      throw new LostContents(`it is too short: length=${this.opened(file).length()} expected=${file.writtenLength}`);
+    try {
+      if (diskLength > 0) {
+        readAroundBadSectors(this.#opened(file), position, bytes.subarray(0, diskLength));
+      }
+    } catch {
+      // The zeros count as damage. Its repair reads the file again, and reports the error.
     }
     if (diskLength < length) {
       const start = position + diskLength - file.writtenLength;
@@ -118,9 +152,9 @@ export class FileStore {
     return bytes;
   }
 
-  /** Adds a file of the snapshot that is being loaded. The disk has exactly these bytes. */
-  add({ name, length, checksum }: ListedFile): void {
-    const facts = { writtenLength: length, syncedLength: length, writtenChecksum: checksum };
+  /** Adds a file of the snapshot that is being loaded. */
+  add({ name, length, checksum, givenUp }: ListedFile): void {
+    const facts = { writtenLength: length, syncedLength: length, writtenChecksum: checksum, checksum, givenUp };
     this.live.set(name, Object.assign(new StoredFile(name), facts));
     this.isUsed = true;
   }
@@ -144,34 +178,41 @@ export class FileStore {
     this.deleted.delete(name);
   }
 
-  /** @returns a descriptor that is valid until the next call of the store. @throws Error if the disk fails. */
-  opened(file: StoredFile): OpenFile {
+  #opened(file: StoredFile, mayCreate = false): OpenFile {
     let open = this.#open.get(file);
     if (open === undefined) {
       if (this.#open.size >= MAX_OPEN_COUNT) {
-        this.#close(this.#open.keys().next().value as StoredFile);
+        this.release(this.#open.keys().next().value as StoredFile);
       }
-      open = file.writtenLength === 0 ? this.#openNew(file) : this.#openExisting(file);
+      open = file.writtenLength === 0 ? this.#openNew(file) : this.#openExisting(file, mayCreate);
     }
     this.#open.delete(file);
     this.#open.set(file, open);
     return open;
   }
 
-  /** A write after the end of a file would hide that somebody has cut it. @throws LostContents. */
-  checkPresent(file: StoredFile, open: OpenFile): void {
+  /**
+   * A file that somebody has cut or removed goes on at its position, after a hole.
+   *
+   * @returns a descriptor that is valid until the next call of the store. @throws Error if the disk fails.
+   */
+  openedForWriting(file: StoredFile): OpenFile {
+    let open = this.#opened(file, true);
     if (isRemoved(this.#files, open)) {
-      throw new LostContents('it is missing');
+      this.release(file);
+      this.suspects.add(file);
+      open = this.#opened(file, true);
     }
     if (open.length() < file.writtenLength) {
-      throw new LostContents(`it is too short: length=${open.length()} expected=${file.writtenLength}`);
+      this.suspects.add(file);
     }
+    return open;
   }
 
   /** Drops the buffers. The log has their contents. */
   close(): void {
     for (const file of this.#open.keys()) {
-      this.#close(file);
+      this.release(file);
     }
   }
 
@@ -189,43 +230,54 @@ export class FileStore {
   }
 
   #openNew({ name }: StoredFile): OpenFile {
-    if (!this.#hasDirectory) {
-      this.#files.createDirectories(this.directory);
-      this.#hasDirectory = true;
-    }
+    this.#createDirectory();
     const path = filePath(this.directory, name);
     deleteIfPresent(this.#files, path);
     this.hasNewNames = true;
     return this.#files.open(path, 'create');
   }
 
-  #openExisting({ name }: StoredFile): OpenFile {
+  #createDirectory(): void {
+    if (this.#files.kind(this.directory) === 'none') {
+      this.#files.createDirectories(this.directory);
+      this.hasNewDirectory = true;
+    }
+  }
+
+  #openExisting({ name }: StoredFile, mayCreate: boolean): OpenFile {
     const path = filePath(this.directory, name);
-    if (this.#files.kind(path) === 'none') {
-      throw new LostContents('it is missing');
+    if (mayCreate && this.#files.kind(path) === 'none') {
+      this.#createDirectory();
+      this.hasNewNames = true;
+      return this.#files.open(path, 'open-or-create');
     }
     return this.#files.open(path, 'read-write');
   }
 
   #writeBuffer(file: StoredFile): boolean {
-    if (file.bufferedLength > 0 && this.#write(file, file.buffer.subarray(0, file.bufferedLength))) {
+    if (file.bufferedLength > 0 && this.#write(file, [file.buffer.subarray(0, file.bufferedLength)])) {
       file.bufferedLength = 0;
     }
     return file.bufferedLength === 0;
   }
 
-  /** A write that has failed can be repeated, because it names its position. */
-  #write(file: StoredFile, bytes: Uint8Array): boolean {
+  /** Writes all up to the end of the last piece. After a failure it can be repeated, because it names its position. */
+  #write(file: StoredFile, parts: readonly Uint8Array[]): boolean {
+    let position = file.writtenLength;
     try {
-      const open = this.opened(file);
-      this.checkPresent(file, open);
-      open.write(file.writtenLength, bytes, 0, bytes.length);
+      const open = this.openedForWriting(file);
+      for (const part of parts) {
+        if (writeOverBadSectors(open, position, part)) {
+          this.suspects.add(file);
+        }
+        position += part.length;
+      }
     } catch (error) {
       this.failure = { file, error: toError(error) };
       return false;
     }
-    file.writtenLength += bytes.length;
-    file.writtenChecksum = extendChecksum(file.writtenChecksum, bytes);
+    file.writtenLength = position;
+    file.writtenChecksum = file.checksum;
     this.unsynced.add(file);
     return true;
   }
@@ -249,10 +301,11 @@ export class FileStore {
     file.isDiscarded = true;
     this.#free(file);
     this.unsynced.delete(file);
-    this.#close(file);
+    this.release(file);
   }
 
-  #close(file: StoredFile): void {
+  /** Closes its descriptor, so that the next use finds what has its name by then. */
+  release(file: StoredFile): void {
     const open = this.#open.get(file);
     this.#open.delete(file);
     try {
@@ -262,4 +315,9 @@ export class FileStore {
       this.failure = { file, error: new LostContents(`it can't be closed: ${toError(error).message}`) };
     }
   }
+}
+
+/** The header and the parts of a long piece. The last part is usually the long one, and is not copied. */
+function inFewWrites(parts: readonly Uint8Array[]): Uint8Array[] {
+  return [Buffer.concat([header, ...parts.slice(0, -1)]), ...parts.slice(-1)];
 }

@@ -76,7 +76,8 @@ export class ModuleRequests {
         this.termination = { logPosition, ackRequired };
       },
       ModuleGreeting: (greeting) => {
-        const { historyId, ...members } = greeting.toObject();
+        const { archives, historyId, ...members } = greeting.toObject();
+        dependencies.files.mender.archives = JSON.parse(archives || '[]');
         state.members = members;
         state.historyId = historyId === NO_HISTORY ? undefined : historyText(historyId);
         link.hasExtendedProtocol = true;
@@ -85,6 +86,7 @@ export class ModuleRequests {
       ReleaseFiles: ({ logPosition }) => {
         dependencies.files.releasedPosition = logPosition;
       },
+      RewriteRefusal: (refusal) => dependencies.files.mender.onRewriteRefusal(refusal.toObject()),
       RequestServiceAck: ({ logPosition }) => {
         this.ackPosition = logPosition;
       },

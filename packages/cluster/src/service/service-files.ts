@@ -1,20 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The files that are a part of a service's replicated state. See ADR 237. */
-import { AeronError, toError } from '@aeron/core/internal';
-import { isFileName } from '../files/service-file-list.ts';
+/** The files that are a part of a service's replicated state. See ADR 237 and ADR 261. */
+import { AeronError } from '@aeron/core/internal';
+import { type ByteRange, partsOutside, rangeAt } from '../files/byte-ranges.ts';
+import { type FilePiece, FileWindow, MAX_PIECE_LENGTH, PIECE_HEADER_LENGTH } from '../files/file-pieces.ts';
+import { DISK_STEP, PieceReader } from '../files/piece-reader.ts';
+import { isFileName, type ListedFile } from '../files/service-file-list.ts';
 import type { FileStore } from './file-store.ts';
+
+/** What this member knows about a damaged place of a file. */
+export interface FileDamage {
+  /** True until the other members and this member's log were tried once, but for at most 5 seconds. */
+  readonly isRepairing: boolean;
+  /** What is wrong, what each member has answered, and who could not be reached. */
+  readonly problem: string;
+}
+
+/** @internal */
+export interface DamageListener {
+  damageAt(name: string, position: number): FileDamage | undefined;
+  /** The ranges whose pieces look intact, but are known to be of another history. */
+  foreignRanges(name: string): readonly ByteRange[];
+  /** Gets what a scan has found outside the given-up ranges. */
+  onScanned(name: string, pieces: readonly FilePiece[]): void;
+  onGivenUp(name: string): void;
+  /** The service can't go on without this piece. */
+  onNeeded(name: string, position: number): never;
+}
 
 /** @internal */
 export interface ServiceFilesDependencies {
-  readonly store: Pick<FileStore, 'append' | 'delete' | 'length' | 'read'>;
+  readonly store: Pick<FileStore, 'append' | 'delete' | 'fileOf' | 'giveUp' | 'read'>;
   readonly state: { readonly logPosition: number };
   readonly callbacks: { requireEntry(operation: string): void };
-  readonly onDamage: (name: string, problem: string) => never;
+  readonly damage: DamageListener;
 }
 
 /**
  * Append-only files for state that is larger than memory. They are equal on all members, byte for byte. A snapshot
  * names them and does not copy them. Repairs, standbys and backups carry them.
+ *
+ * A file is a row of pieces, one for each append. Each has a checksum, and a damaged one is repaired from any other
+ * member. A piece takes `PIECE_HEADER_LENGTH` bytes more than were appended, and positions count those too.
  *
  * A name has 1 to 100 characters: ASCII letters, digits, `_`, `.` and `-`.
  */
@@ -27,22 +53,31 @@ export class ServiceFiles {
   }
 
   /**
-   * Adds a copy of the bytes to the end of a file, and creates the file if needed. It does not wait for the disk,
+   * Adds one piece with a copy of all parts, at the position `length(name) ?? 0`. It does not wait for the disk,
    * because the log has the entry already. It never throws because of this member's disk.
    *
+   * @returns the checksum of the piece, which also covers all pieces before it.
    * @throws AeronError CLUSTER_CALL_NOT_ALLOWED outside the callbacks for entries of the log; INVALID_ARGUMENT.
    */
-  append(name: string, bytes: Uint8Array): void {
+  append(name: string, ...parts: Uint8Array[]): number {
     const { callbacks, store } = this.#dependencies;
     callbacks.requireEntry('files.append');
-    if (store.length(name) === undefined) {
+    if (store.fileOf(name) === undefined) {
       checkName(name);
     }
-    if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
-      const found = Object.prototype.toString.call(bytes);
-      throw new AeronError('INVALID_ARGUMENT', `files.append needs a Uint8Array: name=${name} bytes=${found}`);
+    let length = PIECE_HEADER_LENGTH;
+    for (const bytes of parts) {
+      if (!ArrayBuffer.isView(bytes) || bytes.BYTES_PER_ELEMENT !== 1) {
+        const found = Object.prototype.toString.call(bytes);
+        throw new AeronError('INVALID_ARGUMENT', `files.append needs a Uint8Array: name=${name} bytes=${found}`);
+      }
+      length += bytes.length;
     }
-    store.append(name, bytes);
+    if (length > MAX_PIECE_LENGTH) {
+      const facts = `name=${name} length=${length} max=${MAX_PIECE_LENGTH}`;
+      throw new AeronError('INVALID_ARGUMENT', `the piece is too long: ${facts}`);
+    }
+    return store.append(name, parts, length);
   }
 
   /**
@@ -60,49 +95,127 @@ export class ServiceFiles {
 
   /** The replicated length in bytes; undefined if there is no such file. */
   length(name: string): number | undefined {
-    return this.#dependencies.store.length(name);
+    return this.#dependencies.store.fileOf(name)?.length;
   }
 
   /**
-   * Returns a new copy of a range. Any callback may call it. The bytes are not verified, so give your records a
-   * checksum. If the disk fails or has lost the range, it does what `reportDamage` does.
+   * Returns a new, verified copy of what one append has added. Any callback may call it.
    *
-   * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within its replicated length.
+   * The result of an entry must not depend on a disk. So if the piece is damaged, the service applies no further entry
+   * and sends nothing more, even if it catches the error. The member restarts within its process, and repairs the file.
+   *
+   * @throws AeronError INVALID_ARGUMENT if no piece begins there, or it is given up; AgentTerminationError.
    */
-  read(name: string, position: number, length: number): Uint8Array {
+  read(name: string, position: number): Uint8Array {
+    const { damage } = this.#dependencies;
+    const file = this.#fileWith(name, position, position + PIECE_HEADER_LENGTH);
+    if (rangeAt(file.givenUp, position) !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `the piece is given up: name=${name} position=${position}`);
+    }
+    const { end } = this.#window(name, position, position + PIECE_HEADER_LENGTH).headerAt(position, file.length) ?? {};
+    if (rangeAt(damage.foreignRanges(name), position) !== undefined) {
+      return damage.onNeeded(name, position);
+    }
+    if (end === undefined && this.#isWithinPiece(file, position)) {
+      throw new AeronError('INVALID_ARGUMENT', `no piece begins at this position: name=${name} position=${position}`);
+    }
+    const pieces =
+      end === undefined ? [] : this.#window(name, position, end).split(position, end, checksumAt(file, end));
+    return pieces[0]?.bytes ?? damage.onNeeded(name, position);
+  }
+
+  /**
+   * Reads the pieces of a range in one go. The result covers the range without holes. Damage does not stop the member:
+   * its stretch has no bytes, and a repair begins. A given-up stretch is an item of its own, also without bytes.
+   *
+   * **The result differs between the members, so it must never decide replicated state.**
+   *
+   * @param from where a piece begins.
+   * @param to where a piece ends.
+   * @throws AeronError INVALID_ARGUMENT if there is no such file, or the range is not within it.
+   */
+  scan(name: string, from: number, to: number): FilePiece[] {
+    const { damage } = this.#dependencies;
+    const file = this.#fileWith(name, from, to);
+    const window = this.#window(name, from, to);
+    return cover({ from, to }, file.givenUp, (needed) => {
+      const pieces = cover(needed, damage.foreignRanges(name), (part) =>
+        window.split(part.from, part.to, checksumAt(file, part.to)),
+      );
+      damage.onScanned(name, pieces);
+      return pieces;
+    });
+  }
+
+  /**
+   * Tells about damage that this member has found. Like `scan`, it must never decide replicated state.
+   *
+   * @returns undefined if the place is intact, repaired or given up.
+   */
+  damageAt(name: string, position: number): FileDamage | undefined {
+    return this.#dependencies.damage.damageAt(name, position);
+  }
+
+  /**
+   * Accepts the loss of whole pieces on all members. Nobody verifies, repairs, reports or needs them again. The bytes
+   * on the disk stay as they are.
+   *
+   * @throws as `append`.
+   */
+  giveUp(name: string, from: number, to: number): void {
+    const { callbacks, damage, store } = this.#dependencies;
+    callbacks.requireEntry('files.giveUp');
+    this.#fileWith(name, from, to);
+    if (from < to) {
+      store.giveUp(name, { from, to });
+      damage.onGivenUp(name);
+    }
+  }
+
+  #window(name: string, from: number, to: number): FileWindow {
+    return new FileWindow(name, from, this.#dependencies.store.read(name, from, to - from));
+  }
+
+  /** A wrong position is a fault of the service, and no repair would help. */
+  #isWithinPiece(file: ListedFile, position: number): boolean {
     const { store } = this.#dependencies;
-    const fileLength = this.#lengthOfExisting(name);
-    const isRange = Number.isInteger(position) && Number.isInteger(length) && position >= 0 && length >= 0;
-    if (!isRange || position + length > fileLength) {
-      const facts = `name=${name} position=${position} length=${length} fileLength=${fileLength}`;
-      throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${facts}`);
+    function* read(from: number, length: number) {
+      yield DISK_STEP;
+      return store.read(file.name, from, length);
     }
-    try {
-      return store.read(name, position, length);
-    } catch (error) {
-      return this.reportDamage(name, toError(error).message);
+    for (const task = new PieceReader(file.name, read, file.length).isWithinPiece(position); ; ) {
+      const step = task.next();
+      if (step.done === true) {
+        return step.value;
+      }
     }
   }
 
-  /**
-   * Says that what was read from a file is wrong. The service then applies no further entry and sends nothing more,
-   * even if it catches the error. The member restarts within its process, and repairs the file from its log or from
-   * another member.
-   *
-   * @throws AgentTerminationError; AeronError INVALID_ARGUMENT if there is no such file.
-   */
-  reportDamage(name: string, problem: string): never {
-    this.#lengthOfExisting(name);
-    return this.#dependencies.onDamage(name, problem);
-  }
-
-  #lengthOfExisting(name: string): number {
-    const length = this.length(name);
-    if (length === undefined) {
+  #fileWith(name: string, from: number, to: number): ListedFile {
+    const file = this.#dependencies.store.fileOf(name);
+    if (file === undefined) {
       throw new AeronError('INVALID_ARGUMENT', `the service has no such file: name=${String(name).slice(0, 200)}`);
     }
-    return length;
+    if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= file.length)) {
+      const facts = `name=${name} from=${from} to=${to} fileLength=${file.length}`;
+      throw new AeronError('INVALID_ARGUMENT', `the range is not within the file: ${facts}`);
+    }
+    return file;
   }
+}
+
+function checksumAt(file: ListedFile, position: number): number | undefined {
+  return position === file.length ? file.checksum : undefined;
+}
+
+/** The pieces of a range, with an item without bytes for each of the skipped ranges. */
+function cover(range: ByteRange, skipped: readonly ByteRange[], split: (part: ByteRange) => FilePiece[]): FilePiece[] {
+  if (skipped.length === 0) {
+    return split(range);
+  }
+  const parts = partsOutside(range, skipped);
+  const holes = partsOutside(range, parts).map(({ from, to }) => ({ position: from, end: to, bytes: undefined }));
+  return [...parts.flatMap(split), ...holes].sort((left, right) => left.position - right.position);
 }
 
 function checkName(name: string): void {

@@ -307,6 +307,13 @@ export const CLUSTER_COUNTERS = {
     owner: 'module',
     doc: 'Times that its thread, its disk or a snapshot has held up the member for longer than `aeron.cluster.cycle.threshold`. Its log names the causes.',
   },
+  CONTAINER_DAMAGED_BYTES: {
+    typeId: 10_261,
+    label: 'Cluster container damaged bytes',
+    kind: 'gauge',
+    owner: 'service',
+    doc: 'Bytes in the files of a service that are known to be damaged or missing, and are neither repaired nor given up.',
+  },
   CONTAINER_PAUSES: {
     typeId: 10_241,
     label: 'Cluster container pauses',

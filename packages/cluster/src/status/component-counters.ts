@@ -125,6 +125,7 @@ export interface ContainerCounters {
   readonly problems: Counter;
   readonly entry: Counter;
   readonly steps: Counter;
+  readonly damagedLength: Counter;
   readonly cycles: DutyCycleTracker;
   readonly snapshots: DutyCycleTracker;
   readonly pauses: Pauses;
@@ -150,8 +151,8 @@ export async function addContainerCounters(
     const details = serviceCounter(name, config.clusterId, config.serviceId, label);
     return aeron.addCounter(details.typeId, details);
   };
-  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter] = await Promise.all(
-    [
+  const [errors, problems, maxCycle, longCycles, maxSnapshot, longSnapshots, entry, steps, counter, damagedLength] =
+    await Promise.all([
       add('CONTAINER_ERRORS'),
       add('PROBLEMS'),
       add('CONTAINER_MAX_CYCLE_TIME'),
@@ -161,14 +162,15 @@ export async function addContainerCounters(
       add('CONTAINER_ENTRY'),
       add('CONTAINER_ENTRY_STEPS'),
       add('CONTAINER_PAUSES'),
-    ],
-  );
+      add('CONTAINER_DAMAGED_BYTES'),
+    ]);
   const pauses = new Pauses({ subject: `service ${config.serviceId}`, counter, platform: aeron.platform, notice });
   return {
     errors,
     problems,
     entry,
     steps,
+    damagedLength,
     pauses,
     cycles: tracker(aeron, maxCycle, longCycles, cycleThresholdNs, pauses.onStall),
     snapshots: tracker(aeron, maxSnapshot, longSnapshots, snapshotDurationThresholdNs),

@@ -3,7 +3,10 @@
  * The files of a replayed service. It reads what its snapshot names from the member, and appends to a scratch
  * directory.
  */
-import { AeronError, AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
+
+import { readAroundBadSectors } from '@aeron/archive/internal';
+import { AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
+import type { ByteRange } from '../files/byte-ranges.ts';
 import { fileDamageText, filePath, type ListedFile } from '../files/service-file-list.ts';
 import { FileStore } from '../service/file-store.ts';
 import { ServiceFiles } from '../service/service-files.ts';
@@ -11,7 +14,7 @@ import { ServiceFiles } from '../service/service-files.ts';
 export class ReplayedFiles {
   readonly api: ServiceFiles;
   readonly #files: Files;
-  /** Has what the replay has appended to each file. */
+  /** Has what the replay has appended to each file, after a hole for the listed part. */
   readonly #appended: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';
@@ -23,9 +26,16 @@ export class ReplayedFiles {
       store: this,
       state: { logPosition: 0 },
       callbacks: { requireEntry: () => undefined },
-      onDamage: (name, problem) => {
-        const advice = 'If the member runs, it may have deleted the file meanwhile. Then use --from, or a backup';
-        throw new AgentTerminationError(`${fileDamageText(this.#directory, name, problem)}. ${advice}`);
+      damage: {
+        damageAt: () => undefined,
+        foreignRanges: () => [],
+        onScanned: () => undefined,
+        onGivenUp: () => undefined,
+        onNeeded: (name, position) => {
+          const problem = `a piece is not intact: position=${position}`;
+          const advice = 'If the member runs, it may have deleted the file meanwhile. Then use --from, or a backup';
+          throw new AgentTerminationError(`${fileDamageText(this.#directory, name, problem)}. ${advice}`);
+        },
       },
     });
   }
@@ -33,17 +43,19 @@ export class ReplayedFiles {
   /** @param directory has the files of the member or the backup. */
   begin(directory: string, listed: readonly ListedFile[]): void {
     this.#directory = directory;
-    for (const { name, length } of listed) {
-      this.#listedLengths.set(name, length);
+    for (const file of listed) {
+      this.#listedLengths.set(file.name, file.length);
+      this.#appended.add(file);
     }
   }
 
-  append(name: string, bytes: Uint8Array): void {
-    this.#appended.append(name, bytes);
+  append(name: string, parts: readonly Uint8Array[], length: number): number {
+    const checksum = this.#appended.append(name, parts, length);
     const { failure } = this.#appended;
     if (failure !== undefined) {
       throw new AgentTerminationError(`the scratch directory takes no writes: ${failure.error.message}`);
     }
+    return checksum;
   }
 
   delete(name: string): void {
@@ -52,9 +64,12 @@ export class ReplayedFiles {
     this.#appended.remove(name);
   }
 
-  length(name: string): number | undefined {
-    const [listed, appended] = [this.#listedLengths.get(name), this.#appended.length(name)];
-    return listed === undefined ? appended : listed + (appended ?? 0);
+  fileOf(name: string): ListedFile | undefined {
+    return this.#appended.fileOf(name);
+  }
+
+  giveUp(name: string, range: ByteRange): void {
+    this.#appended.giveUp(name, range);
   }
 
   read(name: string, position: number, length: number): Uint8Array {
@@ -62,14 +77,13 @@ export class ReplayedFiles {
     const firstLength = Math.max(0, Math.min(length, listedLength - position));
     const bytes = new Uint8Array(length);
     const path = filePath(this.#directory, name);
-    if (
-      firstLength > 0 &&
-      withOpenFile(this.#files, path, 'read', (file) => file.read(position, bytes, 0, firstLength)) < firstLength
-    ) {
-      throw new AeronError('FILE_ACCESS', `it is too short: expected=${listedLength}`);
+    if (firstLength > 0 && this.#files.kind(path) === 'file') {
+      withOpenFile(this.#files, path, 'read', (file) =>
+        readAroundBadSectors(file, position, bytes.subarray(0, firstLength)),
+      );
     }
     if (firstLength < length) {
-      bytes.set(this.#appended.read(name, position + firstLength - listedLength, length - firstLength), firstLength);
+      bytes.set(this.#appended.read(name, position + firstLength, length - firstLength), firstLength);
     }
     return bytes;
   }

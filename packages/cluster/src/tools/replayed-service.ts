@@ -133,7 +133,7 @@ export class ReplayedService {
   readonly #listedFiles: ListedFile[] = [];
   readonly #router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, StoredMessage>(CLUSTER_SCHEMA, {
     ClientSession: (session) => this.#open(session.toObject()),
-    ServiceFileList: ({ lines }) => void this.#listedFiles.push(...parseFileList(lines)),
+    ServiceFileList: ({ lines }) => parseFileList(lines, this.#listedFiles),
     SessionOpenEvent: (event) => this.#open(event.toObject()),
     SessionCloseEvent: ({ clusterSessionId }) => {
       this.#sessions.delete(clusterSessionId);

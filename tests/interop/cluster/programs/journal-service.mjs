@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// As counting-service.mjs, but the number is the length of a file. The snapshot has it too, for the reference's
-// CountingService.
+// As counting-service.mjs, but the number is in a file. The snapshot has it too, for the reference's CountingService.
+import { PIECE_HEADER_LENGTH } from '@aeron/cluster';
+
+const PIECE_LENGTH = PIECE_HEADER_LENGTH + 1;
+
 export function createService() {
   let files;
   return {
@@ -12,9 +15,12 @@ export function createService() {
     },
     onSessionMessage(session, _timestamp, buffer, offset, length) {
       files.append('journal', Uint8Array.of(1));
-      const count = files.read('journal', 0, files.length('journal')).reduce((sum, byte) => sum + byte);
+      let count = 0;
+      for (let position = 0; position < files.length('journal'); position += PIECE_LENGTH) {
+        count += files.read('journal', position)[0];
+      }
       session?.send(`${count}:${buffer.getAscii(offset, length)}`);
     },
-    onTakeSnapshot: () => [String(files.length('journal'))],
+    onTakeSnapshot: () => [String(files.length('journal') / PIECE_LENGTH)],
   };
 }

@@ -27,14 +27,14 @@ it('a later backup copies only what is new, verify-backup finds damage, and a re
     await site.append('b', 20);
     await site.delete('a1');
     await cluster.snapshot();
-    await site.append('a', 7);
+    await site.append('a', 27);
     expect(await backUp()).toMatch(/^0 .*fileCount=2 length=520\n.*backup is complete/s);
-    files.write(inBackup('a2'), files.read(inBackup('a2')).fill(0, 5, 6));
+    files.write(inBackup('a2'), files.read(inBackup('a2')).fill(0, 50, 51));
     expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(
-      /^1 .*a2\.dat: its checksum is wrong.*delete that file/s,
+      /^1 .*a2\.dat: pieces are not intact.*delete that file/s,
     );
     await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
-      'wrong checksum',
+      'its copy is damaged there',
     );
     expect(files.list('/new/cluster')).toEqual([]);
     files.deleteFile(inBackup('a2'));
@@ -54,7 +54,7 @@ it('a forced new cluster keeps the files, and gives them to a member that joins'
       const [survivor] = site.followers;
       await site.append('a', 70_000);
       await cluster.snapshot();
-      await site.append('a', 10);
+      await site.append('a', 20);
       await site.expectWhole();
       await survivor.stop();
       for (const node of cluster.nodes) {
@@ -109,7 +109,7 @@ it('with keys, a replica may read the files, and no name leads out of their dire
         errorOf(archive, archive.session.request('ShareFilesRequest', { clusterId: 0, directory: Buffer.from(path) }));
       expect(await share(local, '/data')).toContain('only a directory named service-files');
       expect(await read(local)).toBeUndefined();
-      expect(await read(local, { position: 1 })).toContain('too short');
+      expect(await read(local, { position: 1 })).toBeUndefined();
       for (const changes of [
         { fileName: '../../node-state.dat' },
         { serviceId: -1 },

@@ -104,6 +104,7 @@ export const moduleGreeting = message(
     memberId: SENDER.at(8),
     voters: ascii.about('As in aeron.cluster.members.'),
     endpoints: ascii.about('Those of the sender.'),
+    archives: ascii.about('The channels to the archives of the other members, as JSON.'),
   },
   {
     doc: 'All services have sent a ServicePosition. From now on they use ScheduleTimerAt and SnapshotWritten. It is repeated when a field changes.',
@@ -136,7 +137,7 @@ export const serviceFileList = message(
   cluster,
   1170,
   'ServiceFileList',
-  { lines: ascii.about('One line for each file: its name, its length and its CRC-32, separated by spaces.') },
+  { lines: ascii.about('The version, a line NAME LENGTH CHECKSUM for each file, and FROM-TO for what is given up.') },
   { doc: 'An entry in the snapshot of a service. It names some of the files that belong to that snapshot.' },
 );
 
@@ -149,6 +150,22 @@ export const deletedFiles = message(
     serviceId: SENDER.at(8),
   },
   { doc: 'A service has deleted files that older snapshots name. It is repeated when the position changes.' },
+);
+
+export const rewriteRequest = message(
+  cluster,
+  1178,
+  'RewriteRequest',
+  { end: i64.at(0).about('Of the last damaged piece.'), serviceId: SENDER.at(8), name: ascii.about('Of the file.') },
+  { doc: 'No other member has delivered a damaged piece. The member restarts if its log can write it again.' },
+);
+
+export const rewriteRefusal = message(
+  cluster,
+  1179,
+  'RewriteRefusal',
+  { serviceId: i32.at(0), name: ascii.about('Of the file.') },
+  { doc: 'The damage of a RewriteRequest is older than the log that the member keeps.' },
 );
 
 export const releaseFiles = message(

@@ -6,6 +6,7 @@
 import type { ReadFileRequestFields } from '@aeron/codecs/archive';
 import { NS_PER_MS, type Platform, toError, withOpenFile } from '@aeron/core/internal';
 import { ArchiveError } from '../../common/archive-error.ts';
+import { readAroundBadSectors } from '../../storage/bad-sectors.ts';
 import type { ControlRequest } from '../control/control-request.ts';
 
 const MAX_READ_LENGTH = 512 * 1024;
@@ -40,7 +41,8 @@ export class SharedFiles {
   }
 
   /**
-   * Sends the whole range. The session serves no further request until the client has taken it.
+   * Sends as much of the range as the file has, with zeros for bad sectors. The session serves no further request
+   * until the client has taken it.
    *
    * @throws ArchiveError.
    */
@@ -67,14 +69,16 @@ export class SharedFiles {
     let readLength: number;
     try {
       const path = `${share.directory}/${serviceId}/${fileName}`;
-      readLength = withOpenFile(files, path, 'read', (file) => file.read(position, bytes, 0, length));
+      readLength =
+        files.kind(path) === 'none'
+          ? 0
+          : withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
     } catch (error) {
       throw new ArchiveError('GENERIC', `the file can't be read: ${facts}: ${toError(error).message}`);
     }
-    if (readLength < length) {
-      throw new ArchiveError('GENERIC', `the file is too short: ${facts}`);
+    if (readLength > 0) {
+      share.readNs = clock.nanoTime();
     }
-    share.readNs = clock.nanoTime();
-    return bytes;
+    return bytes.subarray(0, readLength);
   }
 }

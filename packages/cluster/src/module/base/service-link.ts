@@ -10,6 +10,7 @@ import { ControlledAction, ControlledFragmentAssembler } from '@aeron/client/low
 import {
   CLUSTER_SCHEMA,
   type ReaderQueryFields,
+  type RewriteRequestFields,
   type ScreeningRequestFields,
   type ServiceCostsFields,
   type SessionQueryFields,
@@ -68,6 +69,8 @@ export class ServiceLink {
   readonly prices = new Map<number, number>();
   /** By service id, the position of the oldest deletion whose file waits for `ReleaseFiles`. */
   readonly deletedFilePositions = new Map<number, number>();
+  /** Those that are not answered yet. */
+  readonly rewriteRequests: RewriteRequestFields[] = [];
   /** A service has given up a reader of this standby. */
   onCloseReader: ((clusterSessionId: number) => void) | undefined;
   readonly #publication: ExclusivePublication;
@@ -121,6 +124,7 @@ export class ServiceLink {
             this.reportsCosts = this.#costServiceIds.add(serviceId).size === this.#serviceCount;
             this.traits = this.#serviceCount === 1 ? { screens, hasTypedCalls } : this.traits;
           },
+          RewriteRequest: (request) => void this.rewriteRequests.push(request.toObject()),
           DeletedFiles: ({ serviceId, logPosition }) => {
             if (logPosition < 0) {
               this.deletedFilePositions.delete(serviceId);

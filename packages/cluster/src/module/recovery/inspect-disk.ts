@@ -22,7 +22,13 @@ import {
 } from '../../consensus/plan-recovery.ts';
 import type { MemberFiles } from '../../files/member-files.ts';
 import type { RecordingLog } from '../../files/recording-log.ts';
-import { type FileLists, findLacking, lackText, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import {
+  type FileLists,
+  findLacking,
+  lackText,
+  namesOnDisk,
+  serviceFilesDirectory,
+} from '../../files/service-file-list.ts';
 import { describeRecording } from '../../recordings/archive-calls.ts';
 import { readRecording } from '../../recordings/read-recording.ts';
 import { damageText, ownerAt, verifySnapshot } from '../../recordings/snapshot-format.ts';
@@ -43,9 +49,9 @@ interface Disk {
 }
 
 export interface InspectedDisk extends DiskFacts {
-  /** The files of the services that were found as a snapshot names them. */
+  /** What the newest intact snapshots name. Such a file is whole, unless it is short or marked as suspect. */
   readonly intactFiles: FileLists;
-  /** Set if only files of the services keep a newer set of snapshots from being the base. */
+  /** Set if only pieces that the services need keep a newer set of snapshots from being the base. */
   readonly lackingFiles?: { readonly lists: FileLists; readonly reason: string } | undefined;
 }
 
@@ -95,7 +101,7 @@ export function originOf({ originalChannel, startTimestamp }: RecordingDescripto
 }
 
 /** @returns the first problem, or else the files that the snapshots name. */
-function* checkSnapshots(
+export function* checkSnapshots(
   { archive, config }: Disk,
   { logPosition, recordingIds }: RecoveryBase,
 ): Task<string | FileLists> {
@@ -117,20 +123,22 @@ function* checkFiles(
   { config, platform }: Disk,
   lists: FileLists,
 ): Task<Pick<InspectedDisk, 'intactFiles' | 'lackingFiles'>> {
-  const intactFiles: FileLists[number][] = [];
   let reason: string | undefined;
   for (const [serviceId, list] of lists.entries()) {
     const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
-    const lacking = yield* findLacking(platform.files, directory, list);
-    const lackingFiles = new Set(lacking.map(({ file }) => file));
-    intactFiles.push(list.filter((file) => !lackingFiles.has(file)));
+    const { needed } = namesOnDisk(platform.files, directory);
+    const lacking = yield* findLacking(
+      platform.files,
+      directory,
+      list.filter(({ name }) => needed.has(name)),
+    );
     reason ??= lackText(directory, lacking);
   }
-  return { intactFiles, lackingFiles: reason === undefined ? undefined : { lists, reason } };
+  return { intactFiles: lists, lackingFiles: reason === undefined ? undefined : { lists, reason } };
 }
 
 /** @param log the part behind the snapshots to load. */
-function* checkLog(disk: Disk, log: Range): Task<Partial<DiskFacts>> {
+export function* checkLog(disk: Disk, log: Range): Task<Partial<DiskFacts>> {
   const { recordingId, startPosition } = log;
   try {
     const found =

@@ -33,7 +33,7 @@ import {
 import type { LogEnd } from '../../consensus/quorum.ts';
 import { REMEDIES, refusalError, refuse } from '../../consensus/refusals.ts';
 import { randomId } from '../../files/member-record.ts';
-import { type FileLists, fileRemedyFor } from '../../files/service-file-list.ts';
+import { type FileLists, fileRemedy, isFileDamage } from '../../files/service-file-list.ts';
 import { restartRequest } from '../../protocol/restart-request.ts';
 import { describeRecording, purgeRecording } from '../../recordings/archive-calls.ts';
 import { Recording } from '../../recordings/recording.ts';
@@ -384,7 +384,8 @@ export class Installer {
       const problem = `no member is known to have an intact copy: ${repairCause.reason}`;
       readiness.report(REPAIR_SUBJECT, problem);
       const advice = repairCause.isForeign ? 'Give each member its own archive directory' : REMEDIES.RESTORE;
-      onError(new AeronError('CLUSTER', `${problem}. ${advice}${fileRemedyFor(repairCause.reason)}`));
+      const mend = isFileDamage(repairCause.reason) ? `${fileRemedy(config.clusterDirectoryName)}. ` : '';
+      onError(new AeronError('CLUSTER', `${problem}. ${mend}${advice}`));
     }
   }
 
@@ -474,8 +475,9 @@ export function checkHasSource(dependencies: ModuleDependencies, { kind, reason 
 }
 
 export function noSourceError({ config }: ModuleDependencies, reason: string, facts: string): ConfigurationError {
-  const { message } = refusalError(refuse('NO_SOURCE', `${reason};${facts}`), config.clusterDirectoryName);
-  return new ConfigurationError(`${message}${fileRemedyFor(reason)}`);
+  return isFileDamage(reason)
+    ? new ConfigurationError(`${reason}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`)
+    : refusalError(refuse('NO_SOURCE', `${reason};${facts}`), config.clusterDirectoryName);
 }
 
 /**

@@ -25,9 +25,13 @@ import { TaskQueue } from '../base/task-queue.ts';
 import type { LogDependencies } from '../log/log-dependencies.ts';
 import type { DiskSurvey } from './disk-survey.ts';
 import { canRepair, joinHistory, purgeRetired, REPAIR_SUBJECT, requestInstall } from './install-snapshot.ts';
+import { otherArchives } from './repair-files.ts';
+import { answerRewriteRequests } from './rewrite-files.ts';
 
 const CHECK_INTERVAL_NS = 1_000_000_000;
 const SCRUB_INTERVAL_NS = 10_000_000_000;
+/** The greeting must fit a message at the shortest term length. */
+const MAX_ARCHIVE_COUNT = 10;
 
 /** Afterwards the member neither loads these snapshots nor offers them to others. */
 export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: DiskFacts['unusable']): void {
@@ -42,18 +46,19 @@ export function invalidateSnapshots(dependencies: ModuleDependencies, unusable: 
   }
 }
 
-/** Tells our own services which messages they may use, the history id and the voters. */
-export function greetServices({ config, memberFiles, roster, serviceLink }: Greeter): void {
+/** Tells our own services which messages they may use, the history id, the voters, and who has their files. */
+export function greetServices({ archive, config, memberFiles, roster, serviceLink }: Greeter): void {
   const { historyId = NO_HISTORY } = memberFiles.record;
   serviceLink.post('ModuleGreeting', {
     memberId: roster.memberId,
     historyId,
     voters: formatClusterMembers(roster.votingMembers),
     endpoints: formatEndpoints(config.member),
+    archives: JSON.stringify(otherArchives({ archive, config, roster }).slice(0, MAX_ARCHIVE_COUNT)),
   });
 }
 
-type Greeter = Pick<LogDependencies, 'config' | 'memberFiles' | 'roster' | 'serviceLink'>;
+type Greeter = Pick<LogDependencies, 'archive' | 'config' | 'memberFiles' | 'roster' | 'serviceLink'>;
 
 export class RecoveryWatch {
   /** The leader lacks entries that this member knows to be committed. No snapshot may replace them. */
@@ -70,6 +75,8 @@ export class RecoveryWatch {
   /** End of the log at the last check, if the member was in an election. */
   #electionPosition: number | undefined;
   #lastReason = '';
+  /** A new request of a service does not wait for the next check. */
+  #seenRequest: object | undefined;
 
   /** @param isGreeted whether the services understand `greetServices`. */
   constructor(dependencies: LogDependencies, view: ConsensusView, survey: DiskSurvey, isGreeted: boolean) {
@@ -81,7 +88,9 @@ export class RecoveryWatch {
 
   /** Call it every few milliseconds. @throws a `restartRequest`. */
   poll(nowNs: number): void {
-    if (this.#tasks.isEmpty && nowNs >= this.#checkAtNs) {
+    const request = this.#dependencies.serviceLink.rewriteRequests[0];
+    if (this.#tasks.isEmpty && (nowNs >= this.#checkAtNs || request !== this.#seenRequest)) {
+      this.#seenRequest = request;
       this.#checkAtNs = nowNs + CHECK_INTERVAL_NS;
       this.#tasks.add(this.#check(nowNs), {
         reject: (error) =>
@@ -113,6 +122,11 @@ export class RecoveryWatch {
     const damages = yield* listDamage(archive);
     if (damages.length > 0) {
       yield* this.#onDamage(damages);
+    }
+    const reason = this.#seenRequest && (yield* answerRewriteRequests(this.#dependencies));
+    if (reason !== undefined) {
+      yield* this.#transferLeadership();
+      throw restartRequest(reason);
     }
     const isScrubDue = nowNs >= this.#scrubAtNs;
     if (isScrubDue) {

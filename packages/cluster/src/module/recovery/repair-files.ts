@@ -4,20 +4,37 @@
  * ADR 238.
  */
 import type { ArchiveSession } from '@aeron/archive/low-level';
-import { AeronError, isAeronError, type Task } from '@aeron/core/internal';
-import { FILE_REMEDY, type FileLists } from '../../files/service-file-list.ts';
-import { copiedText, FileCopier } from '../../recordings/copy-files.ts';
-import { ArchiveFileSource } from '../../recordings/file-sources.ts';
+import { AeronError, type Task } from '@aeron/core/internal';
+import { type FileLists, filePath, fileRemedy } from '../../files/service-file-list.ts';
+import { type CopiedFiles, copiedText, FileCopier, incompleteText } from '../../recordings/copy-files.ts';
+import { SourcePool } from '../../recordings/fetch-file.ts';
+import { ArchiveFileSource, type MemberArchive } from '../../recordings/file-sources.ts';
 import { memberSource } from '../../recordings/replicate.ts';
 import type { ModuleDependencies } from '../base/module-dependencies.ts';
 
+type Disk = ModuleDependencies & { readonly archive: ArchiveSession };
+
+/** The archives of the other members, voters first. */
+export function otherArchives({
+  archive,
+  config,
+  roster,
+}: Pick<Disk, 'archive' | 'config' | 'roster'>): MemberArchive[] {
+  const { ids } = roster.voters;
+  return roster.others
+    .toSorted((a, b) => Number(ids.includes(b.id)) - Number(ids.includes(a.id)))
+    .map((member) => ({ ...memberSource(config, archive, member), memberId: member.id }));
+}
+
 export class FileRepair {
-  readonly #disk: ModuleDependencies & { readonly archive: ArchiveSession };
+  readonly #disk: Disk;
   readonly #copier: FileCopier;
   #lastFailure = '';
+  /** What the last attempt has left, if the member with the snapshots has answered throughout. */
+  #lastLack: string | undefined;
 
   /** @param intact the files that this member is known to have. */
-  constructor(disk: ModuleDependencies & { readonly archive: ArchiveSession }, intact: FileLists) {
+  constructor(disk: Disk, intact: FileLists) {
     this.#disk = disk;
     this.#copier = new FileCopier(disk.platform, disk.config.servicesDirectoryName, intact);
   }
@@ -26,30 +43,55 @@ export class FileRepair {
    * Any member can help, also one that waits for a repair itself: the snapshot says what each file must be.
    *
    * @param firstId the member to ask first.
-   * @returns false if a file is still lacking. @throws Error if the disk of this member fails.
+   * @throws Error if the disk of this member fails.
    */
-  *complete(wanted: FileLists, firstId?: number): Task<boolean> {
-    const { archive, config, notice, onError, roster } = this.#disk;
-    const sources = [...roster.others]
-      .sort((a, b) => Number(b.id === firstId) - Number(a.id === firstId))
-      .map((member) => new ArchiveFileSource(archive, memberSource(config, archive, member), config.clusterId));
+  *copy(
+    wanted: FileLists,
+    firstId?: number,
+    connectLimitNs?: number,
+  ): Task<CopiedFiles & { hasFirstAnswered: boolean }> {
+    const { archive, config, notice, platform } = this.#disk;
+    const sources = otherArchives(this.#disk)
+      .sort((a, b) => Number(b.memberId === firstId) - Number(a.memberId === firstId))
+      .map((each) => new ArchiveFileSource(archive, each, config.clusterId));
+    const pool = new SourcePool(platform.clock, sources, connectLimitNs);
     try {
-      const copied = yield* this.#copier.copy(wanted, sources);
+      const copied = yield* this.#copier.copyAvailable(wanted, pool);
       if (copied.fileCount > 0) {
         notice(`member ${config.clusterMemberId} has copied files of its services: ${copiedText(copied)}`);
       }
-      return true;
-    } catch (error) {
-      if (!isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
-        throw error;
-      }
-      const failure = error.message.replace(/correlationId=\d+/g, '');
-      if (failure !== this.#lastFailure && sources.length > 0) {
-        const advice = `The member goes on trying, also with newer snapshots. If no member has an intact copy, restore a backup. ${FILE_REMEDY}`;
-        onError(new AeronError('CLUSTER', `${error.message}. ${advice}`, { category: 'WARN' }));
-      }
-      this.#lastFailure = failure;
-      return false;
+      return { ...copied, hasFirstAnswered: copied.incomplete.length === 0 || sources[0]?.poll() === true };
+    } finally {
+      pool.close();
     }
+  }
+
+  /**
+   * The member goes on without pieces only if its services can, and if the first member has twice shown that it lacks
+   * them too. Once is not enough, because its retention may just have deleted the snapshots with their files.
+   *
+   * @returns whether the member may use the snapshots. @throws as `copy`.
+   */
+  *complete(wanted: FileLists, firstId?: number): Task<boolean> {
+    const { config, onError, platform } = this.#disk;
+    const { incomplete, hasFirstAnswered } = yield* this.copy(wanted, firstId);
+    const needed = incomplete.find(
+      ({ directory, file }) => platform.files.kind(filePath(directory, file.name, 'needed')) !== 'none',
+    );
+    const first = needed ?? incomplete[0];
+    // The length of a growing file is left out, because it is another in each snapshot.
+    const lack = incomplete.map(({ file, missing }) => `${file.name} ${missing[0]?.from}`).join();
+    if (first === undefined || (needed === undefined && hasFirstAnswered && lack === this.#lastLack)) {
+      return true;
+    }
+    this.#lastLack = hasFirstAnswered ? lack : undefined;
+    const failure = incompleteText(first).replace(/correlationId=\d+/g, '');
+    if (failure !== this.#lastFailure) {
+      const remedy = needed === undefined ? '' : `. ${fileRemedy(config.clusterDirectoryName)}`;
+      const text = `${incompleteText(first)}. The member tries again, also with newer snapshots${remedy}`;
+      onError(new AeronError('CLUSTER', text, { category: 'WARN' }));
+    }
+    this.#lastFailure = failure;
+    return false;
   }
 }

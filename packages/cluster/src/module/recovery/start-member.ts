@@ -19,6 +19,7 @@ import {
   parseSize,
   polling,
   type Task,
+  toError,
   until,
 } from '@aeron/core/internal';
 import type { RecoveredState } from '../../consensus/member-setup.ts';
@@ -29,8 +30,11 @@ import {
   type RecoveryPlan,
   type Verdict,
 } from '../../consensus/plan-recovery.ts';
+import { findLacking, lackText, neededStretches, serviceFilesDirectory } from '../../files/service-file-list.ts';
 import { describeRecording, restartOnDamage, stopRecording } from '../../recordings/archive-calls.ts';
+import { incompleteText } from '../../recordings/copy-files.ts';
 import { shareFiles } from '../../recordings/file-sources.ts';
+import { CONNECT_LIMIT_NS } from '../../recordings/mend-file.ts';
 import { sweepCopies } from '../../recordings/replicate.ts';
 import type { ReplicatedState } from '../../state/replicated-state.ts';
 import { recoveryCounter } from '../../status/cluster-counter-details.ts';
@@ -59,6 +63,7 @@ import {
 } from './install-snapshot.ts';
 import { greetServices, invalidateSnapshots } from './recovery-watch.ts';
 import { FileRepair } from './repair-files.ts';
+import { snapshotsInTheWay } from './rewrite-files.ts';
 import { fetchStandbySnapshots } from './standby-snapshots.ts';
 
 /** A disk that damages each new copy must not be filled with them. */
@@ -158,7 +163,7 @@ export function* startMember(
     const serviceWatch = new ServiceWatch(aeron.countersReader, relevantIds);
     const isGreeted = state.timers.expiries.knowsPositions;
     if (isGreeted) {
-      const greet = (): void => greetServices({ ...dependencies, serviceLink });
+      const greet = (): void => greetServices({ ...disk, serviceLink });
       greet();
       roster.onChange(greet);
     }
@@ -206,9 +211,52 @@ function* recoverDisk(disk: Disk, installer: Installer): Task<void> {
     }
     acceptDisk(disk, facts, verdict);
     if (yield* polling(installer, installer.findHistory())) {
+      yield* polling(installer, mendFiles(disk, facts));
       return;
     }
   }
+}
+
+/** Takes what the other members or the log have. The services start without the rest, and go on asking for it. */
+function* mendFiles(disk: Disk, { intactFiles: lists, lackingFiles, log }: InspectedDisk): Task<void> {
+  const reason = lackingFiles === undefined ? yield* findFileDamage(disk, lists) : undefined;
+  if (reason === undefined || log === undefined) {
+    return;
+  }
+  disk.readiness.report(REPAIR_SUBJECT, `it is being repaired: ${reason}`);
+  try {
+    const { incomplete } = yield* new FileRepair(disk, lists).copy(lists, undefined, CONNECT_LIMIT_NS);
+    if (incomplete[0] !== undefined) {
+      const text = `${incompleteText(incomplete[0])}; the log before them writes damaged pieces again`;
+      const positions = yield* snapshotsInTheWay(disk, log, incomplete);
+      invalidateSnapshots(
+        disk,
+        positions.map((logPosition) => ({ logPosition, reason: text })),
+      );
+    }
+  } catch (error) {
+    if (!['ENOSPC', 'EIO', 'EDQUOT'].includes(String((error as { readonly code?: unknown }).code))) {
+      throw error;
+    }
+    disk.onError(toError(error));
+  }
+}
+
+function* findFileDamage(
+  { config, onError, platform }: Disk,
+  lists: InspectedDisk['intactFiles'],
+): Task<string | undefined> {
+  let reason: string | undefined;
+  for (const [serviceId, list] of lists.entries()) {
+    const path = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
+    if (list.some((file) => neededStretches(file).length > 0) && platform.files.kind(path) === 'none') {
+      const problem = `the directory with ALL files of a service is missing: path=${path} fileCount=${list.length}`;
+      const advice = 'If its disk is not mounted, or it was moved, stop this member now, and put it back';
+      onError(new AeronError('FILE_ACCESS', `${problem}. ${advice}`));
+    }
+    reason ??= lackText(path, yield* findLacking(platform.files, path, list));
+  }
+  return reason;
 }
 
 /** A member that lacks only files keeps its snapshots and its log, so it forgets nothing, and needs no quorum. */

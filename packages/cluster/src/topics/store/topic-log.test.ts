@@ -102,22 +102,6 @@ describe('the log of a topic', () => {
     });
     fc.assert(property, { numRuns: 25 });
   });
-
-  it('reports each damaged byte, and never returns it', () => {
-    const files = new Map<string, Buffer>();
-    const log = new TopicLog(memoryFiles(files), new BlockCache(), TopicLog.emptyScalars(1, 7));
-    for (let nowMs = 0; nowMs < 4; nowMs++) {
-      log.append(recordOf(Buffer.from('value'), 'key'), 1, { nowMs, logPosition: 0 }, { maxAgeMs: 16, maxBytes: null });
-    }
-    expect(files.size).toBe(2);
-    for (const bytes of files.values()) {
-      for (let at = 0; at < bytes.length; at++) {
-        (bytes[at] as number) ^= 4;
-        expect(() => [...reloaded(log, files).batchesFrom(0)]).toThrow(/is damaged: position=\d+: name=topic-1-/);
-        (bytes[at] as number) ^= 4;
-      }
-    }
-  });
 });
 
 it('deliveries end each message once, in the order of its key, and never give a key to two workers', () => {

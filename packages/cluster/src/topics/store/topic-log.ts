@@ -14,6 +14,7 @@
 import { crc32 } from 'node:zlib';
 import { fail, mix } from '@aeron/core/internal';
 import { bufferOf, type Place, recordEndOf } from '@aeron/services/internal';
+import { PIECE_HEADER_LENGTH } from '../../files/file-pieces.ts';
 import type { ServiceFiles } from '../../service/service-files.ts';
 
 const BATCH_HEADER_LENGTH = 36;
@@ -32,7 +33,7 @@ const CACHED_RECORD_LENGTH = 8;
 const NO_INDEX: Uint8Array = new Uint8Array(0);
 const header = Buffer.alloc(BATCH_HEADER_LENGTH);
 
-export type TopicFiles = Pick<ServiceFiles, 'append' | 'delete' | 'read' | 'reportDamage'>;
+export type TopicFiles = Pick<ServiceFiles, 'append' | 'delete' | 'read'>;
 
 interface Segment {
   readonly firstOffset: number;
@@ -242,11 +243,10 @@ export class TopicLog {
     const checksum = crc32(records, crc32(header.subarray(CHECKED_START)));
     header.writeUInt32LE(checksum, 4);
     const name = this.#nameOf(segment);
-    this.#files.append(name, header);
-    this.#files.append(name, records);
-    segment.length += BATCH_HEADER_LENGTH + records.length;
+    this.#files.append(name, header, records);
+    segment.length += PIECE_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
     segment.lastTimeMs = nowMs;
-    this.length += BATCH_HEADER_LENGTH + records.length;
+    this.length += PIECE_HEADER_LENGTH + BATCH_HEADER_LENGTH + records.length;
     scalars.firstTimeMs = this.isEmpty ? nowMs : scalars.firstTimeMs;
     scalars.nextOffset += count;
     scalars.nextFingerprint = fingerprint;
@@ -342,23 +342,15 @@ export class TopicLog {
     if (position === end) {
       return cached.batches;
     }
-    const bytes = bufferOf(this.#files.read(name, position, end - position));
-    const batches: Batch[] = [];
-    let nextOffset = cached.batches.at(-1)?.nextOffset ?? blockOffset;
-    let memoryLength = bytes.length;
-    for (let start = 0; start < bytes.length; ) {
-      const batchEnd = checkedEndOf(bytes, start);
-      const batch = batchEnd === undefined ? undefined : new Batch(bytes, start, batchEnd, blockOffset);
-      if (batchEnd === undefined || batch?.firstOffset !== nextOffset) {
-        return this.#files.reportDamage(name, `a batch of messages is damaged: position=${position + start}`);
-      }
-      batches.push(batch);
+    let memoryLength = end - position;
+    for (let start = position; start < end; ) {
+      const bytes = bufferOf(this.#files.read(name, start));
+      const batch = new Batch(bytes, 0, bytes.length, blockOffset);
+      cached.batches.push(batch);
       memoryLength += CACHED_BATCH_LENGTH + CACHED_RECORD_LENGTH * batch.count;
-      nextOffset = batch.nextOffset;
-      start = batchEnd;
+      start += PIECE_HEADER_LENGTH + bytes.length;
     }
-    cached.batches.push(...batches);
-    cached.readLength += bytes.length;
+    cached.readLength += end - position;
     this.#cache.grow(cached, memoryLength);
     return cached.batches;
   }
@@ -370,11 +362,8 @@ export class TopicLog {
     const name = this.#nameOf(segment);
     const cached = this.#cache.get(name);
     if (cached.index === undefined) {
-      const bytes = bufferOf(this.#files.read(name, segment.length, segment.indexLength));
+      const bytes = bufferOf(this.#files.read(name, segment.length));
       const index = bytes.subarray(0, -CHECKSUM_LENGTH);
-      if (crc32(index) !== bytes.readUInt32LE(index.length)) {
-        this.#files.reportDamage(name, `the index of a segment is damaged: position=${segment.length}`);
-      }
       cached.index = index;
       this.#cache.grow(cached, CACHED_BATCH_LENGTH + bytes.length);
     }
@@ -395,8 +384,8 @@ export class TopicLog {
       const trailer = Buffer.concat([scalars.index], scalars.index.length + CHECKSUM_LENGTH);
       trailer.writeUInt32LE(crc32(scalars.index), scalars.index.length);
       this.#files.append(this.#nameOf(last), trailer);
-      last.indexLength = trailer.length;
-      this.length += trailer.length;
+      last.indexLength = PIECE_HEADER_LENGTH + trailer.length;
+      this.length += PIECE_HEADER_LENGTH + trailer.length;
     }
     const { nextOffset: firstOffset, nextFingerprint: fingerprint } = scalars;
     const segment = { firstOffset, firstTimeMs: nowMs, fingerprint, lastTimeMs: nowMs, length: 0, indexLength: 0 };
@@ -416,17 +405,6 @@ function itemAt<Item>(items: readonly Item[], at: number): Item {
 
 function blockCountOf(index: Uint8Array): number {
   return index.length / INDEX_ENTRY_LENGTH;
-}
-
-/** @returns the end of the batch that begins at `start`; undefined if the batch is damaged. */
-function checkedEndOf(bytes: Buffer, start: number): number | undefined {
-  if (start + BATCH_HEADER_LENGTH > bytes.length) {
-    return undefined;
-  }
-  const end = start + BATCH_HEADER_LENGTH + bytes.readUInt32LE(start);
-  const isIntact =
-    end <= bytes.length && crc32(bytes.subarray(start + CHECKED_START, end)) === bytes.readUInt32LE(start + 4);
-  return isIntact ? end : undefined;
 }
 
 /** A binary search. @returns the number of items at the start of a sorted list for which the test holds. */

@@ -273,7 +273,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['d1a45593d76f32d9', 'd1a45593d76f32d9']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ee16292a6c5463e5', 'ee16292a6c5463e5']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

@@ -59,6 +59,8 @@ import { ReleaseFilesFlyweight } from './release-files.ts';
 import { RemoveMemberFlyweight } from './remove-member.ts';
 import { RequestServiceAckFlyweight } from './request-service-ack.ts';
 import { RequestVoteFlyweight } from './request-vote.ts';
+import { RewriteRefusalFlyweight } from './rewrite-refusal.ts';
+import { RewriteRequestFlyweight } from './rewrite-request.ts';
 import { ScheduleTimerAtFlyweight } from './schedule-timer-at.ts';
 import { ScheduleTimerFlyweight } from './schedule-timer.ts';
 import { ScreeningRequestFlyweight } from './screening-request.ts';
@@ -193,5 +195,7 @@ export const CLUSTER_SCHEMA = {
     ServiceFileList: { templateId: 1170, sinceVersion: 0, Flyweight: ServiceFileListFlyweight },
     DeletedFiles: { templateId: 1171, sinceVersion: 0, Flyweight: DeletedFilesFlyweight },
     ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },
+    RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
+    RewriteRefusal: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRefusalFlyweight },
   },
 } as const satisfies SbeSchema;

@@ -75,6 +75,8 @@ export * from './release-files.ts';
 export * from './remove-member.ts';
 export * from './request-service-ack.ts';
 export * from './request-vote.ts';
+export * from './rewrite-refusal.ts';
+export * from './rewrite-request.ts';
 export * from './schedule-timer.ts';
 export * from './schedule-timer-at.ts';
 export * from './screening-request.ts';

@@ -17,7 +17,7 @@ const SCHEMA_ID = 111;
 const SCHEMA_VERSION = 17;
 
 /** The empty groups and data behind the fixed fields of a ModuleGreeting. */
-const EMPTY_TAIL = new Uint8Array(8);
+const EMPTY_TAIL = new Uint8Array(12);
 
 /** The fields of ModuleGreeting as a plain object. */
 export interface ModuleGreetingFields {
@@ -25,6 +25,7 @@ export interface ModuleGreetingFields {
   readonly memberId: number;
   readonly voters: string;
   readonly endpoints: string;
+  readonly archives: string;
 }
 
 /**
@@ -122,16 +123,36 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
   }
 
   set endpoints(value: string) {
-    putAsciiData(this.buffer, this.endpointsOffset, value);
+    const end = putAsciiData(this.buffer, this.endpointsOffset, value);
+    this.buffer.putUint8Array(end, EMPTY_TAIL, 8);
+  }
+
+  /** Where the bytes of `archives` start in the buffer. */
+  get archivesOffset(): number {
+    const start = this.endpointsOffset;
+    return start + this.buffer.getInt32(start - 4) + 4;
+  }
+
+  get archivesLength(): number {
+    return this.buffer.getInt32(this.archivesOffset - 4);
+  }
+
+  /** The channels to the archives of the other members, as JSON. */
+  get archives(): string {
+    return this.buffer.getAscii(this.archivesOffset, this.archivesLength);
+  }
+
+  set archives(value: string) {
+    putAsciiData(this.buffer, this.archivesOffset, value);
   }
 
   /** Bytes of a message with its header, for variable-length fields of these lengths. */
-  static computeLength(votersLength: number, endpointsLength: number): number {
-    return 28 + votersLength + endpointsLength;
+  static computeLength(votersLength: number, endpointsLength: number, archivesLength: number): number {
+    return 32 + votersLength + endpointsLength + archivesLength;
   }
 
   get encodedLength(): number {
-    const start = this.endpointsOffset;
+    const start = this.archivesOffset;
     return start + this.buffer.getInt32(start - 4) - this.messageStart;
   }
 
@@ -150,6 +171,10 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     if (end < 0) {
       return tooShortFor('endpoints', length);
     }
+    end = dataEnd(this.buffer, end, limit);
+    if (end < 0) {
+      return tooShortFor('archives', length);
+    }
     return undefined;
   }
 
@@ -160,6 +185,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
       memberId: this.memberId,
       voters: this.voters,
       endpoints: this.endpoints,
+      archives: this.archives,
     };
   }
 
@@ -169,6 +195,7 @@ export class ModuleGreetingFlyweight implements SbeFlyweight {
     this.memberId = values.memberId;
     this.voters = values.voters;
     this.endpoints = values.endpoints;
+    this.archives = values.archives;
     return this;
   }
 

@@ -74,7 +74,7 @@ export class ServiceFileListFlyweight implements SbeFlyweight {
     return this.buffer.getInt32(this.linesOffset - 4);
   }
 
-  /** One line for each file: its name, its length and its CRC-32, separated by spaces. */
+  /** The version, a line NAME LENGTH CHECKSUM for each file, and FROM-TO for what is given up. */
   get lines(): string {
     return this.buffer.getAscii(this.linesOffset, this.linesLength);
   }

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads and writes that lose no more than the sectors that a disk can't read. The contents need checksums. */
+import type { OpenFile } from '@aeron/core/internal';
+
+const SECTOR_LENGTH = 512;
+/** The operating system reads a page before it writes a part of it. */
+const PAGE_LENGTH = 4096;
+
+function rethrowUnlessBadSector(error: unknown): void {
+  if ((error as { readonly code?: unknown }).code !== 'EIO') {
+    throw error;
+  }
+}
+
+/** Fills the target, with zeros for bad sectors. @returns the length read, which is less only at the file's end. */
+export function readAroundBadSectors(file: OpenFile, position: number, target: Uint8Array): number {
+  try {
+    return file.read(position, target, 0, target.length);
+  } catch (error) {
+    rethrowUnlessBadSector(error);
+  }
+  const length = Math.max(0, Math.min(target.length, file.length() - position));
+  const [first, last] = [Math.floor(position / SECTOR_LENGTH), Math.floor((position + length - 1) / SECTOR_LENGTH)];
+  target.fill(0);
+  if (first < last) {
+    const middle = Math.ceil((first + last) / 2) * SECTOR_LENGTH;
+    readAroundBadSectors(file, position, target.subarray(0, middle - position));
+    readAroundBadSectors(file, middle, target.subarray(middle - position, length));
+  }
+  return length;
+}
+
+/**
+ * A disk replaces a bad sector only when all of it is written. So the rest of such a sector at either end of the range
+ * becomes zeros, also beyond the end of the file.
+ *
+ * @returns whether that was needed.
+ */
+export function writeOverBadSectors(file: OpenFile, position: number, bytes: Uint8Array): boolean {
+  const end = position + bytes.length;
+  try {
+    file.write(position, bytes, 0, bytes.length);
+    return false;
+  } catch (error) {
+    rethrowUnlessBadSector(error);
+    if ([position - (position % SECTOR_LENGTH), end - (end % SECTOR_LENGTH)].every((at) => isReadable(file, at))) {
+      throw error;
+    }
+  }
+  const start = position - (position % PAGE_LENGTH);
+  const pages = new Uint8Array(Math.ceil(end / PAGE_LENGTH) * PAGE_LENGTH - start);
+  readAroundBadSectors(file, start, pages.subarray(0, position - start));
+  readAroundBadSectors(file, end, pages.subarray(end - start));
+  pages.set(bytes, position - start);
+  file.write(start, pages, 0, pages.length);
+  return true;
+}
+
+function isReadable(file: OpenFile, position: number): boolean {
+  try {
+    file.read(position, new Uint8Array(1), 0, 1);
+    return true;
+  } catch (error) {
+    rethrowUnlessBadSector(error);
+    return false;
+  }
+}

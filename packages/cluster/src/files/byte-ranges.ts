@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Sets of positions in a file. A list of ranges is sorted, and no two of them overlap. */
+
+export interface ByteRange {
+  readonly from: number;
+  /** The position after the last byte. */
+  readonly to: number;
+}
+
+const SHOWN_COUNT = 5;
+
+export function rangeAt<Range extends ByteRange>(ranges: readonly Range[], position: number): Range | undefined {
+  return ranges.find(({ from, to }) => from <= position && position < to);
+}
+
+/** Ranges that touch become one. */
+export function withRange(ranges: readonly ByteRange[], { from, to }: ByteRange): ByteRange[] {
+  const touched = ranges.filter((each) => each.to >= from && each.from <= to);
+  const joined = { from: Math.min(from, touched[0]?.from ?? from), to: Math.max(to, touched.at(-1)?.to ?? to) };
+  return [...ranges.filter((each) => each.to < from), joined, ...ranges.filter((each) => each.from > to)];
+}
+
+/** The parts of a range that are in none of the others. */
+export function partsOutside({ from, to }: ByteRange, others: readonly ByteRange[]): ByteRange[] {
+  const parts: ByteRange[] = [];
+  let position = from;
+  for (const other of [...others, { from: to, to }]) {
+    if (position < Math.min(other.from, to)) {
+      parts.push({ from: position, to: Math.min(other.from, to) });
+    }
+    position = Math.max(position, other.to);
+  }
+  return parts;
+}
+
+export function lengthOfRanges(ranges: readonly ByteRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+}
+
+export function rangesText(ranges: readonly ByteRange[]): string {
+  const shown = ranges.slice(0, SHOWN_COUNT).map(({ from, to }) => `${from}-${to}`);
+  return `positions=${shown}${ranges.length > SHOWN_COUNT ? ',...' : ''} length=${lengthOfRanges(ranges)}`;
+}

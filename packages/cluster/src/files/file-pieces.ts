@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A file of a service is a row of pieces, one for each append. See ADR 261.
+ *
+ *     u32 length with the header | u32 checksum of the previous piece | u32 checksum | u32 check of the header | bytes
+ *
+ * The checksum is a CRC-32 of the bytes, which starts from the file's name, the position and the previous checksum. So
+ * a piece can be verified alone, and its checksum is also that of the whole file up to its end.
+ */
+import { crc32 } from 'node:zlib';
+import { mix, mixText } from '@aeron/core/internal';
+
+/** The bytes that each piece takes in a file of a service, besides those that were appended. */
+export const PIECE_HEADER_LENGTH = 16;
+export const MAX_PIECE_LENGTH = 1024 ** 3;
+const PREVIOUS_OFFSET = 4;
+const CHECKSUM_OFFSET = 8;
+const CHECK_OFFSET = 12;
+
+/** What one append has added to a file, or a stretch that this member can't read. */
+export interface FilePiece {
+  /** Where it begins in the file. */
+  readonly position: number;
+  /** Where the next one begins. */
+  readonly end: number;
+  /** What was appended. Undefined if the stretch is damaged or given up. */
+  readonly bytes: Uint8Array | undefined;
+}
+
+/** The start of a file, or all of it. */
+export interface FilePrefix {
+  readonly length: number;
+  /** That of its last piece; 0 without any. */
+  readonly checksum: number;
+}
+
+export const NO_PREFIX: FilePrefix = { length: 0, checksum: 0 };
+
+export interface PieceHeader {
+  readonly end: number;
+  readonly previousChecksum: number;
+  readonly checksum: number;
+}
+
+export function hashOfName(name: string): number {
+  return mixText(0, name);
+}
+
+function seedOf(nameHash: number, position: number, previousChecksum: number): number {
+  return mix(mix(mix(nameHash, position), position / 2 ** 32), previousChecksum) >>> 0;
+}
+
+function checkOf(seed: number, length: number, checksum: number): number {
+  return mix(mix(seed, length), checksum) >>> 0;
+}
+
+/** Fills in the header of the piece that follows a prefix. @returns its checksum. */
+export function writeHeader(
+  header: DataView,
+  nameHash: number,
+  after: FilePrefix,
+  parts: readonly Uint8Array[],
+): number {
+  const seed = seedOf(nameHash, after.length, after.checksum);
+  let checksum = seed;
+  let length = PIECE_HEADER_LENGTH;
+  for (const part of parts) {
+    // For an empty array zlib may return 0.
+    checksum = part.length === 0 ? checksum : crc32(part, checksum);
+    length += part.length;
+  }
+  header.setUint32(0, length, true);
+  header.setUint32(PREVIOUS_OFFSET, after.checksum, true);
+  header.setUint32(CHECKSUM_OFFSET, checksum, true);
+  header.setUint32(CHECK_OFFSET, checkOf(seed, length, checksum), true);
+  return checksum;
+}
+
+/** Unverified bytes from somewhere in a file. All positions are those of the file. */
+export class FileWindow {
+  readonly from: number;
+  readonly to: number;
+  readonly #nameHash: number;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
+
+  constructor(name: string, from: number, bytes: Uint8Array) {
+    this.from = from;
+    this.to = from + bytes.length;
+    this.#nameHash = hashOfName(name);
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  bytesOf(from: number, to: number): Uint8Array {
+    return this.#bytes.subarray(from - this.from, to - this.from);
+  }
+
+  /** @returns undefined unless an intact header is here, whose piece ends within the limit. */
+  headerAt(position: number, limit: number): PieceHeader | undefined {
+    const length = position + PIECE_HEADER_LENGTH > this.to ? 0 : this.#word(position);
+    if (length < PIECE_HEADER_LENGTH || length > MAX_PIECE_LENGTH || position + length > limit) {
+      return undefined;
+    }
+    const previousChecksum = this.#word(position + PREVIOUS_OFFSET);
+    const checksum = this.#word(position + CHECKSUM_OFFSET);
+    const check = checkOf(seedOf(this.#nameHash, position, previousChecksum), length, checksum);
+    return check === this.#word(position + CHECK_OFFSET)
+      ? { end: position + length, previousChecksum, checksum }
+      : undefined;
+  }
+
+  /** As `headerAt`, but the whole piece must be here and intact. */
+  pieceAt(position: number, limit: number): PieceHeader | undefined {
+    const header = this.headerAt(position, Math.min(limit, this.to));
+    if (header === undefined) {
+      return undefined;
+    }
+    const bytes = this.bytesOf(position + PIECE_HEADER_LENGTH, header.end);
+    const seed = seedOf(this.#nameHash, position, header.previousChecksum);
+    return (bytes.length === 0 ? seed : crc32(bytes, seed)) === header.checksum ? header : undefined;
+  }
+
+  /** The position of the first intact header from here on. */
+  findHeader(from: number, limit: number, previousChecksum?: number): number | undefined {
+    const last = Math.min(this.to, limit) - PIECE_HEADER_LENGTH;
+    for (let position = from; position <= last; position++) {
+      const mayFit = previousChecksum === undefined || this.#word(position + PREVIOUS_OFFSET) === previousChecksum;
+      if (mayFit && this.headerAt(position, limit) !== undefined) {
+        return position;
+      }
+    }
+    return undefined;
+  }
+
+  /**
+   * Where a damaged piece ends, by what is left of its header. This comes before a search for any header, because the
+   * bytes of the piece may imitate one.
+   */
+  endOfDamaged(position: number, limit: number): number | undefined {
+    const header = this.headerAt(position, limit);
+    if (header !== undefined || position + PIECE_HEADER_LENGTH > this.to) {
+      return header?.end;
+    }
+    const checksum = this.#word(position + CHECKSUM_OFFSET);
+    const seed = seedOf(this.#nameHash, position, this.#word(position + PREVIOUS_OFFSET));
+    if (checkOf(seed, limit - position, checksum) === this.#word(position + CHECK_OFFSET)) {
+      return limit;
+    }
+    const end = position + this.#word(position);
+    const named = checksum === 0 ? undefined : this.findHeader(position + PIECE_HEADER_LENGTH, limit, checksum);
+    return named ?? (end === limit || this.headerAt(end, limit) !== undefined ? end : undefined);
+  }
+
+  /**
+   * Covers a range without holes. Pieces that the next one does not continue are of another history, so they count as
+   * damage.
+   *
+   * @param lastChecksum that of the file up to `to`, if it is known.
+   */
+  split(from: number, to: number, lastChecksum?: number): FilePiece[] {
+    const pieces: FilePiece[] = [];
+    let checksum: number | undefined;
+    let runStart = from;
+    for (let position = from; position < to; ) {
+      const header = this.pieceAt(position, to);
+      const end = header?.end ?? this.endOfDamaged(position, to) ?? this.findHeader(position + 1, to) ?? to;
+      if (header === undefined) {
+        endWithDamage(pieces, position, end);
+        runStart = end;
+      } else {
+        if (checksum !== undefined && header.previousChecksum !== checksum) {
+          endWithDamage(pieces, runStart, position);
+        }
+        pieces.push({ position, end, bytes: this.bytesOf(position + PIECE_HEADER_LENGTH, end) });
+      }
+      checksum = header?.checksum;
+      position = end;
+    }
+    if (differ(checksum, lastChecksum)) {
+      endWithDamage(pieces, runStart, to);
+    }
+    return pieces;
+  }
+
+  #word(position: number): number {
+    return this.#view.getUint32(position - this.from, true);
+  }
+}
+
+/** Whether both checksums are known, and are not the same. */
+export function differ(left: number | undefined, right: number | undefined): boolean {
+  return left !== undefined && right !== undefined && left !== right;
+}
+
+function endWithDamage(pieces: FilePiece[], from: number, end: number): void {
+  let position = from;
+  for (let last = pieces.at(-1); last && (last.end > from || last.bytes === undefined); last = pieces.at(-1)) {
+    position = Math.min(position, last.position);
+    pieces.pop();
+  }
+  pieces.push({ position, end, bytes: undefined });
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Walks through the pieces of one copy of a file, in long reads, and finds its damage. See ADR 261. */
+import { readAroundBadSectors } from '@aeron/archive/internal';
+import { type Files, type Task, toError, withOpenFile } from '@aeron/core/internal';
+import { type ByteRange, partsOutside } from './byte-ranges.ts';
+import { differ, FileWindow, PIECE_HEADER_LENGTH, type PieceHeader } from './file-pieces.ts';
+
+/** The most that an archive sends for one request. */
+const READ_LENGTH = 512 * 1024;
+const NO_BYTES: Uint8Array = new Uint8Array(0);
+/** The step of a task that has used the local disk, and waits for nothing. */
+export const DISK_STEP = 'USE_DISK';
+
+/** Whole pieces, with the checksums of the file at both ends where those are known. */
+export interface Stretch extends ByteRange {
+  readonly previousChecksum?: number | undefined;
+  readonly checksum?: number | undefined;
+  /** It has pieces of another history, which look intact. */
+  readonly isForeign?: boolean | undefined;
+}
+
+/** Intact pieces of which each continues the one before it. The bytes include the headers. */
+export interface Run extends PieceHeader {
+  readonly bytes: Uint8Array;
+}
+
+/** Returns fewer bytes only at the end of the copy. */
+export type ReadBytes = (position: number, length: number) => Task<Uint8Array>;
+
+export function readerOfPath(files: Files, path: string): ReadBytes {
+  return function* (position, length) {
+    yield DISK_STEP;
+    if (files.kind(path) === 'none') {
+      throw new Error('the file is missing');
+    }
+    const bytes = Buffer.allocUnsafeSlow(length);
+    const readLength = withOpenFile(files, path, 'read', (file) => readAroundBadSectors(file, position, bytes));
+    return bytes.subarray(0, readLength);
+  };
+}
+
+/** The parts of a stretch that are in none of the ranges. */
+export function stretchesOutside(stretch: Stretch, ranges: readonly ByteRange[]): Stretch[] {
+  return partsOutside(stretch, ranges).map(({ from, to }) => ({
+    ...stretch,
+    from,
+    to,
+    previousChecksum: from === stretch.from ? stretch.previousChecksum : undefined,
+    checksum: to === stretch.to ? stretch.checksum : undefined,
+  }));
+}
+
+export class PieceReader {
+  /** Why the copy has ended before the limit. */
+  problem: string | undefined;
+  readonly #name: string;
+  readonly #read: ReadBytes;
+  readonly #limit: number;
+  #copyEnd: number;
+  #window: FileWindow;
+  /** The read that is on its way while the window is verified. */
+  #ahead: { readonly position: number; readonly finish: () => Task<Uint8Array> } | undefined;
+  /** What the last search has passed over. */
+  #searched: ByteRange = { from: 0, to: 0 };
+
+  /** @param limit the end of a piece. Nothing is read after it. */
+  constructor(name: string, read: ReadBytes, limit: number) {
+    this.#name = name;
+    this.#read = read;
+    this.#limit = limit;
+    this.#copyEnd = limit;
+    this.#window = new FileWindow(name, 0, NO_BYTES);
+  }
+
+  /** @returns undefined if no intact piece begins here. */
+  *runAt(position: number): Task<Run | undefined> {
+    if (this.#wasSearched(position)) {
+      return undefined;
+    }
+    yield* this.#load(position, position + PIECE_HEADER_LENGTH);
+    yield* this.#load(position, this.#window.headerAt(position, this.#limit)?.end ?? position);
+    return runIn(this.#window, position, this.#limit);
+  }
+
+  /** Whether the last `runAt` has found bytes at this position, but no intact header. */
+  lacksHeaderAt(position: number): boolean {
+    const window = this.#window;
+    return window.from <= position && position < window.to && window.headerAt(position, this.#limit) === undefined;
+  }
+
+  /** Where the next piece may begin after a damaged one; the limit if there is none. */
+  *skip(position: number): Task<number> {
+    if (this.#wasSearched(position)) {
+      return this.#searched.to;
+    }
+    yield* this.#load(position, position + READ_LENGTH);
+    let end = this.#window.endOfDamaged(position, this.#limit);
+    for (let from = position + 1; end === undefined && from + PIECE_HEADER_LENGTH <= this.#copyEnd; ) {
+      yield* this.#load(from, from + PIECE_HEADER_LENGTH);
+      end = this.#window.findHeader(from, this.#limit);
+      from = this.#window.to - PIECE_HEADER_LENGTH + 1;
+    }
+    this.#searched = { from: position, to: end ?? this.#limit };
+    return this.#searched.to;
+  }
+
+  /** Whether an intact piece begins before the position and ends after it. It reads the copy from its start. */
+  *isWithinPiece(position: number): Task<boolean> {
+    for (let start = 0; start < position; ) {
+      const run = yield* this.runAt(start);
+      if (run !== undefined && run.end > position) {
+        return !this.#window.split(start, run.end).some(({ end }) => end === position);
+      }
+      start = run?.end ?? (yield* this.skip(start));
+    }
+    return false;
+  }
+
+  #wasSearched(position: number): boolean {
+    return this.#searched.from <= position && position < this.#searched.to;
+  }
+
+  /** Afterwards the window has as much of the range as the copy has. */
+  *#load(from: number, to: number): Task<void> {
+    const window = this.#window;
+    const isWithin = window.from <= from && from <= window.to;
+    if (isWithin && Math.min(to, this.#copyEnd) <= window.to) {
+      return;
+    }
+    const parts = isWithin && from < window.to ? [window.bytesOf(from, window.to)] : [];
+    for (let position = isWithin ? window.to : from; position < Math.min(to, this.#copyEnd); position += READ_LENGTH) {
+      const current = this.#ahead?.position === position ? this.#ahead : this.#begin(position);
+      this.#ahead = position + READ_LENGTH < this.#copyEnd ? this.#begin(position + READ_LENGTH) : undefined;
+      parts.push(yield* current.finish());
+    }
+    this.#window = new FileWindow(this.#name, from, parts.length > 1 ? Buffer.concat(parts) : (parts[0] ?? NO_BYTES));
+  }
+
+  /** The first step of a read sends its request. */
+  #begin(position: number) {
+    const task = this.#readOrEnd(position, Math.min(READ_LENGTH, this.#limit - position));
+    const first = task.next();
+    function* finish(): Task<Uint8Array> {
+      if (first.done === true) {
+        return first.value;
+      }
+      yield first.value;
+      return yield* task;
+    }
+    return { position, finish };
+  }
+
+  *#readOrEnd(position: number, length: number): Task<Uint8Array> {
+    let bytes = NO_BYTES;
+    try {
+      bytes = yield* this.#read(position, length);
+    } catch (error) {
+      this.problem = toError(error).message;
+    }
+    if (bytes.length < length) {
+      this.problem ??= bytes.length === 0 ? 'the file is missing or too short' : 'the file is too short';
+      this.#copyEnd = Math.min(this.#copyEnd, position + bytes.length);
+    }
+    return bytes;
+  }
+}
+
+function runIn(window: FileWindow, position: number, limit: number): Run | undefined {
+  const first = window.pieceAt(position, limit);
+  if (first === undefined) {
+    return undefined;
+  }
+  for (let last = first; ; ) {
+    const next = window.pieceAt(last.end, limit);
+    if (next?.previousChecksum !== last.checksum) {
+      return { ...last, previousChecksum: first.previousChecksum, bytes: window.bytesOf(position, last.end) };
+    }
+    last = next;
+  }
+}
+
+export interface FoundDamage {
+  readonly damaged: readonly Stretch[];
+  /** What is wrong, if anything is. */
+  readonly problem: string;
+}
+
+/** Verifies stretches of a copy, by the same rules as `FileWindow.split`. */
+export function* findDamage(name: string, read: ReadBytes, stretches: readonly Stretch[]): Task<FoundDamage> {
+  const damaged: Stretch[] = [];
+  let problem: string | undefined;
+  for (const stretch of stretches) {
+    const reader = new PieceReader(name, read, stretch.to);
+    yield* addDamageOf(reader, stretch, damaged);
+    problem ??= reader.problem;
+  }
+  problem ??= damaged.some(({ isForeign }) => isForeign) ? 'it has bytes of another history' : 'pieces are not intact';
+  return { damaged, problem };
+}
+
+function* addDamageOf(reader: PieceReader, stretch: Stretch, damaged: Stretch[]): Task<void> {
+  const add = (added: Stretch): void => {
+    const before = damaged.at(-1)?.to === added.from ? damaged.pop() : undefined;
+    const { from, previousChecksum, isForeign } = before ?? added;
+    damaged.push({ ...added, from, previousChecksum, isForeign: isForeign || added.isForeign });
+  };
+  let checksum = stretch.previousChecksum;
+  let runStart = stretch.from;
+  /** What follows a position says which checksum the file must have there. */
+  const expect = (to: number, expected: number | undefined): void => {
+    if (runStart < to && differ(checksum, expected)) {
+      add({ from: runStart, to, checksum: expected, isForeign: true });
+      runStart = to;
+    } else if (damaged.at(-1)?.to === to) {
+      add({ from: to, to, checksum: expected });
+    }
+  };
+  for (let position = stretch.from; position < stretch.to; ) {
+    const run = yield* reader.runAt(position);
+    const end = run?.end ?? (yield* reader.skip(position));
+    if (run === undefined || (position === stretch.from && differ(checksum, run.previousChecksum))) {
+      add({ from: position, to: end, previousChecksum: checksum, isForeign: run !== undefined });
+      runStart = end;
+    } else {
+      expect(position, run.previousChecksum);
+    }
+    checksum = run?.checksum;
+    position = end;
+  }
+  expect(stretch.to, stretch.checksum);
+}

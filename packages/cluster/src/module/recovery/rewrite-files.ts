@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The last source for damaged pieces is the member's own log: a start cuts the files back to its snapshots, and the
+ * replay writes the rest again. See ADR 261.
+ */
+import type { Task } from '@aeron/core/internal';
+import { type LogExtent, recoveryBases } from '../../consensus/plan-recovery.ts';
+import { lengthOfRanges, partsOutside } from '../../files/byte-ranges.ts';
+import { type FileLists, fileDamageText, serviceFilesDirectory } from '../../files/service-file-list.ts';
+import { describeRecording } from '../../recordings/archive-calls.ts';
+import type { CopiedFiles } from '../../recordings/copy-files.ts';
+import { readFileLists } from '../../recordings/snapshot-format.ts';
+import type { LogDependencies } from '../log/log-dependencies.ts';
+import { checkLog, checkSnapshots } from './inspect-disk.ts';
+import type { Disk } from './install-snapshot.ts';
+
+function lengthIn(lists: FileLists, serviceId: number, name: string): number {
+  return lists[serviceId]?.find((file) => file.name === name)?.length ?? 0;
+}
+
+/** @returns the positions of the snapshots that a start must pass over to write as much as possible again. */
+export function* snapshotsInTheWay(disk: Disk, log: LogExtent, incomplete: CopiedFiles['incomplete']): Task<number[]> {
+  const { entries, terms } = disk.recordingLog;
+  const recordingId = terms.at(-1)?.recordingId ?? -1;
+  const bases = recoveryBases(entries, log, disk.config.serviceCount);
+  const missingLength = lengthOfRanges(incomplete.flatMap(({ missing }) => missing));
+  let best = { index: 0, length: 0 };
+  for (const [index, base] of bases.entries()) {
+    const lists = index > 0 && best.length < missingLength && (yield* checkSnapshots(disk, base));
+    if (typeof lists !== 'object') {
+      continue;
+    }
+    const rewritten = incomplete.flatMap(({ serviceId, file, missing }) =>
+      missing.flatMap((range) => partsOutside(range, [{ from: 0, to: lengthIn(lists, serviceId, file.name) }])),
+    );
+    const tail = { recordingId, startPosition: base.logPosition, stopPosition: log.stopPosition };
+    if (lengthOfRanges(rewritten) > best.length && (yield* checkLog(disk, tail)).logDamage === undefined) {
+      best = { index, length: lengthOfRanges(rewritten) };
+    }
+  }
+  return bases.slice(0, best.index).map(({ logPosition }) => logPosition);
+}
+
+/** Refuses the requests of running services for which the log is too short. @returns the reason for a restart. */
+export function* answerRewriteRequests(dependencies: LogDependencies): Task<string | undefined> {
+  const { archive, config, recording, recordingLog, serviceLink } = dependencies;
+  const startPosition = (yield* describeRecording(archive, recording.recordingId))?.startPosition ?? 0;
+  const log = { startPosition, stopPosition: recording.position };
+  const oldest = recoveryBases(recordingLog.entries, log, config.serviceCount).at(-1);
+  const set = oldest?.recordingIds.map((recordingId, index) => ({ serviceId: index - 1, recordingId }));
+  const lists = set && (yield* readFileLists(archive, config, set));
+  for (const { serviceId, name, end } of serviceLink.rewriteRequests.splice(0)) {
+    if (lists !== undefined && end > lengthIn(lists, serviceId, name)) {
+      const directory = serviceFilesDirectory(config.servicesDirectoryName, serviceId);
+      return fileDamageText(directory, name, 'no other member has delivered a copy, but the log can write it again');
+    }
+    serviceLink.post('RewriteRefusal', { serviceId, name });
+  }
+  return undefined;
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads a file of a service from several sources, each piece from one that has it intact. See ADR 261. */
+import type { Clock, Task } from '@aeron/core/internal';
+import { type ByteRange, withRange } from '../files/byte-ranges.ts';
+import { differ, type FilePrefix } from '../files/file-pieces.ts';
+import { DISK_STEP, PieceReader, type Run, type Stretch } from '../files/piece-reader.ts';
+import { type ListedFile, neededStretches } from '../files/service-file-list.ts';
+import type { FileSource } from './file-sources.ts';
+
+/** The next source is asked too if one has not answered in this time. */
+const PATIENCE_NS = 500e6;
+const ZEROS_LENGTH = 512 * 1024;
+const OTHER_HISTORY = 'its copy is of another history';
+
+/** The sources for any number of files. A source is connected only when those before it have not delivered. */
+export class SourcePool {
+  readonly sources: readonly FileSource[];
+  readonly #clock: Clock;
+  readonly #connectLimitNs: number;
+  readonly #askedNs = new Map<FileSource, number>();
+  #lastAskedNs = 0;
+
+  /** @param connectLimitNs after this time nobody waits for a source any more. */
+  constructor(clock: Clock, sources: readonly FileSource[], connectLimitNs = Number.POSITIVE_INFINITY) {
+    this.sources = sources;
+    this.#clock = clock;
+    this.#connectLimitNs = connectLimitNs;
+  }
+
+  /** Call it during long other work, because an archive closes a session that is not read. */
+  poll(): void {
+    for (const source of this.#askedNs.keys()) {
+      source.poll();
+    }
+  }
+
+  /** @param problems of the sources that are out of the question. It gets those that can't be reached. */
+  *next(problems: Map<FileSource, string>): Task<FileSource | undefined> {
+    for (;;) {
+      const nowNs = this.#clock.nanoTime();
+      let isWaiting = false;
+      for (const [source, askedNs] of this.#askedNs) {
+        const state = source.poll();
+        if (problems.has(source)) {
+          continue;
+        }
+        if (state === true) {
+          return source;
+        }
+        if (state === false && nowNs - askedNs < this.#connectLimitNs) {
+          isWaiting = true;
+        } else {
+          problems.set(source, `it could not be reached${state === false ? '' : `: ${state}`}`);
+        }
+      }
+      const unasked = this.sources[this.#askedNs.size];
+      if (unasked !== undefined && (!isWaiting || nowNs >= this.#lastAskedNs + PATIENCE_NS)) {
+        this.#askedNs.set(unasked, nowNs);
+        this.#lastAskedNs = nowNs;
+      } else if (isWaiting) {
+        yield 'CONNECT_TO_SOURCE';
+      } else {
+        return undefined;
+      }
+    }
+  }
+
+  close(): void {
+    for (const source of this.sources) {
+      source.close();
+    }
+  }
+}
+
+/** Gets bytes in the order of the file, and may keep them. */
+type OnBytes = (position: number, bytes: Uint8Array) => void;
+
+export interface Fetched {
+  /** What no source has delivered. */
+  readonly missing: readonly ByteRange[];
+  /** What the sources have said about that. See `problemsText`. */
+  readonly problems: ReadonlyMap<FileSource, string>;
+  /** The sources do not continue the prefix. Drop what was delivered, and fetch the file from its start. */
+  readonly isPrefixForeign?: boolean;
+  /** This source has delivered pieces of another history. Drop what was delivered, and fetch again without it. */
+  readonly foreignSource?: FileSource | undefined;
+}
+
+export interface FetchedFile {
+  readonly serviceId: number;
+  readonly file: ListedFile;
+  /** Sources that were a `foreignSource` for this file. */
+  readonly without?: readonly FileSource[];
+  /** An earlier attempt has compared the histories, which can take a read of the whole file. */
+  readonly isRetry?: boolean;
+}
+
+export function problemsText(problems: Fetched['problems']): string {
+  return [...problems].map(([{ label }, problem]) => `${label}: ${problem}`).join('; ');
+}
+
+/**
+ * Delivers all that follows a prefix, with zeros for what is given up or missing.
+ *
+ * @throws only what `onBytes` throws.
+ */
+export function* fetchFile(pool: SourcePool, wanted: FetchedFile, prefix: FilePrefix, onBytes: OnBytes): Task<Fetched> {
+  const { file } = wanted;
+  let result: Fetched = { missing: [], problems: new Map() };
+  if (prefix.length >= file.length) {
+    return { ...result, isPrefixForeign: prefix.length > file.length || prefix.checksum !== file.checksum };
+  }
+  let end = prefix.length;
+  const fillTo = (position: number): void => {
+    for (; end < position; end = Math.min(position, end + ZEROS_LENGTH)) {
+      onBytes(end, new Uint8Array(Math.min(ZEROS_LENGTH, position - end)));
+    }
+  };
+  for (const stretch of neededStretches(file, prefix)) {
+    const fetched = yield* fetchStretch(pool, wanted, stretch, (position, bytes) => {
+      fillTo(position);
+      onBytes(position, bytes);
+      end += bytes.length;
+    });
+    if (fetched.isPrefixForeign || fetched.foreignSource !== undefined) {
+      return fetched;
+    }
+    const problems = new Map([...result.problems, ...fetched.problems]);
+    result = { missing: [...result.missing, ...fetched.missing], problems };
+  }
+  fillTo(file.length);
+  return result;
+}
+
+/** Delivers the pieces of a stretch that any source has intact. */
+export function fetchStretch(pool: SourcePool, wanted: FetchedFile, stretch: Stretch, onBytes: OnBytes): Task<Fetched> {
+  return new StretchFetch(pool, wanted, stretch).run(onBytes);
+}
+
+class StretchFetch {
+  readonly #pool: SourcePool;
+  readonly #wanted: FetchedFile;
+  readonly #stretch: Stretch;
+  readonly #readers = new Map<FileSource, PieceReader>();
+  /** The source of the last run. It is asked first, because its next read is on its way. */
+  #source: FileSource | undefined;
+
+  constructor(pool: SourcePool, wanted: FetchedFile, stretch: Stretch) {
+    this.#pool = pool;
+    this.#wanted = wanted;
+    this.#stretch = stretch;
+  }
+
+  *run(onBytes: OnBytes): Task<Fetched> {
+    const { from, to } = this.#stretch;
+    let result: Fetched = { missing: [], problems: new Map() };
+    let checksum = this.#stretch.previousChecksum;
+    for (let position = from; position < to; ) {
+      const problems = new Map(this.#wanted.without?.map((source) => [source, OTHER_HISTORY]));
+      const run = yield* this.#runFromAny(position, checksum, problems);
+      if (run !== undefined) {
+        onBytes(position, run.bytes);
+        this.#pool.poll();
+        position = run.end;
+      } else if (position > 0 && checksum !== undefined && (yield* this.#isContradicted(position, problems))) {
+        return { missing: [{ from, to }], problems, isPrefixForeign: position === from, foreignSource: this.#source };
+      } else {
+        const end = yield* this.#skip(position);
+        result = { missing: withRange(result.missing, { from: position, to: end }), problems };
+        position = end;
+        yield DISK_STEP;
+      }
+      checksum = run?.checksum;
+    }
+    return differ(checksum, this.#stretch.checksum)
+      ? { ...result, missing: [{ from, to }], foreignSource: this.#source }
+      : result;
+  }
+
+  *#runFromAny(
+    position: number,
+    checksum: number | undefined,
+    problems: Map<FileSource, string>,
+  ): Task<Run | undefined> {
+    const pool = this.#pool;
+    for (let source = this.#source ?? (yield* pool.next(problems)); source; source = yield* pool.next(problems)) {
+      const reader = this.#readers.get(source) ?? this.#newReader(source);
+      this.#readers.set(source, reader);
+      const run = yield* reader.runAt(position);
+      if (run !== undefined && !differ(run.previousChecksum, checksum)) {
+        this.#source = source;
+        return run;
+      }
+      if (source.poll() === true) {
+        problems.set(source, run === undefined ? (reader.problem ?? 'its copy is damaged there') : OTHER_HISTORY);
+      }
+    }
+    return undefined;
+  }
+
+  /** Whether a source has other pieces before the position. In another history, no piece may even begin there. */
+  *#isContradicted(position: number, problems: Map<FileSource, string>): Task<boolean> {
+    for (const [source, reader] of this.#readers) {
+      const mayBeWithin = source !== this.#source && reader.lacksHeaderAt(position) && !this.#wanted.isRetry;
+      if (mayBeWithin && (yield* this.#newReader(source).isWithinPiece(position))) {
+        problems.set(source, OTHER_HISTORY);
+      }
+      if (problems.get(source) === OTHER_HISTORY) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  *#skip(position: number): Task<number> {
+    let end = this.#stretch.to;
+    for (const reader of this.#readers.values()) {
+      end = Math.min(end, yield* reader.skip(position));
+    }
+    return end;
+  }
+
+  #newReader(source: FileSource): PieceReader {
+    const { serviceId, file } = this.#wanted;
+    const { name } = file;
+    const { to } = this.#stretch;
+    return new PieceReader(name, (position, length) => source.read({ serviceId, name, position, length }), to);
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Writes intact pieces over the damaged stretches of a file, in place. A crash leaves each piece mended or still
+ * damaged. See ADR 261.
+ */
+import { writeOverBadSectors } from '@aeron/archive/internal';
+import { type FileSync, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
+import { DISK_STEP, type Stretch, stretchesOutside } from '../files/piece-reader.ts';
+import { deleteIfPresent, filePath, neededStretches } from '../files/service-file-list.ts';
+import { type Fetched, type FetchedFile, fetchStretch, type SourcePool } from './fetch-file.ts';
+import type { FileSource } from './file-sources.ts';
+
+/**
+ * Only the end of a stretch shows whether its pieces are of this history, and once they are written they look intact.
+ * So they wait in memory. What exceeds this length is fetched a second time.
+ */
+const HELD_LENGTH = 48 * 1024 ** 2;
+/** A member that can serve without a piece waits this long for a source. */
+export const CONNECT_LIMIT_NS = 2.5e9;
+
+interface MendedFile extends FetchedFile {
+  readonly files: Files;
+  readonly directory: string;
+  /** The sources may be of any history, so only pieces that lead to a known checksum are taken. */
+  readonly needsProof?: boolean;
+  /** Called if a write has met a bad sector, which may also have held a part of a piece beside the stretch. */
+  readonly onBadSector?: () => void;
+}
+
+export interface Mended extends Pick<Fetched, 'missing' | 'problems'> {
+  readonly writtenLength: number;
+}
+
+/** Ends when what it has written is durable. @throws Error if the local disk fails. */
+export function* mendFile(pool: SourcePool, target: MendedFile, damaged: readonly Stretch[]): Task<Mended> {
+  const { directory, file, files } = target;
+  const path = filePath(directory, file.name);
+  const isNew = files.kind(path) === 'none';
+  let result: Mended = { missing: [], problems: new Map(), writtenLength: 0 };
+  for (const stretch of damaged) {
+    const { missing, problems, writtenLength } = yield* mendStretch(pool, target, stretch);
+    result = {
+      missing: [...result.missing, ...missing],
+      problems: new Map([...result.problems, ...problems]),
+      writtenLength: result.writtenLength + writtenLength,
+    };
+  }
+  if (result.writtenLength > 0) {
+    yield* synced(startFileSync(files, path));
+    // The next read shows whether the service has what it needs now.
+    deleteIfPresent(files, filePath(directory, file.name, 'needed'));
+    if (isNew) {
+      yield* synced(files.startDirectorySync(directory));
+    }
+  }
+  return result;
+}
+
+function* mendStretch(pool: SourcePool, target: MendedFile, stretch: Stretch): Task<Mended> {
+  const { held, heldEnd, without, ...fetched } = yield* hold(pool, target, stretch);
+  if (fetched.isPrefixForeign) {
+    // Either the pieces before the stretch or the sources are of another history. The checksum at the end decides.
+    const from = neededStretches(target.file).findLast((each) => each.from <= stretch.from)?.from ?? 0;
+    const wider = { ...stretch, from, previousChecksum: undefined };
+    const mended = yield* mendStretch(pool, { ...target, needsProof: true }, wider);
+    return mended.missing.length === 0 ? mended : { ...fetched, writtenLength: 0 };
+  }
+  const provenFrom = stretch.checksum === undefined ? stretch.to : (fetched.missing.at(-1)?.to ?? stretch.from);
+  const from = target.needsProof ? provenFrom : stretch.from;
+  let missing = from > stretch.from ? [{ from: stretch.from, to: from }] : fetched.missing;
+  let writtenLength = 0;
+  const write = (position: number, bytes: Uint8Array): void => {
+    const { directory, file, files } = target;
+    files.createDirectories(directory);
+    const path = filePath(directory, file.name);
+    if (withOpenFile(files, path, 'open-or-create', (open) => writeOverBadSectors(open, position, bytes))) {
+      target.onBadSector?.();
+    }
+    writtenLength += bytes.length;
+  };
+  for (const [position, bytes] of held.filter(([start]) => start >= from)) {
+    write(position, bytes);
+    pool.poll();
+    yield DISK_STEP;
+  }
+  for (const rest of stretchesOutside(stretch, [{ from: 0, to: heldEnd }, ...missing])) {
+    missing = [...missing, ...(yield* fetchStretch(pool, { ...target, without }, rest, write)).missing];
+  }
+  return { missing, problems: fetched.problems, writtenLength };
+}
+
+/** Fetches a stretch until no source of another history has had a part in it. */
+function* hold(pool: SourcePool, target: MendedFile, stretch: Stretch) {
+  for (const without: FileSource[] = []; ; ) {
+    const held: (readonly [position: number, bytes: Uint8Array])[] = [];
+    let heldEnd = stretch.from;
+    const fetched = yield* fetchStretch(pool, { ...target, without }, stretch, (position, bytes) => {
+      if (position - stretch.from < HELD_LENGTH) {
+        held.push([position, bytes]);
+        heldEnd = position + bytes.length;
+      }
+    });
+    if (fetched.foreignSource === undefined) {
+      return { ...fetched, held, heldEnd, without };
+    }
+    without.push(fetched.foreignSource);
+  }
+}
+
+export function* synced(sync: FileSync): Task<void> {
+  yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
+  if (sync.error !== undefined) {
+    throw sync.error;
+  }
+}

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Knows the damage in the files of a service, and repairs it while the service runs. See ADR 261.
+ *
+ *     suspected ─▶ verify the file ─▶ ask the other members ─▶ ask whether the log can write it again ─▶ wait ─┐
+ *                        ▲───────────────────────────────────────────────────────────────────────────────────┘
+ */
+import { RewriteRequestFlyweight } from '@aeron/codecs/cluster';
+import {
+  AeronError,
+  AgentTerminationError,
+  type ErrorHandler,
+  type Platform,
+  polling,
+  type Task,
+  toError,
+} from '@aeron/core/internal';
+import { parseClusterMembers } from '../config/cluster-members.ts';
+import { REMEDIES } from '../consensus/refusals.ts';
+import { type ByteRange, lengthOfRanges, partsOutside, rangeAt, rangesText, withRange } from '../files/byte-ranges.ts';
+import type { FilePiece } from '../files/file-pieces.ts';
+import { DISK_STEP, type Stretch, stretchesOutside } from '../files/piece-reader.ts';
+import {
+  deleteIfPresent,
+  fileDamageText,
+  filePath,
+  fileRemedy,
+  foundText,
+  inspectFile,
+  type LackingFile,
+  markFile,
+} from '../files/service-file-list.ts';
+import { restartRequest } from '../protocol/restart-request.ts';
+import { problemsText, SourcePool } from '../recordings/fetch-file.ts';
+import type { FileSource, MemberArchive } from '../recordings/file-sources.ts';
+import { CONNECT_LIMIT_NS, mendFile } from '../recordings/mend-file.ts';
+import type { LogState } from '../state/service-log-state.ts';
+import type { FileStore, StoredFile } from './file-store.ts';
+import type { ModuleLink } from './module-link.ts';
+import type { DamageListener, FileDamage } from './service-files.ts';
+import type { ServiceTap } from './service-tap.ts';
+
+/** Readers wait for at most this long before they learn of damage. */
+const FIRST_ATTEMPT_LIMIT_NS = 5e9;
+const SHORTEST_PAUSE_NS = 1.5e9;
+/** The retention of the other members waits for 5 s after each read, so this must be well above that. */
+const LONGEST_PAUSE_NS = 12e9;
+const NO_RANGES: readonly ByteRange[] = [];
+
+interface FileMenderDependencies {
+  readonly platform: Pick<Platform, 'clock' | 'files'>;
+  readonly config: { readonly serviceId: number; readonly clusterDirectoryName: string };
+  readonly store: FileStore;
+  readonly link: ModuleLink;
+  readonly state: LogState;
+  readonly tap: ServiceTap;
+  readonly damagedLength: { set(value: number): void };
+  readonly openSource: (archive: MemberArchive) => FileSource;
+  readonly notice: (text: string) => void;
+  readonly onError: ErrorHandler;
+}
+
+class SuspectFile {
+  readonly file: StoredFile;
+  /** Whether there may be more damage than `damaged` has. */
+  needsCheck = true;
+  /** What scans have found since the last check began. */
+  scanned = NO_RANGES;
+  damaged: readonly Stretch[] = [];
+  /** What an attempt has left, and what the members have answered. */
+  tried = NO_RANGES;
+  answers = '';
+  /** What the start of the member has left. Another start would not help. */
+  loaded = NO_RANGES;
+  /** The log can't write anything again that lies before this position. */
+  unwritableEnd = 0;
+  /** Set while the consensus module is asked about the damage that ends here. */
+  askedEnd: number | undefined;
+  problem = 'pieces are not intact';
+  reported = NO_RANGES;
+  reportedLoss = '';
+  foundNs = 0;
+  retryAtNs = 0;
+  pauseNs = SHORTEST_PAUSE_NS;
+
+  constructor(file: StoredFile) {
+    this.file = file;
+  }
+}
+
+export class FileMender implements DamageListener {
+  /** Those of the other members. The consensus module names them. */
+  archives: readonly MemberArchive[] = [];
+  /** When the next round begins. */
+  dueNs = Number.POSITIVE_INFINITY;
+  readonly #dependencies: FileMenderDependencies;
+  readonly #suspects = new Map<string, SuspectFile>();
+  #round: Task<void> | undefined;
+
+  constructor(dependencies: FileMenderDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get isBusy(): boolean {
+    return this.#round !== undefined;
+  }
+
+  damageAt(name: string, position: number): FileDamage | undefined {
+    const suspect = this.#suspects.get(name);
+    if (
+      suspect === undefined ||
+      !this.#isLive(suspect) ||
+      rangeAt(suspect.file.givenUp, position) !== undefined ||
+      (rangeAt(suspect.scanned, position) ?? rangeAt(suspect.damaged, position)) === undefined
+    ) {
+      return undefined;
+    }
+    const awaitsLog = suspect.askedEnd !== undefined && position >= suspect.unwritableEnd;
+    if (rangeAt(suspect.tried, position) !== undefined && !awaitsLog) {
+      return { isRepairing: false, problem: `${suspect.problem}; ${suspect.answers}` };
+    }
+    const isRepairing = this.#dependencies.platform.clock.nanoTime() < suspect.foundNs + FIRST_ATTEMPT_LIMIT_NS;
+    return { isRepairing, problem: `${suspect.problem}; the search for an intact copy has not ended yet` };
+  }
+
+  foreignRanges(name: string): readonly ByteRange[] {
+    return this.#suspects.get(name)?.damaged.filter(({ isForeign }) => isForeign) ?? NO_RANGES;
+  }
+
+  onScanned(name: string, pieces: readonly FilePiece[]): void {
+    const known = this.#suspects.get(name);
+    for (const { position: from, end: to, bytes } of pieces) {
+      if (bytes === undefined) {
+        this.onFound(name, [{ from, to }]);
+      } else if (known !== undefined && rangeAt(known.tried, from) !== undefined) {
+        this.#retryNow(known); // an operator has mended it
+      }
+    }
+  }
+
+  /** Begins a repair, unless all of the damage is known. */
+  onFound(name: string, ranges: readonly ByteRange[]): void {
+    const known = this.#suspects.get(name);
+    for (const range of outside(outside(ranges, known?.damaged ?? []), known?.scanned ?? [])) {
+      const suspect = this.#suspect(name);
+      suspect.scanned = withRange(suspect.scanned, range);
+    }
+  }
+
+  /** Takes what the start of the member could not repair. */
+  onLoaded({ file, damaged, problem }: LackingFile): void {
+    const facts = { damaged, problem, loaded: damaged, unwritableEnd: damaged.at(-1)?.to ?? 0 };
+    Object.assign(this.#suspect(file.name), facts);
+    this.#mark(file.name, 'suspect');
+  }
+
+  onGivenUp(name: string): void {
+    const suspect = this.#suspects.get(name);
+    if (suspect !== undefined) {
+      this.#retryNow(suspect);
+    }
+  }
+
+  onNeeded(name: string, position: number): never {
+    const { config, state, store, tap } = this.#dependencies;
+    const problem = `the service needs a piece that is not intact: position=${position}`;
+    const text = fileDamageText(store.directory, name, problem);
+    const isNew = rangeAt(this.#suspects.get(name)?.loaded ?? [], position) === undefined;
+    const voters = state.members === undefined ? [] : parseClusterMembers(state.members.voters);
+    const canWait = voters.some(({ id }) => id !== state.members?.memberId);
+    tap.termination ??=
+      this.#mark(name, 'suspect') && (isNew || (canWait && this.#mark(name, 'needed')))
+        ? restartRequest(text)
+        : new AgentTerminationError(`${text}. ${fileRemedy(config.clusterDirectoryName)}. ${REMEDIES.RESTORE}`);
+    throw tap.termination;
+  }
+
+  /** Ends this run of the service. The next start verifies the file, and writes its end again. */
+  onLostWrites(name: string, problem: string): never {
+    const { store, tap } = this.#dependencies;
+    tap.termination ??= restartRequest(fileDamageText(store.directory, name, problem));
+    this.#mark(name, 'suspect');
+    throw tap.termination;
+  }
+
+  onRewriteRefusal({ serviceId, name }: { readonly serviceId: number; readonly name: string }): void {
+    const suspect = this.#suspects.get(name);
+    if (serviceId === this.#dependencies.config.serviceId && suspect?.askedEnd !== undefined) {
+      suspect.unwritableEnd = suspect.askedEnd;
+      suspect.askedEnd = undefined;
+      this.#onLeft(suspect);
+    }
+  }
+
+  /** @returns the work count. */
+  poll(nowNs: number): number {
+    const { state, store } = this.#dependencies;
+    if (store.suspects.size > 0) {
+      for (const { name } of [...store.suspects].filter((file) => this.#isLive({ file }))) {
+        this.#suspect(name);
+      }
+      store.suspects.clear();
+    }
+    // Our consensus module names the other members before the service joins the log.
+    if (nowNs >= this.dueNs && (state.members !== undefined || state.memberId >= 0)) {
+      this.#round ??= this.#runRound(nowNs);
+    }
+    const step = this.#round?.next();
+    if (step?.done === true) {
+      this.#round = undefined;
+    }
+    return step?.value === DISK_STEP ? 1 : 0;
+  }
+
+  close(): void {
+    this.#round?.return();
+  }
+
+  #suspect(name: string): SuspectFile {
+    const { platform, store } = this.#dependencies;
+    const suspect = this.#suspects.get(name) ?? new SuspectFile(store.live.get(name) as StoredFile);
+    this.#suspects.set(name, suspect);
+    suspect.needsCheck = true;
+    suspect.foundNs = platform.clock.nanoTime();
+    suspect.pauseNs = SHORTEST_PAUSE_NS;
+    this.#retryNow(suspect);
+    return suspect;
+  }
+
+  #retryNow(suspect: SuspectFile): void {
+    suspect.retryAtNs = this.dueNs = Number.NEGATIVE_INFINITY;
+  }
+
+  #isLive({ file }: { readonly file: StoredFile }): boolean {
+    return this.#dependencies.store.live.get(file.name) === file;
+  }
+
+  /** Makes one attempt for each file that is due. Those for which readers wait come first. */
+  *#runRound(startNs: number): Task<void> {
+    const { openSource, platform } = this.#dependencies;
+    const pool = new SourcePool(platform.clock, this.archives.map(openSource), CONNECT_LIMIT_NS);
+    try {
+      for (;;) {
+        const all = [...this.#suspects.values()];
+        const due = all.filter(({ needsCheck, retryAtNs }) => needsCheck || retryAtNs <= startNs);
+        const suspect = due.find(({ scanned }) => scanned.length > 0) ?? due[0];
+        if (suspect === undefined) {
+          this.dueNs = all.reduce((dueNs, { retryAtNs }) => Math.min(dueNs, retryAtNs), Number.POSITIVE_INFINITY);
+          return;
+        }
+        yield* this.#whileLive(suspect, polling(pool, this.#attempt(suspect, pool)));
+        this.#count();
+        yield DISK_STEP;
+      }
+    } finally {
+      pool.close();
+    }
+  }
+
+  /** A write would bring a deleted file back. */
+  *#whileLive(suspect: SuspectFile, task: Task<void>): Task<void> {
+    while (this.#isLive(suspect)) {
+      const step = task.next();
+      if (step.done === true) {
+        return;
+      }
+      yield step.value;
+    }
+    this.#suspects.delete(suspect.file.name);
+  }
+
+  *#attempt(suspect: SuspectFile, pool: SourcePool): Task<void> {
+    const { config, platform, store } = this.#dependencies;
+    const { file } = suspect;
+    const isRetry = !suspect.needsCheck;
+    yield* this.#check(suspect);
+    try {
+      const { serviceId } = config;
+      const target = { files: platform.files, directory: store.directory, serviceId, file: file.written, isRetry };
+      const { problems, writtenLength } = yield* mendFile(pool, target, suspect.damaged);
+      if (writtenLength > 0) {
+        yield* this.#check(suspect, true);
+      }
+      const otherwise = pool.sources.length === 0 ? 'there is no other member' : 'the disk has not kept the repair';
+      suspect.answers = problemsText(problems) || otherwise;
+    } catch (error) {
+      suspect.answers = `the disk does not take the repair: ${toError(error).message}`;
+    }
+    suspect.damaged = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    suspect.tried = suspect.damaged;
+    suspect.retryAtNs = platform.clock.nanoTime() + suspect.pauseNs;
+    suspect.pauseNs = Math.min(2 * suspect.pauseNs, LONGEST_PAUSE_NS);
+    if (suspect.damaged.length > 0) {
+      this.#onLeft(suspect);
+    } else if (!suspect.needsCheck) {
+      this.#onWhole(suspect);
+    }
+  }
+
+  /** Reads the whole file if there is a new suspicion, and otherwise the known damage. */
+  *#check(suspect: SuspectFile, isOnlyKnown = !suspect.needsCheck): Task<void> {
+    const { onError, platform, store } = this.#dependencies;
+    const { file, scanned } = suspect;
+    const known = suspect.damaged.flatMap((each) => stretchesOutside(each, file.givenUp));
+    suspect.needsCheck &&= isOnlyKnown;
+    const found = yield* inspectFile(platform.files, store.directory, file.written, isOnlyKnown ? known : undefined);
+    store.release(file);
+    suspect.damaged = found.damaged;
+    suspect.problem = found.problem;
+    suspect.scanned = isOnlyKnown ? suspect.scanned : outside(suspect.scanned, scanned);
+    this.#count();
+    if (outside(found.damaged, suspect.reported).length > 0) {
+      suspect.reported = found.damaged.reduce(withRange, suspect.reported);
+      this.#mark(file.name, 'suspect');
+      const text = `${fileDamageText(store.directory, file.name, foundText(found))}; the member looks for a copy`;
+      onError(new AeronError('FILE_ACCESS', text, { category: 'WARN' }));
+    }
+  }
+
+  #onLeft(suspect: SuspectFile): void {
+    const { config, link, onError, store } = this.#dependencies;
+    const { name } = suspect.file;
+    const end = suspect.tried.at(-1)?.to;
+    if (end === undefined || suspect.askedEnd !== undefined) {
+      return;
+    }
+    // Without the mark, the next start would not know why it was asked for.
+    if (end > suspect.unwritableEnd && link.hasExtendedProtocol && this.#mark(name, 'suspect')) {
+      suspect.askedEnd = end;
+      link.post(new RewriteRequestFlyweight(), { serviceId: config.serviceId, end, name });
+    } else if (suspect.reportedLoss !== rangesText(suspect.tried)) {
+      suspect.reportedLoss = rangesText(suspect.tried);
+      const facts = `path=${filePath(store.directory, name)} ${suspect.reportedLoss}; ${suspect.answers}`;
+      const advice = `The member serves all else, and tries again. ${fileRemedy(config.clusterDirectoryName)}`;
+      onError(new AeronError('FILE_ACCESS', `a part of a service's file stays damaged: ${facts}. ${advice}`));
+    }
+  }
+
+  #onWhole({ file, reported }: SuspectFile): void {
+    const { notice, onError, platform, store } = this.#dependencies;
+    const repaired = outside(reported, file.givenUp);
+    this.#suspects.delete(file.name);
+    if (repaired.length > 0) {
+      notice(`a file of a service is repaired: path=${filePath(store.directory, file.name)} ${rangesText(repaired)}`);
+    }
+    try {
+      deleteIfPresent(platform.files, filePath(store.directory, file.name, 'suspect'));
+    } catch (error) {
+      onError(toError(error));
+    }
+  }
+
+  #count(): void {
+    const ranges = [...this.#suspects.values()].flatMap(({ damaged }) => damaged);
+    this.#dependencies.damagedLength.set(lengthOfRanges(ranges));
+  }
+
+  /** @returns whether the disk has taken the mark. */
+  #mark(name: string, kind: 'suspect' | 'needed'): boolean {
+    const { onError, platform, store } = this.#dependencies;
+    try {
+      markFile(platform.files, store.directory, name, kind);
+      return true;
+    } catch (error) {
+      onError(toError(error));
+      return false;
+    }
+  }
+}
+
+function outside(ranges: readonly ByteRange[], others: readonly ByteRange[]): ByteRange[] {
+  return ranges.flatMap((range) => partsOutside(range, others));
+}
