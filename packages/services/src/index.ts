@@ -57,7 +57,7 @@ export {
   type VersionOptions,
 } from './definition/shape.ts';
 export type { CallOptions, CommandOptions } from './session/calls.ts';
-export type { AdminCalls, RemoveOptions } from './topics/admin.ts';
+export type { AdminCalls, DamagedPart, RemoveOptions } from './topics/admin.ts';
 export type { Contents, MessageFacts, MessageOptions, Stored } from './topics/messages.ts';
 export type { Published } from './topics/producer.ts';
 export type { Position } from './topics/topic-link.ts';
@@ -83,6 +83,7 @@ export type {
 } from './topics/topic-types.ts';
 export type { Delivered, FailedDelivery } from './topics/worker.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode } from './wire/call-error.ts';
+export type { DamagedMessages } from './wire/damage.ts';
 export type { ServiceStatus } from './wire/envelope.ts';
 export type { MessageHeaders } from './wire/records.ts';
 export type {

@@ -51,6 +51,15 @@ export {
   resultCodecOf,
 } from './wire/built-in-calls.ts';
 export { CALL_ERRORS, CallError, type CallErrorCode, failure, LONGEST_MESSAGE, messageOf } from './wire/call-error.ts';
+export {
+  type Damage,
+  damageAdvice,
+  damageText,
+  joinedLosses,
+  type Loss,
+  offsetsText,
+  type Verified,
+} from './wire/damage.ts';
 export { ANSWER_HEADER_LENGTH, decode, decodeAll, encode, encodeOutcome, NIL, PackedWriter } from './wire/encoding.ts';
 export {
   ACTIVATE,
@@ -131,6 +140,8 @@ export {
   EVERY_CALLER,
   type Grant,
   grantKeyOf,
+  type KnownStart,
+  type Lease,
   MAX_DURATION_MS,
   type OpenedTopic,
   type Place,

@@ -310,6 +310,8 @@ export const CALLS: Readonly<Record<string, Row>> = {
   'AdminCalls.grants': onTyped(({ admin }) => admin.grants()),
   'AdminCalls.callers': onTyped(({ admin }) => admin.callers()),
   'AdminCalls.removeCaller': onTyped(({ admin }) => admin.removeCaller('ann')),
+  'AdminCalls.verify': onTyped(({ admin }) => admin.verify('t')),
+  'AdminCalls.acceptLoss': onTyped(({ admin }) => admin.acceptLoss('t')),
   'TopicCalls.topic': onTyped((typed) => typed.topic('t')),
   'TopicCalls.topics': onTyped((typed) => typed.topics()),
   'StandbyTopicCalls.topic': none('it is TopicCalls.topic'),

@@ -12,8 +12,10 @@ import {
   decodeOutcome,
   encode,
   encodeOutcome,
+  type Failure,
   failure,
   LONGEST_MESSAGE,
+  messageOf,
   NIL,
   type Outcome,
   outcomeFields,
@@ -44,6 +46,8 @@ export interface Execution extends StoredOutcome {
   readonly hasRun?: boolean;
   /** No handler has run, because an earlier call had the same idempotency key. */
   readonly isRepeated?: boolean;
+  /** The leader sends an answer of its own, instead of the outcome that all members store. */
+  readonly isAnswered?: boolean;
   /** Set if the outcome was packed for an idempotency key. */
   packed?: PackedOutcome;
 }
@@ -96,8 +100,15 @@ export class Rejection {
 }
 
 /** @throws Rejection. */
-export function reject(code: CallErrorCode, message: string): never {
-  throw new Rejection(refusal(code, message));
+export function reject(code: CallErrorCode, message: string, data?: unknown): never {
+  const { outcome, length } = refusal(code, message);
+  throw new Rejection({ outcome: data === undefined ? outcome : { ...failure(code, message), data }, length });
+}
+
+/** What a caller is told about something that was thrown. */
+export function failureOf(thrown: unknown): Failure {
+  const outcome = thrown instanceof Rejection ? thrown.result.outcome : undefined;
+  return outcome !== undefined && outcome.code !== null ? outcome : failure('HANDLER_FAILED', messageOf(thrown));
 }
 
 /** The work of the running handler. */

@@ -184,6 +184,11 @@ export class Cluster {
     this.#link.offer(bytes, 0, bytes.length);
   }
 
+  /** @internal The longest message that this member can offer. */
+  get maxOfferLength(): number {
+    return this.#link.maxMessageLength;
+  }
+
   /**
    * Like `offer`, but `write` puts the `length` bytes of the message in place. This is the reference's `tryClaim`, and
    * it never needs a retry.

@@ -60,11 +60,15 @@ export class ModuleLink {
     return this.#waiting.length === 0;
   }
 
+  /** The longest message that `offer` takes. */
+  get maxMessageLength(): number {
+    return Math.min(this.#publication.maxMessageLength, this.maxLogMessageLength) - SESSION_HEADER_LENGTH;
+  }
+
   /** Sends a message of the service to the log. The consensus module adds leadership term and time. */
   offer(bytes: Uint8Array, offset: number, length: number): void {
     this.claims.checkNotWriting();
-    const maxMessageLength =
-      Math.min(this.#publication.maxMessageLength, this.maxLogMessageLength) - SESSION_HEADER_LENGTH;
+    const { maxMessageLength } = this;
     if (length > maxMessageLength) {
       throw new AeronError(
         'INVALID_ARGUMENT',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The calls by which an operator decides who may use which topics. See ADR 254. */
+/** The calls by which an operator decides who may use which topics (ADR 254), and deals with damage (ADR 262). */
 import { type CallOptions, invalid } from '../session/calls.ts';
+import { type Damage, type DamagedMessages, joinedLosses } from '../wire/damage.ts';
 import { type CallerInfo, type Grant, grantKeyOf, type Removed, type TopicRight } from '../wire/topic-values.ts';
 import { refuseUnknown, type TopicLink } from './topic-link.ts';
 
@@ -12,6 +13,14 @@ export interface RemoveOptions extends CallOptions {
    * Without an heir, deletes also the topics that other callers have used, or that a grant or a list lets them read.
    */
   readonly force?: boolean | undefined;
+}
+
+/** A damaged part of a topic's files. Its range of offsets is empty if it holds no message that is still retained. */
+export interface DamagedPart extends DamagedMessages {
+  /** Its length in the file. */
+  readonly bytes: number;
+  /** What is wrong, and what the other members have answered. */
+  readonly problem: string;
 }
 
 /**
@@ -43,6 +52,36 @@ export interface AdminCalls {
    * @throws CallError INVALID_INPUT if others use one of its topics, unless `heir` or `force` is given.
    */
   removeCaller(caller: string, options?: RemoveOptions): Promise<Removed>;
+  /**
+   * Reads all of a topic from the disk of the leader, which repairs what it can from the other members. `timeoutMs`
+   * applies to each step of a few MiB.
+   *
+   * @returns the parts that are still damaged.
+   */
+  verify(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
+  /**
+   * Verifies a topic, and gives up for good what is still damaged. Readers and consumers then pass over those messages.
+   *
+   * @returns what it has given up.
+   */
+  acceptLoss(topic: string, options?: CallOptions): Promise<DamagedPart[]>;
+}
+
+async function findDamage(link: TopicLink, topic: string, options: CallOptions | undefined) {
+  const found: Damage[] = [];
+  let step = await link.query('aeron.verify', { topic, offset: 0 }, options);
+  // A topic that keeps growing must not keep this from ending.
+  const { endOffset } = step;
+  found.push(...step.damage);
+  while (step.nextOffset < Math.min(endOffset, step.endOffset)) {
+    step = await link.query('aeron.verify', { topic, offset: step.nextOffset }, options);
+    found.push(...step.damage);
+  }
+  return joinedLosses(found).map(({ problem, ...loss }) => {
+    const { nextOffset } = loss;
+    const firstOffset = Math.min(nextOffset, Math.max(loss.firstOffset, step.firstOffset));
+    return { loss, part: { topic, firstOffset, nextOffset, bytes: loss.end - loss.position, problem } };
+  });
 }
 
 export function adminCalls(link: TopicLink): AdminCalls {
@@ -55,6 +94,14 @@ export function adminCalls(link: TopicLink): AdminCalls {
         (place) => link.query('aeron.callers', place, options),
         ({ name }) => name,
       ),
+    verify: async (topic, options) => (await findDamage(link, topic, options)).map(({ part }) => part),
+    async acceptLoss(topic, options) {
+      const found = await findDamage(link, topic, options);
+      for (const { loss } of found) {
+        await link.command('aeron.acceptLoss', { topic, loss }, options);
+      }
+      return found.map(({ part }) => part);
+    },
     async removeCaller(caller, options = {}) {
       refuseUnknown('removeCaller', options, ['heir', 'force', 'signal', 'timeoutMs']);
       const { heir = null, force: isForced = false, ...wait } = options;

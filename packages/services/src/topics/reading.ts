@@ -337,7 +337,9 @@ async function acquire(source: Source, consumer: string, { from, signal }: Consu
     const sentMs = link.nowMs();
     // The command goes on after the signal, because a name that it gets must be given back.
     const asking = link
-      .command('aeron.acquire', { topic, consumer, from, instance }, { timeoutMs: WITHOUT_END })
+      .withStart(topic, from, signal, (start) =>
+        link.command('aeron.acquire', { topic, consumer, from: start, instance }, { timeoutMs: WITHOUT_END }),
+      )
       .then(
         (acquired) =>
           acquired && { ...acquired, tenure: new Tenure(source, consumer, { ...acquired, sentMs }, checkHistory) },

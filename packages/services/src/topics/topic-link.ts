@@ -15,7 +15,14 @@ import {
 import { CallError } from '../wire/call-error.ts';
 import { decodeAgedOutcome, QUERY } from '../wire/envelope.ts';
 import { between, COUNT, isCount } from '../wire/fields.ts';
-import { MAX_DURATION_MS, PLAIN_NAME, parseCheckpoint, type Start, TOPIC_NAME_RULE } from '../wire/topic-values.ts';
+import {
+  type KnownStart,
+  MAX_DURATION_MS,
+  PLAIN_NAME,
+  parseCheckpoint,
+  type Start,
+  TOPIC_NAME_RULE,
+} from '../wire/topic-values.ts';
 
 /**
  * How long the end of a client, a loop or a worker waits for the cluster to confirm its publishes, positions and
@@ -26,6 +33,8 @@ const LINGER_MS = 5000;
 const CLIENT_READ_LENGTH = 4 * 1024 ** 2;
 const MIN_READ_LENGTH = 2048;
 const BATCHES_PER_READ = 4;
+/** A member gets a damaged batch from another within a few of these. It ends its attempt after some seconds. */
+const REPAIR_WAIT_MS = 100;
 /** The time may come from a machine whose clock is a little ahead. */
 const FUTURE_SLACK_MS = 1000;
 
@@ -70,11 +79,6 @@ export class TopicLink {
     return Math.min(BATCHES_PER_READ * this.batchLength, loopLength);
   }
 
-  /** Shorter than a read, because all members store the answer until the worker has confirmed it. */
-  get takeLength(): number {
-    return Math.min(this.batchLength, this.readLength);
-  }
-
   nowMs(): number {
     return this.calls.nowMs();
   }
@@ -114,7 +118,51 @@ export class TopicLink {
     return resultCodecOf(name).unpack(result);
   }
 
+  /** It waits while the member repairs the messages that the query needs. The member reports that damage. */
   async query<Name extends BuiltInQuery>(
+    name: Name,
+    input: CallInput<Name>,
+    options?: AskOptions,
+  ): Promise<CallResult<Name>> {
+    for (;;) {
+      try {
+        return await this.#queryOnce(name, input, options);
+      } catch (error) {
+        if (!hasCode(error, 'BEING_REPAIRED')) {
+          throw error;
+        }
+      }
+      await this.waitForRepair();
+    }
+  }
+
+  waitForRepair(): Promise<void> {
+    return new Promise((resolve) => this.after(REPAIR_WAIT_MS, resolve));
+  }
+
+  /** No command reads a file, so a time or a checkpoint is looked up before. */
+  async locate(topic: string, from: Start, options?: AskOptions): Promise<KnownStart> {
+    return isKnown(from) ? from : { offset: (await this.query('aeron.locate', { topic, from }, options)).offset };
+  }
+
+  /** Sends a command that creates a consumer if it is new. Only then does it matter whether the start can be found. */
+  withStart<Result>(
+    topic: string,
+    from: Start,
+    signal: AbortSignal | undefined,
+    send: (from: KnownStart | null) => Promise<Result>,
+  ): Promise<Result> {
+    if (isKnown(from)) {
+      return send(from);
+    }
+    const wait = { signal, timeoutMs: Number.POSITIVE_INFINITY, waitsForNews: true };
+    return this.locate(topic, from, wait).then(send, (cause) => {
+      signal?.throwIfAborted();
+      return send(null).catch((error) => Promise.reject(hasCode(error, 'UNKNOWN_CONSUMER') ? cause : error));
+    });
+  }
+
+  async #queryOnce<Name extends BuiltInQuery>(
     name: Name,
     input: CallInput<Name>,
     options?: AskOptions,
@@ -188,6 +236,10 @@ export class TopicLink {
     const pending = Array.from(this.beforeClose, (finish) => finish());
     return pending.length === 0 ? undefined : this.linger(Promise.allSettled(pending));
   }
+}
+
+function isKnown(from: Start): from is KnownStart {
+  return typeof from === 'string' || !('timeMs' in from || 'fingerprint' in from);
 }
 
 export function hasCode(error: unknown, code: string): boolean {

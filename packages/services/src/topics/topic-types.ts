@@ -149,7 +149,7 @@ export interface ConsumableTopic<Body> extends ReadableTopic<Body> {
   /** As without options. */
   work(consumer: string, options: WorkOptions, handle: WorkHandler<Body>): Promise<void>;
   /** Moves a consumer. Its instances go on there. */
-  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerInfo>;
+  resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<Omit<ConsumerInfo, 'lagMs'>>;
   /** Forgets a consumer, but keeps its dead letters. Its loops fail. @returns whether there was one. */
   dropConsumer(consumer: string, options?: CallOptions): Promise<boolean>;
   /**

@@ -160,12 +160,10 @@ class TopicHandle {
     );
   }
 
-  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<ConsumerInfo> {
-    return this.#link.command(
-      'aeron.reset',
-      { ...this.#named(consumer), from: startOf(this.#link, 'to', to) },
-      options,
-    );
+  async resetConsumer(consumer: string, to: Position, options?: CallOptions): Promise<Omit<ConsumerInfo, 'lagMs'>> {
+    const named = this.#named(consumer);
+    const from = await this.#link.locate(named.topic, startOf(this.#link, 'to', to), options);
+    return this.#link.command('aeron.reset', { ...named, from }, options);
   }
 
   async dropConsumer(consumer: string, options?: CallOptions): Promise<boolean> {

@@ -15,6 +15,7 @@ import {
   type Settlement,
   type Start,
   type Taken,
+  type TakeResult,
 } from '../wire/topic-values.ts';
 import { inConsumerSpan } from '../wire/tracing.ts';
 import type { MessageFacts } from './messages.ts';
@@ -118,6 +119,8 @@ export class Worker {
   readonly #abort = new AbortController();
   #handlerMs = WITHOUT_END;
   #requestMs = 0;
+  /** The events of the last take that this caller may not see. They cost no handler, so it asks for as many more. */
+  #hiddenCount = 0;
   #mayHaveWork = true;
   /**
    * The leader wakes one worker. Its next request wakes another, if it leaves work. So that request is due even without
@@ -150,8 +153,11 @@ export class Worker {
       this.#isClosing = true; // a handler that still runs can't report any more
       this.#wake?.();
     };
-    const join = { topic, consumer, from, maxDeliveries, backoffMs, maxBackoffMs };
-    const ended = untilAborted(link.command('aeron.join', join, { signal, timeoutMs: WITHOUT_END }), signal)
+    const fields = { topic, consumer, maxDeliveries, backoffMs, maxBackoffMs };
+    const joined = link.withStart(topic, from, signal, (start) =>
+      link.command('aeron.join', { ...fields, from: start }, { signal, timeoutMs: WITHOUT_END }),
+    );
+    const ended = untilAborted(joined, signal)
       .then(() => this.#exchange(checkHistory))
       .catch((error) => this.#fail(error));
     signal?.addEventListener('abort', stop);
@@ -202,7 +208,7 @@ export class Worker {
     const { concurrency } = this.#plan;
     const aheadCount = Math.floor((concurrency * Math.min(this.#requestMs, MAX_AHEAD_MS)) / this.#handlerMs);
     const count = concurrency + Math.min(aheadCount, MAX_TAKE_COUNT) - this.#running.size - this.#queued.length;
-    return this.#isStopping ? 0 : Math.max(0, Math.min(count, MAX_TAKE_COUNT));
+    return this.#isStopping || count <= 0 ? 0 : Math.min(count + this.#hiddenCount, MAX_TAKE_COUNT);
   }
 
   async #take(): Promise<void> {
@@ -214,7 +220,7 @@ export class Worker {
       topic,
       consumer,
       count: this.#wantedCount,
-      maxLength: link.takeLength,
+      maxLength: Math.min(link.batchLength, link.readLength),
       deadlineMs,
       done: this.#done.splice(0, reportCount),
       failed: this.#failed.splice(
@@ -256,6 +262,19 @@ export class Worker {
     }
     this.#startMore();
     this.#checkAt(sentMs + (this.#queued.length > 0 ? this.#maxQueuedMs : deadlineMs));
+    await this.#settleUnread(result);
+  }
+
+  /** Deals with the messages that this worker holds, but has not got. */
+  async #settleUnread({ hidden, unread, refusal }: TakeResult): Promise<void> {
+    this.#hiddenCount = hidden.length;
+    this.#done.push(...hidden);
+    this.#returned.push(...unread.map(({ lease }) => lease));
+    if (refusal?.code === 'BEING_REPAIRED') {
+      await this.#source.link.waitForRepair();
+    } else if (refusal !== null) {
+      this.#fail(new CallError(refusal.code, refusal.message, { outcome: 'not-applied', data: refusal.data }));
+    }
   }
 
   get #maxQueuedMs(): number {

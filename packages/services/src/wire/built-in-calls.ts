@@ -3,6 +3,8 @@
  * One row for each call that every typed service has. The checks of fields and rights, screening, the full disk, the
  * types of the client and `docs/reference/CALLS.md` all read these rows. See ADR 253.
  */
+
+import { LOSS, type Verified } from './damage.ts';
 import {
   BYTES,
   between,
@@ -27,6 +29,7 @@ import {
   type CallerInfo,
   type ConsumerInfo,
   type Grant,
+  type KnownStart,
   MAX_ACCESS_COUNT,
   MAX_DURATION_MS,
   MAX_ERROR_LENGTH,
@@ -103,6 +106,7 @@ const START: Field<Start> = either(
   mapOf({ offset: COUNT }),
   mapOf({ timeMs: COUNT }),
 );
+const KNOWN_START: Field<KnownStart> = either(oneOf('start', 'now'), mapOf({ offset: COUNT }));
 const CALLERS = orNull(listOf(MAX_ACCESS_COUNT, NAME));
 const SETTINGS: Field<Partial<TopicSettings>> = someOf({
   maxAgeMs: orNull(between(MIN_AGE_MS, MAX_DURATION_MS)),
@@ -208,13 +212,13 @@ export const BUILT_IN_CALLS = {
     fields: { ...OF_TOPIC, records: BYTES },
     result: PUBLISH_RESULT,
     right: 'publish',
-    grows: ['topicDiskLength', 'keyMemoryLength'],
+    grows: ['topicDiskLength', 'keyMemoryLength', 'heldMemoryLength'],
     work: 0,
   },
   'aeron.acquire': {
     kind: 'command',
-    doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new.',
-    fields: { ...OF_CONSUMER, from: START, instance: COUNT },
+    doc: 'Gives the name of a single consumer to an instance, and creates that consumer if it is new and `from` is not nil.',
+    fields: { ...OF_CONSUMER, from: orNull(KNOWN_START), instance: COUNT },
     result: plain<Acquired | null>('`{ epoch, offset, initialOffset, isNew }`, or nil while another has the name'),
     right: 'consume',
     grows: ['consumerNames', 'topicConsumers', 'consumerMetrics'],
@@ -231,11 +235,17 @@ export const BUILT_IN_CALLS = {
   },
   'aeron.join': {
     kind: 'command',
-    doc: 'Creates a shared consumer, or changes how one retries.',
-    fields: { ...OF_CONSUMER, from: START, maxDeliveries: between(1), backoffMs: WAIT, maxBackoffMs: WAIT },
+    doc: 'Creates a shared consumer if `from` is not nil, or changes how one retries.',
+    fields: {
+      ...OF_CONSUMER,
+      from: orNull(KNOWN_START),
+      maxDeliveries: between(1),
+      backoffMs: WAIT,
+      maxBackoffMs: WAIT,
+    },
     result: NOTHING,
     right: 'consume',
-    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames'],
+    grows: ['consumerNames', 'topicConsumers', 'consumerMetrics', 'topicNames', 'heldMemoryLength'],
     work: RARE_WORK,
   },
   'aeron.take': {
@@ -259,10 +269,10 @@ export const BUILT_IN_CALLS = {
   'aeron.reset': {
     kind: 'command',
     doc: 'Moves a consumer.',
-    fields: { ...OF_CONSUMER, from: START },
-    result: plain<ConsumerInfo>('a `ConsumerInfo`'),
+    fields: { ...OF_CONSUMER, from: KNOWN_START },
+    result: plain<Omit<ConsumerInfo, 'lagMs'>>('a `ConsumerInfo` without `lagMs`'),
     right: 'consume',
-    grows: [],
+    grows: ['heldMemoryLength'],
     work: RARE_WORK,
   },
   'aeron.dropConsumer': {
@@ -280,7 +290,7 @@ export const BUILT_IN_CALLS = {
     fields: OF_CONSUMER,
     result: plain<number>('their number'),
     right: 'consume',
-    grows: [],
+    grows: ['heldMemoryLength'],
     work: RARE_WORK,
   },
   'aeron.grant': {
@@ -306,6 +316,15 @@ export const BUILT_IN_CALLS = {
     doc: 'Deletes what a caller holds, or passes it on to an heir. Send it again while `hasMore` is true.',
     fields: { caller: NAME, heir: orNull(NAME), isForced: FLAG },
     result: plain<Removed & { readonly hasMore: boolean }>('`{ topicCount, consumerCount, grantCount, hasMore }`'),
+    right: 'admin',
+    grows: [],
+    work: RARE_WORK,
+  },
+  'aeron.acceptLoss': {
+    kind: 'command',
+    doc: 'Gives up a part of a topic that `aeron.verify` has named. Readers and consumers then pass over its messages.',
+    fields: { ...OF_TOPIC, loss: LOSS },
+    result: NOTHING,
     right: 'admin',
     grows: [],
     work: RARE_WORK,
@@ -378,6 +397,17 @@ export const BUILT_IN_CALLS = {
     fields: { reader: COUNT },
     result: NOTHING,
     right: 'none',
+    grows: [],
+    work: 0,
+  },
+  'aeron.verify': {
+    kind: 'query',
+    doc: 'Reads a few MiB of a topic from the disk, and names the parts that no member could repair.',
+    fields: { ...OF_TOPIC, offset: COUNT },
+    result: plain<Verified>(
+      '`{ damage, nextOffset, firstOffset, endOffset }`. Each damage has the fields of a `loss`, and a `problem`',
+    ),
+    right: 'admin',
     grows: [],
     work: 0,
   },

@@ -22,6 +22,8 @@ export const CALL_ERRORS = {
   UNKNOWN_TOPIC: 'There is no such topic, or it was deleted.',
   UNKNOWN_CONSUMER: 'The topic has no such consumer, or it was dropped.',
   MESSAGES_GONE: 'Retention has deleted the next message of the loop.',
+  MESSAGES_DAMAGED: 'No member has supplied an intact copy of the next messages. `data` has their topic and offsets.',
+  BEING_REPAIRED: 'The member is asking the others for damaged messages. Our client asks again by itself.',
   INVALID_VALUE: 'The schema of this client rejects the value of a stored message.',
   FENCED: 'The name of the consumer, or the message of a worker, has gone to another instance.',
   OUT_OF_ORDER: 'A later publish of this client has been applied already.',

@@ -16,7 +16,11 @@ type PublishFields = readonly [offset: number, ...duplicates: (readonly [index: 
 type RunFields = readonly [offset: number, timeMs: number, fingerprint: number, records: Uint8Array];
 type ReadFields = Omit<ReadResult, 'runs'> & { readonly runs: readonly RunFields[] };
 type TakenFields = readonly [lease: number, offset: number, timeMs: number, deliveryCount: number, record: Uint8Array];
-type TakeFields = Omit<TakeResult, 'messages'> & { readonly messages: readonly TakenFields[] };
+type LeaseFields = readonly [lease: number, offset: number, isSentBack: boolean, deliveryCount: number];
+type TakeFields = Omit<TakeResult, 'messages' | 'unread'> & {
+  readonly messages: readonly TakenFields[];
+  readonly unread: readonly LeaseFields[];
+};
 
 /** Upper bounds for the fields of a run and of a taken message, besides their records. */
 export const RUN_LENGTH = 32;
@@ -56,13 +60,13 @@ export const READ_RESULT: ResultCodec<ReadResult> = {
 };
 
 export const TAKE_RESULT: ResultCodec<TakeResult> = {
-  doc: '`{ messages, hasMore, lost }`. Each message is `[lease, offset, timeMs, deliveryCount, record]`',
-  pack: ({ messages, hasMore, lost }): TakeFields => ({
+  doc: '`{ messages, unread, hidden, refusal, hasMore, lost }`. Each message is `[lease, offset, timeMs, deliveryCount, record]`. The worker returns each `[lease, offset, isSentBack, deliveryCount]` of `unread`, and reports the leases in `hidden` as done',
+  pack: ({ messages, unread, ...rest }): TakeFields => ({
     messages: messages.map((each) => [each.lease, each.offset, each.timeMs, each.deliveryCount, each.record]),
-    hasMore,
-    lost,
+    unread: unread.map((each) => [each.lease, each.offset, each.isSentBack, each.deliveryCount]),
+    ...rest,
   }),
-  unpack: ({ messages, hasMore, lost }: TakeFields) => ({
+  unpack: ({ messages, unread, ...rest }: TakeFields) => ({
     messages: messages.map(([lease, offset, timeMs, deliveryCount, record]) => ({
       lease,
       offset,
@@ -70,7 +74,7 @@ export const TAKE_RESULT: ResultCodec<TakeResult> = {
       deliveryCount,
       record,
     })),
-    hasMore,
-    lost,
+    unread: unread.map(([lease, offset, isSentBack, deliveryCount]) => ({ lease, offset, isSentBack, deliveryCount })),
+    ...rest,
   }),
 };

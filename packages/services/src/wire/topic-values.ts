@@ -98,6 +98,8 @@ export interface TopicInfo extends TopicSettings {
   readonly nextOffset: number;
   /** What its files take on each member. */
   readonly bytes: number;
+  /** The messages between those two offsets that were damaged, and that an operator has given up. */
+  readonly lostCount: number;
   /** Only for dead letters: those before this offset have been sent back to their consumer. */
   readonly sentBackOffset?: number;
 }
@@ -146,6 +148,9 @@ export interface Place {
 
 export type Start = 'start' | 'now' | Place | { readonly timeMs: number };
 
+/** A start that the members can find without reading a file. `aeron.locate` makes one of any other. */
+export type KnownStart = 'start' | 'now' | { readonly offset: number };
+
 /** Records with consecutive offsets that were published together. */
 export interface Run {
   readonly offset: number;
@@ -188,8 +193,20 @@ export interface Taken {
   readonly record: Uint8Array;
 }
 
+/** A message that a worker holds, by the place where it is stored. */
+export interface Lease extends Pick<Taken, 'lease' | 'offset' | 'deliveryCount'> {
+  /** Whether the offset is one of the consumer's dead letters. */
+  readonly isSentBack: boolean;
+}
+
 export interface TakeResult {
   readonly messages: readonly Taken[];
+  /** The worker holds these too, but must give them back. The answer to a repeated take has only these. */
+  readonly unread: readonly Lease[];
+  /** The leases of events that the caller may not see. The worker reports them as done. */
+  readonly hidden: readonly number[];
+  /** Set if an error has kept the leader from reading a message. */
+  readonly refusal: { readonly code: string; readonly message: string; readonly data?: unknown } | null;
   readonly hasMore: boolean;
   /** The leases of `extended` that the worker no longer holds. */
   readonly lost: readonly number[];

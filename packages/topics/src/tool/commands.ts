@@ -4,7 +4,7 @@
 import type { Message, Position, Schema, Topic, TopicInfo } from '@aeron/cluster/typed';
 import { ConfigurationError } from '@aeron/core';
 import type { CommandFacts } from '@aeron/core/internal';
-import { EVERY_CALLER } from '@aeron/services/internal';
+import { CallError, damageAdvice, EVERY_CALLER } from '@aeron/services/internal';
 import type { TopicClient } from '../server/topic-server.ts';
 import {
   callerTable,
@@ -13,6 +13,7 @@ import {
   messageLine,
   parsePlace,
   parseRights,
+  partText,
   settingsOf,
   sizeText,
   toJson,
@@ -140,11 +141,10 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     doc: 'Moves a consumer, unless its program stores its own checkpoint.',
     async run(call, name, consumer, place) {
       const to = parsePlace(place, call.nowMs);
-      await show(
-        call,
-        [await (await open(call, name)).resetConsumer(consumer, to, { signal: call.signal })],
-        consumerTable,
-      );
+      const moved = await (await open(call, name)).resetConsumer(consumer, to, { signal: call.signal });
+      await show(call, [moved], () => [
+        `moved the consumer ${consumer}: offset=${moved.offset} lag=${moved.lagMessages}`,
+      ]);
     },
   },
   drop: {
@@ -185,6 +185,25 @@ export const COMMANDS: Readonly<Record<string, ClientCommand>> = {
     async run(call, name, consumer) {
       const count = await (await open(call, name)).redeliver(consumer, { signal: call.signal });
       await show(call, [{ topic: name, consumer, count }], () => [`dead letters sent back to ${consumer}: ${count}`]);
+    },
+  },
+  verify: {
+    group: 'Damage',
+    usage: '[topic]',
+    doc: 'Reads all messages on the leader, repairs them from other members, and lists those that stay damaged.',
+    run: verify,
+  },
+  'accept-loss': {
+    group: 'Damage',
+    usage: '<topic>',
+    doc: 'Gives up the messages that verify lists, so that readers and consumers pass over them.',
+    async run(call, name) {
+      const lost = await call.client.admin.acceptLoss(name, { signal: call.signal });
+      await show(call, lost, () =>
+        lost.length === 0
+          ? [`nothing is damaged, so nothing was given up: topic=${name}`]
+          : lost.map((part) => `given up: ${partText(part)}`),
+      );
     },
   },
   grant: {
@@ -251,6 +270,25 @@ async function showSettings(call: ToolCall, info: TopicInfo): Promise<void> {
     call.warn(
       `publishing will stop at the share of a single publisher, before the topic reaches its size: ${facts}. ${advice}`,
     );
+  }
+}
+
+async function verify(call: ToolCall, name?: string): Promise<void> {
+  const { client, signal } = call;
+  const names = name === undefined ? (await client.topics({ signal })).map((each) => each.name) : [name];
+  const damaged: string[] = [];
+  for (const topic of names) {
+    const parts = await client.admin.verify(topic, { signal });
+    await show(call, parts, () =>
+      parts.length === 0
+        ? [`intact: topic=${topic}`]
+        : parts.map((part) => `damaged: ${partText(part)}: ${part.problem}`),
+    );
+    damaged.push(...(parts.length > 0 ? [topic] : []));
+  }
+  if (damaged[0] !== undefined) {
+    const text = `no member has supplied a copy of the damaged parts: topics=${damaged}. ${damageAdvice(damaged[0])}`;
+    throw new CallError('MESSAGES_DAMAGED', text, { outcome: 'not-applied' });
   }
 }
 

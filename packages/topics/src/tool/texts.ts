@@ -3,6 +3,7 @@
 import type {
   CallerInfo,
   ConsumerInfo,
+  DamagedPart,
   Grant,
   Message,
   Position,
@@ -11,7 +12,7 @@ import type {
   TopicSettingsOptions,
 } from '@aeron/cluster/typed';
 import { ConfigurationError, parseDurationNs } from '@aeron/core';
-import { TOPIC_RIGHTS } from '@aeron/services/internal';
+import { offsetsText, TOPIC_RIGHTS } from '@aeron/services/internal';
 import type { ToolSettings } from './tool-settings.ts';
 
 export const PLACES = 'start, now, an offset, a checkpoint, a time such as 2026-01-31T12:00:00Z, or an age such as 15m';
@@ -101,18 +102,20 @@ export function messageLine({ offset, timeMs, key, id, headers, value }: Message
 }
 
 export function topicTable(topics: readonly TopicInfo[]): string[] {
-  const rows = topics.map(({ name, firstOffset, nextOffset, bytes, maxAgeMs, maxBytes, keepUnread, owner, access }) => [
-    name,
-    nextOffset - firstOffset,
-    nextOffset,
-    sizeText(bytes),
-    maxAgeMs === null ? '-' : durationText(maxAgeMs),
-    `${maxBytes === null ? '-' : sizeText(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
-    owner || '-',
-    Object.entries(access)
-      .map(([action, names]) => `${action}=${names}`)
-      .join(' ') || '-',
-  ]);
+  const rows = topics.map(
+    ({ name, firstOffset, nextOffset, lostCount, bytes, maxAgeMs, maxBytes, keepUnread, owner, access }) => [
+      name,
+      lostCount === 0 ? nextOffset - firstOffset : `${nextOffset - firstOffset - lostCount}, and ${lostCount} lost`,
+      nextOffset,
+      sizeText(bytes),
+      maxAgeMs === null ? '-' : durationText(maxAgeMs),
+      `${maxBytes === null ? '-' : sizeText(maxBytes)}${keepUnread ? ', keeps unread' : ''}`,
+      owner || '-',
+      Object.entries(access)
+        .map(([action, names]) => `${action}=${names}`)
+        .join(' ') || '-',
+    ],
+  );
   return columns([['TOPIC', 'MESSAGES', 'NEXT OFFSET', 'SIZE', 'MAX AGE', 'MAX SIZE', 'OWNER', 'ACCESS'], ...rows]);
 }
 
@@ -128,6 +131,11 @@ export function consumerTable(consumers: readonly ConsumerInfo[]): string[] {
     each.owner || '-',
   ]);
   return columns([['TOPIC', 'CONSUMER', 'KIND', 'LAG', 'OLDEST', 'DEAD LETTERS', 'STATE', 'OWNER'], ...rows]);
+}
+
+export function partText(part: DamagedPart): string {
+  const count = part.nextOffset - part.firstOffset;
+  return `topic=${part.topic}${count === 0 ? '' : ` ${offsetsText(part)}`} messages=${count} bytes=${part.bytes}`;
 }
 
 export function grantTable(grants: readonly Grant[]): string[] {

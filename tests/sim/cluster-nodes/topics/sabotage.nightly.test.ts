@@ -74,7 +74,11 @@ it('notices a read that leaves a batch out', () => {
 });
 
 it('notices retention that is not asked for', () => {
-  replace(Topics.prototype, 'onProgress', (_, { log }) => log.nextOffset > 100 && log.deleteBefore(50));
+  replace(
+    Topics.prototype,
+    'onProgress',
+    (_, { log }) => log.nextOffset > 100 && log.cut({ ...log.scalars, firstOffset: Math.max(50, log.firstOffset) }),
+  );
   return expectFinding(/^lost: the topic lacks/m);
 });
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands by which an operator gives rights, takes them back, and removes what a caller holds. See ADR 254. */
+/** The commands of an operator: rights, the removal of a caller (ADR 254), and the loss of messages (ADR 262). */
 
 import { EVERY_CALLER, POOLS, TOPIC_RIGHTS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Grants } from '../store/grants.ts';
-import type { Topic } from '../store/topic.ts';
+import { rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { SharedWork } from './shared-work.ts';
@@ -12,7 +12,7 @@ import { SharedWork } from './shared-work.ts';
 /** Each topic has files, so one entry of the log deletes only so many. */
 const DELETED_TOPICS_PER_COMMAND = 200;
 
-export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller'}`> = {
+export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'removeCaller' | 'acceptLoss'}`> = {
   'aeron.grant'({ topics: { grants }, requireRoom }, grant) {
     const earlier = grants.rightsOf(grant.caller, grant.topics);
     if (grant.rights.length === 0) {
@@ -70,6 +70,24 @@ export const ADMIN_COMMANDS: CommandHandlers<`aeron.${'grant' | 'revoke' | 'remo
       state.callers.forget(caller);
       const topicCount = removed.filter(({ kind }) => kind === 'messages').length;
       return { topicCount, consumerCount, grantCount, hasMore: removed.length < owned.length };
+    };
+  },
+
+  'aeron.acceptLoss'(call, { topic: name, loss }) {
+    const { topics } = call;
+    const topic = topics.get(name);
+    if (!topic.log.covers(loss)) {
+      const facts = `topic=${name} firstOffset=${loss.firstOffset} nextOffset=${loss.nextOffset}`;
+      reject('INVALID_INPUT', `the topic has no such part, or retention has deleted it: ${facts}. Verify it again`);
+    }
+    return () => {
+      topic.log.giveUp(loss);
+      for (const consumer of rootOf(topic).consumers.values()) {
+        if (consumer.kind === 'shared') {
+          new SharedWork(call, consumer).onMove();
+        }
+      }
+      topics.onProgress(topic, call.moment.nowMs);
     };
   },
 };

@@ -14,11 +14,12 @@ import { type Execution, reject } from '../../machine/budgets.ts';
 import { requireRoom } from '../../machine/shares.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import { ADMIN_COMMANDS } from './admin-commands.ts';
-import type { CommandHandlers } from './command-handler.ts';
+import type { CommandCall, CommandHandlers } from './command-handler.ts';
 import { CONSUMER_COMMANDS } from './consumer-commands.ts';
 import { Guard } from './guard.ts';
 import { TOPIC_COMMANDS } from './topic-commands.ts';
 import type { TopicDependencies } from './topic-host.ts';
+import { attemptQuery } from './waiting-readers.ts';
 
 const HANDLERS: CommandHandlers<BuiltInCommand> = { ...TOPIC_COMMANDS, ...CONSUMER_COMMANDS, ...ADMIN_COMMANDS };
 const PASSED: Execution = { outcome: { code: null, result: undefined }, length: 0 };
@@ -29,13 +30,20 @@ export function applyBuiltIn(
   name: BuiltInCommand,
   command: Command,
 ): Execution {
+  const { replies } = dependencies;
   let hasRun = false;
+  let isAnswered = false;
+  const answerWith: CommandCall<BuiltInCommand>['answerWith'] = (complete) => {
+    const run = (guard: Guard): Outcome => ({ code: null, result: resultCodecOf(name).pack(complete(guard)) });
+    replies.onLeader(() => replies.answer(session, command.id, attemptQuery(dependencies, session, run)));
+    isAnswered = true;
+  };
   const execution = dependencies.executor.runBuiltIn(true, () => {
-    const change = prepare(dependencies, session, name, command, true);
+    const change = prepare(dependencies, session, name, command, answerWith);
     hasRun = true;
     return { outcome: { code: null, result: resultCodecOf(name).pack(change()) }, length: 0 };
   });
-  return { ...execution, hasRun };
+  return { ...execution, hasRun, isAnswered };
 }
 
 /** Runs only the checks of a command, on the leader alone. */
@@ -46,7 +54,7 @@ export function checkBuiltIn(
   command: Command,
 ): Outcome {
   return dependencies.executor.runBuiltIn(false, () => {
-    prepare(dependencies, session, name, command, false);
+    prepare(dependencies, session, name, command, undefined);
     return PASSED;
   }).outcome;
 }
@@ -64,23 +72,33 @@ export function checkRequest(
   });
 }
 
+/** @param answerWith undefined before the log, where only the checks run. */
 function prepare<Name extends BuiltInCommand>(
   dependencies: TopicDependencies,
   session: ClientSession,
   name: Name,
   { input, idempotencyKey }: Command,
-  isInLog: boolean,
+  answerWith: CommandCall<Name>['answerWith'] | undefined,
 ): () => CallResult<Name> {
   const { executor, state } = dependencies;
   const { rules, moment } = executor;
   if (idempotencyKey !== null) {
     reject('INVALID_INPUT', `a built-in command takes no idempotency key: name=${name}`);
   }
-  const guard = new Guard(dependencies, session, isInLog);
+  const guard = new Guard(dependencies, session, answerWith !== undefined);
   const valid = guard.admit(name, input);
   state.work.total += BUILT_IN_CALLS[name].work;
   return HANDLERS[name](
-    { guard, sessionId: session.id, state, topics: state.topics, rules, moment, requireRoom },
+    {
+      guard,
+      sessionId: session.id,
+      state,
+      topics: state.topics,
+      rules,
+      moment,
+      requireRoom,
+      answerWith: answerWith ?? (() => undefined),
+    },
     valid,
   );
 }

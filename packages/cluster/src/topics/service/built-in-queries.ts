@@ -20,10 +20,10 @@ import {
 import { reject } from '../../machine/budgets.ts';
 import type { ClientSession } from '../../service/client-session.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
-import { consumerInfo, locate, type Topic, topicInfo } from '../store/topic.ts';
+import { consumerInfo, type Topic, topicInfo } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { Guard } from './guard.ts';
-import { readFrom } from './read-messages.ts';
+import { readFrom, verifyFrom } from './read-messages.ts';
 import type { TopicDependencies } from './topic-host.ts';
 import { attemptQuery, type WaitingReaders } from './waiting-readers.ts';
 
@@ -65,20 +65,23 @@ const HANDLERS: QueryHandlers = {
     const topic = topics.get(input.topic);
     const nowMs = Math.max(executor.moment.nowMs, cluster.aeron.platform.clock.epochMs());
     return pageOf(topic.consumers, input, (each) =>
-      guard.maySeeConsumer(topic, each.name) ? consumerInfo(topic, each, nowMs) : undefined,
+      guard.maySeeConsumer(topic, each.name)
+        ? { ...consumerInfo(topic, each), lagMs: topics.readerOf(topic).lagMsOf(each, nowMs) }
+        : undefined,
     );
   },
 
   'aeron.locate'({ topics, origin }, { topic: name, from }) {
     const topic = topics.get(name);
     const isAhead = (placeOf(from)?.offset ?? 0) > topic.log.nextOffset;
-    return isAhead && mayCatchUp(origin) ? WAITS : topic.log.placeAt(locate(topic, from));
+    return isAhead && mayCatchUp(origin) ? WAITS : topics.readerOf(topic).locate(from);
   },
 
   'aeron.read'({ dependencies, topics, guard, origin }, input) {
     const { from, maxLength, only, reader, consumer, epoch } = input;
     const topic = topics.get(input.topic);
-    const readNow = (): ReadResult => readFrom(topic, input, origin.session, guard.filterOf(topic, only, consumer));
+    const readNow = (): ReadResult =>
+      readFrom(topics.readerOf(topic), input, origin.session, guard.filterOf(topic, only, consumer));
     if (origin.at === 'standby') {
       return consumer === null ? readAtStandby(origin.query, topic, input, readNow) : rejectConsumer();
     }
@@ -87,7 +90,7 @@ const HANDLERS: QueryHandlers = {
     }
     origin.readers.add({ ...origin, readerId: reader, topic }, () => ({
       call: 'aeron.read',
-      from: topic.log.placeAt(locate(topic, from === 'last' ? 'now' : from, consumer)),
+      from: topics.readerOf(topic).locate(from === 'last' ? 'now' : from, consumer),
       maxLength,
       // Only the service's own names are kept, so that a reader takes little memory.
       only: only && [...dependencies.executor.rules.events.keys()].filter((each) => only.includes(each)),
@@ -112,6 +115,10 @@ const HANDLERS: QueryHandlers = {
     if (origin.at === 'leader') {
       origin.readers.stop(origin.session, reader);
     }
+  },
+
+  'aeron.verify'({ topics }, { topic, offset }) {
+    return verifyFrom(topics.readerOf(topics.get(topic)), offset);
   },
 
   'aeron.grants'({ topics: { grants } }, page) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The commands about named consumers. See ADR 239 and ADR 240. */
 
-import { POOLS, type Start } from '@aeron/services/internal';
+import { type KnownStart, POOLS } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import { Deliveries } from '../store/deliveries.ts';
+import { Outline } from '../store/outline.ts';
 import {
   activeConsumerOf,
   type Consumer,
@@ -12,12 +13,13 @@ import {
   consumerOwnerOf,
   deadLetterCountOf,
   deadLettersOf,
-  locate,
+  offsetOf,
   type SharedConsumer,
   type SingleConsumer,
   type Topic,
 } from '../store/topic.ts';
 import type { CommandCall, CommandHandlers } from './command-handler.ts';
+import { withRecords } from './read-messages.ts';
 import { SharedWork } from './shared-work.ts';
 
 type ConsumerCommand = `aeron.${'acquire' | 'commit' | 'join' | 'take' | 'reset' | 'dropConsumer' | 'redeliver'}`;
@@ -88,7 +90,7 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     return () => {
       const dead = earlier ?? topics.createDeadLetters(topic, name, facts.owner, moment);
       const deliveries = new Deliveries();
-      topics.addConsumer(topic, {
+      const consumer = topics.addConsumer(topic, {
         kind: 'shared',
         ...facts,
         dead,
@@ -97,7 +99,11 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         dueMs: null,
         isReset: false,
         deadOffset: dead.sentBackOffset,
+        outline: new Outline(facts.offset),
+        deadOutline: new Outline(dead.sentBackOffset),
+        letterParts: [],
       });
+      new SharedWork(call, consumer).onMove();
     };
   },
 
@@ -107,14 +113,22 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     const { guard } = call;
     return () => {
       consumer.hasOtherUsers ||= guard.caller !== consumer.owner;
-      return new SharedWork(call, consumer).take(input, guard.caller, guard.filterOf(topic, null, consumer.name));
+      const result = new SharedWork(call, consumer).take(input, guard.caller);
+      if (result.unread.length > 0) {
+        call.answerWith((onLeader) =>
+          withRecords(call.topics, consumer, result, onLeader.filterOf(topic, null, consumer.name)),
+        );
+      }
+      return result;
     };
   },
 
-  'aeron.reset'({ topics, moment: { nowMs } }, { topic: topicName, consumer: name, from }) {
+  'aeron.reset'(call, { topic: topicName, consumer: name, from }) {
+    const { topics } = call;
+    const { nowMs } = call.moment;
     const topic = topics.get(topicName);
     const consumer = consumerOf(topic, name);
-    const offset = locate(topic, from);
+    const offset = offsetOf(topic, from);
     return () => {
       consumer.offset = offset;
       if (consumer.kind === 'single') {
@@ -122,13 +136,12 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
         consumer.isReset = true;
       } else {
         keepSentBack(consumer);
-        consumer.deliveries = consumer.deliveries.held();
-        consumer.isReset = consumer.deliveries.count > 0;
-        topics.holdings.recountConsumer(consumer);
+        consumer.isReset = true;
+        new SharedWork(call, consumer).onMove();
         topics.onProgress(consumer.dead, nowMs);
       }
       topics.onProgress(topic, nowMs);
-      return consumerInfo(topic, consumer, nowMs);
+      return consumerInfo(topic, consumer);
     };
   },
 
@@ -151,13 +164,14 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
     };
   },
 
-  'aeron.redeliver'({ topics }, { topic: topicName, consumer: name }) {
-    const topic = topics.get(topicName);
-    const { dead } = sharedConsumerOf(topic, name);
+  'aeron.redeliver'(call, { topic: topicName, consumer: name }) {
+    const topic = call.topics.get(topicName);
+    const consumer = sharedConsumerOf(topic, name);
+    const { dead } = consumer;
     return () => {
       const count = deadLetterCountOf(topic, name);
       dead.sentBackOffset = dead.log.nextOffset;
-      topics.changed.add(topic);
+      new SharedWork(call, consumer).onMove();
       return count;
     };
   },
@@ -165,17 +179,20 @@ export const CONSUMER_COMMANDS: CommandHandlers<ConsumerCommand> = {
 
 type NewConsumer = Pick<Consumer, 'name' | 'owner' | 'hasOtherUsers' | 'offset'>;
 
-/** @throws Rejection LIMIT_REACHED, and what `locate` throws. */
+/** @throws Rejection LIMIT_REACHED or UNKNOWN_CONSUMER, and what `offsetOf` throws. */
 function checkNewConsumer(
-  { guard, topics, requireRoom }: Omit<CommandCall<'aeron.acquire'>, 'state'>,
+  { guard, topics, requireRoom }: Omit<CommandCall<'aeron.acquire'>, 'state' | 'answerWith'>,
   topic: Topic,
   name: string,
-  from: Start,
+  from: KnownStart | null,
 ): NewConsumer {
+  if (from === null) {
+    reject('UNKNOWN_CONSUMER', `the consumer is new, and needs a place to begin: topic=${topic.name} consumer=${name}`);
+  }
   const owner = consumerOwnerOf(topic, name) ?? guard.caller;
   requireRoom('consumerNames', topics.holdings.consumerNames.usageOf(owner, POOLS.consumerNames.limit));
   requireRoom('topicConsumers', topic.consumerShares.usageOf(owner, POOLS.topicConsumers.limit));
-  return { name, owner, hasOtherUsers: false, offset: locate(topic, from) };
+  return { name, owner, hasOtherUsers: false, offset: offsetOf(topic, from) };
 }
 
 function newSingleConsumer(facts: NewConsumer): SingleConsumer {

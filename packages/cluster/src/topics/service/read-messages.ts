@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Makes the answer to one read of a topic. */
+/** Puts messages into answers. Only the member that answers does this, so it may read its disk. */
 import {
   type CallInput,
+  type Damage,
+  decodeRecord,
+  type Lease,
   MAX_VALUE_LENGTH,
   type Outcome,
   type Place,
@@ -9,18 +12,28 @@ import {
   type ReadResult,
   RUN_LENGTH,
   type Run,
+  type Taken,
+  type TakeResult,
+  type Verified,
 } from '@aeron/services/internal';
-import { reject } from '../../machine/budgets.ts';
+import { failureOf, reject } from '../../machine/budgets.ts';
 import type { ClientSession } from '../../service/client-session.ts';
-import { locate, type Topic } from '../store/topic.ts';
-import type { Batch } from '../store/topic-log.ts';
+import type { Batch } from '../store/segment-format.ts';
+import type { SharedConsumer } from '../store/topic.ts';
+import type { TopicReader } from '../store/topic-reader.ts';
+import type { Topics } from '../store/topics.ts';
 import type { RecordFilter } from './guard.ts';
+import { isStored, supplyOf } from './shared-work.ts';
 
 /** The longest message at the shortest term length. It applies while a new leader opens its stream to a client. */
 const SHORTEST_MESSAGE_LIMIT = 8 * 1024;
 /** The most that one read passes over because of its filter. */
 const MAX_SKIPPED_COUNT = 2000;
 const MAX_SKIPPED_LENGTH = 1024 ** 2;
+/** The most that one take or one step of a verification reads from the disk. */
+const MAX_READ_LENGTH = 4 * 1024 ** 2;
+/** So many fit the shortest answer. */
+const MAX_DAMAGE_COUNT = 8;
 
 /** The answer to a read that has found nothing new. */
 export function nothingAt(place: Place): Outcome {
@@ -29,26 +42,35 @@ export function nothingAt(place: Place): Outcome {
 
 /**
  * About `maxLength` bytes of messages, but at least one. The result has no runs at the end of the topic, or if the
- * filter has refused all that it has seen.
+ * filter has refused all that it has seen. It ends before damage, so the next read gets that error.
  */
 export function readFrom(
-  topic: Topic,
+  reader: TopicReader,
   { from, maxLength, consumer }: Pick<CallInput<'aeron.read'>, 'from' | 'maxLength' | 'consumer'>,
   session: ClientSession,
   filter: RecordFilter | undefined,
 ): ReadResult {
-  const { log } = topic;
+  const { log } = reader.topic;
   if (from === 'last') {
-    return lastOf(topic, filter);
+    return lastOf(reader, filter);
   }
-  const start = log.placeAt(locate(topic, from, consumer));
+  const start = reader.locate(from, consumer);
   const runs: Run[] = [];
   let next: Place = start;
   // Half of a message is left for the fields of the answer.
   let room = Math.min(maxLength, MAX_VALUE_LENGTH, (session.maxMessageLength ?? SHORTEST_MESSAGE_LIMIT) / 2);
   let skippedCount = 0;
   let skippedLength = 0;
-  for (const batch of log.batchesFrom(start.offset)) {
+  while (next.offset < log.nextOffset) {
+    const loss = log.lossAt(next.offset);
+    if (loss !== undefined) {
+      next = { offset: loss.nextOffset, fingerprint: loss.fingerprint };
+      continue;
+    }
+    const batch = next === start ? reader.requireBatchAt(next.offset) : reader.batchAt(next.offset);
+    if (batch === undefined) {
+      break;
+    }
     // Without a filter, a run is as long as there is room. With one, it is a single record.
     for (let first = next.offset; first < batch.nextOffset; first = next.offset) {
       const end = filter === undefined ? endWithin(batch, first, room - RUN_LENGTH) : first + 1;
@@ -81,23 +103,109 @@ function endWithin(batch: Batch, first: number, room: number): number {
 }
 
 /** The newest message that the filter lets through. @throws Rejection LIMIT_REACHED if it refuses too many. */
-function lastOf({ log, name }: Topic, filter: RecordFilter | undefined): ReadResult {
-  const next = log.placeAt(log.nextOffset);
+function lastOf(reader: TopicReader, filter: RecordFilter | undefined): ReadResult {
+  const { log, name } = reader.topic;
+  const next = log.end;
+  let skippedCount = 0;
   let skippedLength = 0;
   for (let offset = log.nextOffset - 1; offset >= log.firstOffset; offset--) {
-    const batch = log.batchAt(offset);
+    const loss = log.lossAt(offset);
+    if (loss !== undefined) {
+      offset = loss.firstOffset;
+      continue;
+    }
+    const batch = reader.requireBatchAt(offset);
     const record = batch.recordAt(offset);
     if (filter?.(record) !== false) {
       return {
         runs: [{ offset, timeMs: batch.timeMs, fingerprint: batch.fingerprint, records: record }],
-        start: log.placeAt(offset),
+        start: reader.placeAt(offset),
         next,
       };
     }
     skippedLength += record.length;
-    if (log.nextOffset - offset === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
-      reject('LIMIT_REACHED', `the caller sees none of the newest ${log.nextOffset - offset} events: topic=${name}`);
+    if (++skippedCount === MAX_SKIPPED_COUNT || skippedLength > MAX_SKIPPED_LENGTH) {
+      reject('LIMIT_REACHED', `the caller sees none of the newest ${skippedCount} events: topic=${name}`);
     }
   }
   return { runs: [], start: next, next };
+}
+
+/** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
+export function originOf(batch: Batch, { offset, isSentBack }: Pick<Lease, 'offset' | 'isSentBack'>) {
+  const record = batch.recordAt(offset);
+  if (!isSentBack) {
+    return { offset, timeMs: batch.timeMs, record };
+  }
+  const { headers } = decodeRecord(record, 0);
+  return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
+}
+
+/** Adds the records to the leases that the members have agreed on. The worker gives back those that stay unread. */
+export function withRecords(
+  topics: Topics,
+  { dead }: SharedConsumer,
+  result: TakeResult,
+  filter: RecordFilter | undefined,
+): TakeResult {
+  const [ofMessages, ofLetters] = [topics.readerOf(dead.root), topics.readerOf(dead)];
+  const messages: Taken[] = [];
+  const hidden: number[] = [];
+  const unread: Lease[] = [];
+  let refusal: TakeResult['refusal'] = null;
+  for (const each of result.unread) {
+    const { lease, deliveryCount } = each;
+    const reader = each.isSentBack ? ofLetters : ofMessages;
+    if (refusal !== null || !isStored(reader.topic, each.offset) || reader.readLength > MAX_READ_LENGTH) {
+      unread.push(each);
+      continue;
+    }
+    try {
+      const { offset, timeMs, record } = originOf(reader.requireBatchAt(each.offset), each);
+      if (filter?.(record) === false) {
+        hidden.push(lease);
+      } else {
+        messages.push({ lease, offset, timeMs, deliveryCount, record });
+      }
+    } catch (thrown) {
+      refusal = failureOf(thrown);
+      unread.push(each);
+    }
+  }
+  return { ...result, messages, hidden, unread, refusal };
+}
+
+/**
+ * Whether a worker should take, given that its consumer has work. It should not if the next message is damaged.
+ *
+ * @throws what `requireBatchAt` throws, once the workers have ended the messages that they hold.
+ */
+export function isWorthTaking(topics: Topics, consumer: SharedConsumer): boolean {
+  const { ready, isHeld } = consumer.deliveries;
+  const { topic, outline } = supplyOf(consumer);
+  if (ready.size > 0 || outline.count > 0 || !isStored(topic, outline.offset)) {
+    return true;
+  }
+  const reader = topics.readerOf(topic);
+  return (isHeld ? reader.batchAt(outline.offset) : reader.requireBatchAt(outline.offset)) !== undefined;
+}
+
+/** One step through the files of a topic, also through the part that retention has cut off but not freed. */
+export function verifyFrom(reader: TopicReader, firstOffset: number): Verified {
+  const { log } = reader.topic;
+  const damage: Damage[] = [];
+  let nextOffset = Math.max(firstOffset, log.segments[0]?.firstOffset ?? log.nextOffset);
+  while (nextOffset < log.nextOffset && reader.readLength < MAX_READ_LENGTH && damage.length < MAX_DAMAGE_COUNT) {
+    const block = reader.verifyBlockAt(nextOffset);
+    damage.push(...block.damage.filter((each) => each.firstOffset >= nextOffset || each.nextOffset > nextOffset));
+    nextOffset = block.nextOffset;
+  }
+  // A damaged index has no offsets, so the next step could not begin with it.
+  const count = damage[MAX_DAMAGE_COUNT]?.firstOffset === nextOffset ? damage.length : MAX_DAMAGE_COUNT;
+  return {
+    damage: damage.slice(0, count),
+    nextOffset: damage[count]?.firstOffset ?? nextOffset,
+    firstOffset: log.firstOffset,
+    endOffset: log.nextOffset,
+  };
 }

@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Hands out the messages of shared consumers, and stores their dead letters. It runs on all members. See ADR 240. */
+/**
+ * Hands out the messages of shared consumers, and stores their dead letters. It runs on all members, and reads no file.
+ * See ADR 240 and ADR 262.
+ */
 
+import { mix } from '@aeron/core/internal';
 import {
   type CallInput,
-  decodeRecord,
-  keyHashOf,
+  type Lease,
   MAX_VALUE_LENGTH,
   TAKEN_LENGTH,
-  type Taken,
   type TakeResult,
   withOwnHeaders,
 } from '@aeron/services/internal';
 import { type Work, workOfBytes } from '../../machine/budgets.ts';
 import type { Moment } from '../../machine/cluster-time.ts';
-import type { Delivery, FailureRules, MessagePlace } from '../store/deliveries.ts';
+import type { Delivery, FailureRules } from '../store/deliveries.ts';
+import type { NoteSubject } from '../store/note-queue.ts';
+import { OUTLINED_LENGTH, type Outline } from '../store/outline.ts';
 import { isTopicFull, keptOffsetOf } from '../store/retention.ts';
-import { type DeadLetters, type RootTopic, rejectGone, type SharedConsumer } from '../store/topic.ts';
-import type { Batch, TopicLog } from '../store/topic-log.ts';
+import { BLOCK_LENGTH } from '../store/segment-format.ts';
+import { type DeadLetters, type RootTopic, rejectGone, type SharedConsumer, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import type { CommandCall } from './command-handler.ts';
-import type { RecordFilter } from './guard.ts';
 
 /** The work of looking at one message, and of reading its block. One call or one timer stops at the limit. */
 const MESSAGE_WORK = 16;
@@ -27,41 +30,70 @@ const BLOCK_WORK = 4096;
 const WORK_LIMIT = 64 * BLOCK_WORK;
 /** Letters that fail again may exceed a full share by this factor, or one of them would keep all from being freed. */
 const SENT_BACK_ALLOWANCE = 1.2;
+/** The leader reads about this far ahead of the workers, so its cache still has the messages when they take them. */
+export const AHEAD_LENGTH = 2 * 1024 ** 2;
 
-export function hasWork({ holdings }: Topics, consumer: SharedConsumer): boolean {
-  const { dead, deliveries } = consumer;
-  const hasUnseen = consumer.offset < dead.root.log.nextOffset || consumer.deadOffset < dead.sentBackOffset;
-  return !consumer.isReset && (deliveries.ready.size > 0 || (hasUnseen && holdings.mayHoldMore(consumer)));
+/** Where the next messages of a consumer come from. Dead letters that were sent back come first. */
+export interface Supply {
+  readonly topic: Topic;
+  readonly outline: Outline;
+  readonly endOffset: number;
 }
 
-/** A message with its bytes. For a dead letter that was sent back, offset and time are those of its first copy. */
-type StoredMessage = Pick<Taken, 'offset' | 'timeMs'> & { readonly record: Buffer };
+/** What the leader has read for a shared consumer. */
+export interface WorkNote {
+  readonly outline: { readonly topicId: number; readonly offset: number; readonly rows: Uint8Array } | null;
+  readonly letters: readonly LetterPart[];
+}
 
-/** Reads one topic for one entry of the log, and charges each block once. */
-class CountedReader {
-  readonly #log: TopicLog;
-  readonly #work: Work;
-  /** The cache must not change the work, because that differs between the members. */
-  readonly #blockOffsets = new Set<number>();
-  #last: Batch | undefined;
+/** A part of the record of a dying message. */
+export interface LetterPart {
+  readonly topicId: number;
+  readonly offset: number;
+  readonly start: number;
+  /** Null if the leader can't read the message. */
+  readonly found: { readonly originOffset: number; readonly timeMs: number; readonly bytes: Uint8Array } | null;
+}
 
-  constructor(log: TopicLog, work: Work) {
-    this.#log = log;
-    this.#work = work;
-  }
+export function supplyOf({ dead, deadOffset, outline, deadOutline }: SharedConsumer): Supply {
+  return deadOffset < dead.sentBackOffset
+    ? { topic: dead, outline: deadOutline, endOffset: dead.sentBackOffset }
+    : { topic: dead.root, outline, endOffset: dead.root.log.nextOffset };
+}
 
-  /** @returns undefined if the message was deleted. */
-  batchAt(offset: number): Batch | undefined {
-    if (offset < this.#log.firstOffset) {
-      return undefined;
-    }
-    if (this.#last === undefined || offset < this.#last.firstOffset || offset >= this.#last.nextOffset) {
-      this.#last = this.#log.batchAt(offset);
-      this.#work.total += this.#blockOffsets.has(this.#last.blockOffset) ? 0 : BLOCK_WORK;
-      this.#blockOffsets.add(this.#last.blockOffset);
-    }
-    return this.#last;
-  }
+/** The topic that has the message of a delivery. */
+export function homeOf({ dead }: SharedConsumer, { isSentBack }: Pick<Delivery, 'isSentBack'>): Topic {
+  return isSentBack ? dead : dead.root;
+}
+
+/** Whether neither retention nor an operator has taken the message away. */
+export function isStored({ log }: Topic, offset: number): boolean {
+  return offset >= log.firstOffset && log.lossAt(offset) === undefined;
+}
+
+/** Whether a take would get a message or an error, or would ask for a note. */
+export function hasWork({ holdings, notes }: Topics, consumer: SharedConsumer): boolean {
+  const { outline, endOffset } = supplyOf(consumer);
+  const hasUnseen = outline.offset < endOffset && (outline.count > 0 || !notes.has(subjectOf(consumer)));
+  return !consumer.isReset && (consumer.deliveries.ready.size > 0 || (hasUnseen && holdings.mayHoldMore(consumer)));
+}
+
+/** The number of messages that the next note should describe. */
+export function wantedCountOf({ holdings }: Topics, consumer: SharedConsumer): number {
+  const { topic, outline, endOffset } = supplyOf(consumer);
+  const limit = holdings.outlineLimitOf(consumer);
+  const isLow = outline.count <= limit / 2 && outline.recordsLength < AHEAD_LENGTH / 2;
+  return isLow && isStored(topic, outline.nextOffset)
+    ? Math.max(0, Math.min(limit - outline.count, endOffset - outline.nextOffset))
+    : 0;
+}
+
+export function letterStartOf({ letterParts }: SharedConsumer): number {
+  return letterParts.reduce((sum, { length }) => sum + length, 0);
+}
+
+function subjectOf({ owner, dead, name }: SharedConsumer): NoteSubject {
+  return { owner, topic: dead.root.name, consumer: name };
 }
 
 /** What one entry of the log does with one shared consumer. */
@@ -75,8 +107,6 @@ export class SharedWork {
   readonly #workEnd: number;
   readonly #rules: FailureRules;
   readonly #deadLetterDiskLength: number;
-  readonly #messages: CountedReader;
-  readonly #letters: CountedReader;
 
   /** @param workShare the part of one entry's work that this consumer gets. */
   constructor(
@@ -92,25 +122,47 @@ export class SharedWork {
     this.#moment = moment;
     this.#work = state.work;
     this.#workEnd = state.work.total + Math.floor(workShare * WORK_LIMIT);
-    this.#rules = { policy, nowMs: moment.nowMs, bury: (delivery, error) => this.#bury(delivery, error) };
+    this.#rules = { policy, nowMs: moment.nowMs };
     this.#deadLetterDiskLength = rules.limits.deadLetterDiskLength;
-    this.#messages = new CountedReader(dead.root.log, state.work);
-    this.#letters = new CountedReader(dead.log, state.work);
   }
 
   /**
-   * Applies the report of a worker, and gives it further messages.
+   * Applies the report of a worker, and gives it the leases of further messages. The leader adds their records.
    *
    * @throws Rejection MESSAGES_GONE, after the report has been applied.
    */
-  take(input: CallInput<'aeron.take'>, caller: string, filter: RecordFilter | undefined): TakeResult {
+  take(input: CallInput<'aeron.take'>, caller: string): TakeResult {
     const consumer = this.#consumer;
-    const { messages, lost } = this.#changing(() => {
+    const { unread, lost } = this.#changing(() => {
       const settled = consumer.deliveries.settle(input, this.#rules);
       this.#wakeAt(settled.dueMs);
-      return { messages: consumer.isReset ? [] : this.#handOut(input, caller, filter), lost: settled.lost };
+      return { unread: consumer.isReset ? [] : this.#handOut(input, caller), lost: settled.lost };
     });
-    return { messages, hasMore: hasWork(this.#topics, consumer), lost };
+    return { messages: [], unread, hidden: [], refusal: null, hasMore: hasWork(this.#topics, consumer), lost };
+  }
+
+  /** The consumer is new, or its next message has changed. */
+  onMove(): void {
+    this.#changing(() => undefined);
+  }
+
+  /**
+   * The consumer may have changed since the leader has read this. What no longer fits is left out.
+   *
+   * @returns whether the consumer needs another note.
+   */
+  onNote({ outline: described, letters }: WorkNote): boolean {
+    const { topic, outline } = supplyOf(this.#consumer);
+    const fits = described?.topicId === topic.log.scalars.topicId && described.offset === outline.nextOffset;
+    if (fits) {
+      outline.add(described.rows.subarray(0, OUTLINED_LENGTH * wantedCountOf(this.#topics, this.#consumer)));
+    }
+    for (const part of letters) {
+      this.#onLetterPart(part);
+    }
+    this.#afterChange();
+    // At a damaged message, asking again would never end. The next take asks.
+    return this.#needsNote(!fits || described.rows.length > 0);
   }
 
   takeBackFrom(caller: string): void {
@@ -124,55 +176,81 @@ export class SharedWork {
     this.#wakeAt(this.#changing(() => deliveries.expire(this.#rules, () => this.#mayGoOn())));
   }
 
-  #handOut(
-    { count, maxLength, deadlineMs }: CallInput<'aeron.take'>,
-    caller: string,
-    filter: RecordFilter | undefined,
-  ): Taken[] {
+  #handOut({ count, maxLength, deadlineMs }: CallInput<'aeron.take'>, caller: string): Lease[] {
     const { deliveries, name } = this.#consumer;
+    const { scalars } = this.#topics;
     const { nowMs } = this.#moment;
-    const messages: Taken[] = [];
+    const leases: Lease[] = [];
+    const blocks = new Set<number>();
     let room = Math.min(maxLength, MAX_VALUE_LENGTH);
-    for (const delivery of this.#candidates(() => messages.length < count)) {
-      const message = delivery && this.#messageAt(delivery);
-      if (delivery === undefined || (message === undefined && !delivery.isSentBack)) {
+    for (const delivery of this.#candidates(() => leases.length < count)) {
+      if (delivery === undefined || (!delivery.isSentBack && delivery.offset < this.#topic.log.firstOffset)) {
         const offset = delivery?.offset ?? this.#consumer.offset;
-        return messages.length > 0 ? messages : rejectGone(this.#topic, `offset=${offset}`, name);
+        return leases.length > 0 ? leases : rejectGone(this.#topic, `offset=${offset}`, name);
       }
-      if (message === undefined || filter?.(message.record) === false) {
-        deliveries.finish(delivery); // it is a dead letter that was deleted, or an event that the caller may not see
+      const { offset, isSentBack, length } = delivery;
+      const home = homeOf(this.#consumer, delivery);
+      if (!isStored(home, offset)) {
+        deliveries.finish(delivery); // it is a dead letter that was deleted, or an operator has given it up
         continue;
       }
-      const { offset, timeMs, record } = message;
-      room -= TAKEN_LENGTH + record.length;
-      if (room < 0 && messages.length > 0) {
+      room -= TAKEN_LENGTH + length;
+      if (room < 0 && leases.length > 0) {
         break;
       }
+      const blockCount = blocks.size;
+      this.#work.total +=
+        workOfBytes(length) + BLOCK_WORK * (blocks.add(likelyBlockOf(home, offset)).size - blockCount);
       const lease = this.#topics.nextToken(nowMs);
       this.#wakeAt(nowMs + deadlineMs);
       deliveries.hold(delivery, lease, nowMs + deadlineMs, caller);
-      messages.push({ lease, offset, timeMs, deliveryCount: delivery.count, record });
+      // The members can't compare the answer, because only the leader has it.
+      scalars.resultHash = mix(mix(mix(scalars.resultHash, lease), offset), delivery.count);
+      leases.push({ lease, offset, isSentBack, deliveryCount: delivery.count });
     }
-    return messages;
+    return leases;
   }
 
   #changing<Result>(change: () => Result): Result {
-    const consumer = this.#consumer;
-    const topics = this.#topics;
-    const { nowMs } = this.#moment;
     try {
       return change();
     } finally {
-      if (consumer.isReset) {
-        consumer.deliveries = consumer.deliveries.held();
-        consumer.isReset = consumer.deliveries.count > 0;
+      this.#afterChange();
+      if (this.#needsNote(true)) {
+        this.#topics.notes.ask(subjectOf(this.#consumer));
       }
-      if (consumer.deliveries.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
-        this.#onLettersDone();
-      }
-      topics.holdings.recountConsumer(consumer);
-      topics.onProgress(this.#topic, nowMs);
     }
+  }
+
+  #afterChange(): void {
+    const consumer = this.#consumer;
+    const topics = this.#topics;
+    this.#nextToBury();
+    if (consumer.isReset) {
+      consumer.deliveries = consumer.deliveries.held();
+      consumer.isReset = consumer.deliveries.count > 0;
+    }
+    this.#skipMissing();
+    if (consumer.deliveries.sentBackCount === 0 && this.#dead.doneOffset !== consumer.deadOffset) {
+      this.#onLettersDone();
+    }
+    topics.holdings.recountConsumer(consumer);
+    topics.onProgress(this.#topic, this.#moment.nowMs);
+  }
+
+  #needsNote(mayReadOn: boolean): boolean {
+    const consumer = this.#consumer;
+    return consumer.deliveries.dying.size > 0 || (mayReadOn && wantedCountOf(this.#topics, consumer) > 0);
+  }
+
+  /** Passes over dead letters that were deleted, and over all that an operator has given up. */
+  #skipMissing(): void {
+    const consumer = this.#consumer;
+    const { log, sentBackOffset } = this.#dead;
+    consumer.offset = this.#topic.log.skipLost(consumer.offset);
+    consumer.deadOffset = Math.min(log.skipLost(Math.max(consumer.deadOffset, log.firstOffset)), sentBackOffset);
+    consumer.outline.moveTo(consumer.offset);
+    consumer.deadOutline.moveTo(consumer.deadOffset);
   }
 
   /** Letters that were sent back and are done stay readable, unless they would take the room of new ones. */
@@ -195,8 +273,7 @@ export class SharedWork {
   *#candidates(isWanted: () => boolean): Generator<Delivery | undefined> {
     const consumer = this.#consumer;
     const { deliveries } = consumer;
-    const { log, sentBackOffset } = this.#dead;
-    consumer.deadOffset = Math.max(consumer.deadOffset, Math.min(log.firstOffset, sentBackOffset));
+    this.#skipMissing();
     for (const delivery of deliveries.ready) {
       if (!(isWanted() && this.#mayGoOn())) {
         return;
@@ -204,58 +281,63 @@ export class SharedWork {
       yield delivery;
     }
     while (isWanted() && this.#topics.holdings.mayHoldMore(consumer) && this.#mayGoOn()) {
-      const isSentBack = consumer.deadOffset < sentBackOffset;
-      if (!isSentBack && consumer.offset === this.#topic.log.nextOffset) {
-        return;
-      }
-      const place = { isSentBack, offset: isSentBack ? consumer.deadOffset : consumer.offset };
-      const batch = this.#batchAt(place);
-      if (batch === undefined) {
+      const { topic, outline } = supplyOf(consumer);
+      if (outline.offset < topic.log.firstOffset) {
         return yield undefined;
       }
-      consumer[isSentBack ? 'deadOffset' : 'offset']++;
-      const delivery = deliveries.add(place, keyHashOf(batch.records, batch.startOf(place.offset)));
+      if (outline.count === 0) {
+        return;
+      }
+      const isSentBack = topic === this.#dead;
+      const { offset, length, keyHash } = outline.shift();
+      consumer[isSentBack ? 'deadOffset' : 'offset'] = offset + 1;
+      const delivery = deliveries.add({ isSentBack, offset, length }, keyHash);
       if (delivery !== undefined) {
         yield delivery;
       }
     }
   }
 
-  #batchAt({ isSentBack, offset }: MessagePlace): Batch | undefined {
-    return (isSentBack ? this.#letters : this.#messages).batchAt(offset);
+  /** @returns the oldest dying message, after those that can't become dead letters have left that state. */
+  #nextToBury(): Delivery | undefined {
+    const consumer = this.#consumer;
+    const { deliveries } = consumer;
+    for (const delivery of deliveries.dying) {
+      if (!isStored(homeOf(consumer, delivery), delivery.offset)) {
+        deliveries.release(delivery); // if retention has deleted the message, the next worker learns of that
+      } else if (this.#hasRoomToBury(delivery)) {
+        return delivery;
+      } else {
+        this.#wakeAt(deliveries.spare(delivery, this.#rules));
+      }
+      consumer.letterParts = [];
+    }
+    return undefined;
   }
 
-  /** @returns undefined if the message was deleted. */
-  #messageAt(place: MessagePlace): StoredMessage | undefined {
-    const batch = this.#batchAt(place);
-    if (batch === undefined) {
-      return undefined;
+  #onLetterPart({ topicId, offset, start, found }: LetterPart): void {
+    const consumer = this.#consumer;
+    const delivery = this.#nextToBury();
+    const isSameMessage = delivery?.offset === offset && homeOf(consumer, delivery).log.scalars.topicId === topicId;
+    if (!isSameMessage || start !== letterStartOf(consumer)) {
+      return;
     }
-    const record = batch.recordAt(place.offset);
-    if (!place.isSentBack) {
-      return { offset: place.offset, timeMs: batch.timeMs, record };
+    const { letterParts } = consumer;
+    consumer.letterParts = [];
+    if (found === null) {
+      this.#wakeAt(consumer.deliveries.spare(delivery, this.#rules));
+    } else if (start + found.bytes.length < delivery.length) {
+      consumer.letterParts = [...letterParts, new Uint8Array(found.bytes)];
+    } else {
+      const letter = withOwnHeaders(Buffer.concat([...letterParts, found.bytes]), {
+        'aeron-offset': String(found.originOffset),
+        'aeron-time-ms': String(found.timeMs),
+        'aeron-deliveries': String(delivery.count),
+        'aeron-error': delivery.error ?? '',
+      });
+      this.#topics.append(this.#dead, letter, 1, this.#moment);
+      consumer.deliveries.finish(delivery);
     }
-    const { headers } = decodeRecord(record, 0);
-    return { offset: Number(headers['aeron-offset']), timeMs: Number(headers['aeron-time-ms']), record };
-  }
-
-  #bury(delivery: Delivery, error: string): ReturnType<FailureRules['bury']> {
-    const message = this.#messageAt(delivery);
-    if (message === undefined) {
-      return 'gone';
-    }
-    if (!this.#hasRoomToBury(delivery)) {
-      return 'full';
-    }
-    const letter = withOwnHeaders(message.record, {
-      'aeron-offset': String(message.offset),
-      'aeron-time-ms': String(message.timeMs),
-      'aeron-deliveries': String(delivery.count),
-      'aeron-error': error,
-    });
-    this.#work.total += workOfBytes(letter.length);
-    this.#topics.append(this.#dead, letter, 1, this.#moment);
-    return 'stored';
   }
 
   #hasRoomToBury({ isSentBack }: Delivery): boolean {
@@ -273,4 +355,10 @@ export class SharedWork {
       this.#topics.wakeAt(dueMs);
     }
   }
+}
+
+/** The number of the block that a message would be in, if all messages of its topic had the same length. */
+function likelyBlockOf({ log }: Topic, offset: number): number {
+  const count = log.nextOffset - (log.segments[0]?.firstOffset ?? 0);
+  return Math.floor((offset * (log.length / count)) / BLOCK_LENGTH);
 }

@@ -11,6 +11,7 @@ import { encodeRecord } from '@aeron/services/wire/records';
 import { TAKE_RESULT } from '@aeron/services/wire/results';
 import * as v from 'valibot';
 import { QUEUE_LENGTH } from '../../machine/record-queue.ts';
+import { emptyLossOf } from '../../typed/service/fixtures/valid-inputs.ts';
 import { Requests } from '../../typed/service/requests.ts';
 import { ServiceState } from '../../typed/state/service-state.ts';
 import { memoryFiles } from '../store/fixtures/memory-files.ts';
@@ -38,6 +39,7 @@ function start(
   reserveLength = RESERVE_LENGTH,
 ) {
   const answers: unknown[][] = [];
+  const notes: Buffer[] = [];
   const sessions = new Map<string, never>();
   const sessionOf = (name: string): never => {
     const send = (bytes: Uint8Array) => answers.push(decode(bytes.slice()) as unknown[]);
@@ -51,6 +53,8 @@ function start(
     markRefused: nothing,
     aeron: { platform: { clock: { nanoTime: () => 0 } } },
     scheduleTimer: nothing,
+    maxOfferLength: 16_352,
+    offerOwn: (note: Uint8Array) => notes.push(Buffer.from(note)),
     asQuery: (act: () => void) => act(),
   };
   const files = new Map<string, Buffer>();
@@ -62,9 +66,15 @@ function start(
     runTopicQuery: (_, answer) => answer(),
   });
   requests.onMessage(undefined, [rules.version, outlineOf(rules), 'secret', 2 ** 32, diskLength, reserveLength]);
+  const logNotes = (): void => {
+    for (let note = notes.shift(); note !== undefined; note = notes.shift()) {
+      requests.onMessage(undefined, decode(note));
+    }
+  };
   const send = (name: string, message: unknown): unknown[] => {
     const { length } = answers;
     requests.onMessage(sessionOf(name), decode(Buffer.from(encode(message))));
+    logNotes();
     return answers.splice(length, 1)[0] as unknown[];
   };
   let id = 1;
@@ -98,6 +108,7 @@ function start(
     for (let dueMs = state.scalars.topicTimerMs; dueMs !== null && dueMs <= endMs; dueMs = state.scalars.topicTimerMs) {
       cluster.time = dueMs;
       requests.onTimer(TOPICS_TIMER_ID);
+      logNotes();
       entryCount++;
     }
     cluster.time = endMs;
@@ -157,7 +168,7 @@ it('dead letters have a limit, at which a message stays with its consumer', () =
   }
   const topic = state.topics.get('t');
   expect([...files.values()].reduce((sum, { length }) => sum + length, 0)).toBeLessThan(3 * MIB);
-  expect(consumerInfo(topic, topic.consumers.get('c') as never, 0)).toMatchObject({ lagMessages: 1 });
+  expect(consumerInfo(topic, topic.consumers.get('c') as never)).toMatchObject({ lagMessages: 1 });
 });
 
 it('access lists and the files of a topic are bounded', () => {
@@ -204,7 +215,9 @@ it('a worker that may not see an event does not take it from one that may', () =
   const of = { ...OF, topic: '$events' };
   ann.codeOf('aeron.join', { ...of, ...JOIN });
   ann.codeOf('place', null);
-  expect([eve.codeOf('aeron.take', { ...of, ...TAKE }), ann.take(of).messages.length]).toEqual(['FORBIDDEN', 1]);
+  const { refusal, messages, unread } = eve.take(of);
+  eve.take({ ...of, count: 0, returned: unread.map(({ lease }) => lease) });
+  expect([refusal?.code, messages, ann.take(of).messages]).toMatchObject(['FORBIDDEN', [], [{ deliveryCount: 1 }]]);
 });
 
 it('a standby refuses a query with a stray field', () => {
@@ -528,11 +541,16 @@ describe('removing a caller', () => {
 });
 
 it('a command makes only those pools grow that its row names', () => {
-  const { callerOf, requests } = start();
+  const { callerOf, requests, state } = start();
   const { codeOf, take } = callerOf('member');
   const named = { ...OF, consumer: 'single' };
   const grant = { caller: 'eve', topics: '*', rights: ['read'] };
-  const records = Buffer.concat(range(1000).map((index) => recordOf(0, `${index}`)));
+  const records = Buffer.concat(range(999).map((index) => recordOf(0, `${index}`)));
+  const preparations: Partial<Record<BuiltInCommand, () => unknown>> = {
+    'aeron.publish': () => codeOf('aeron.join', { ...OF, ...JOIN, consumer: 'early' }),
+    'aeron.acquire': () => codeOf('aeron.publish', { topic: 't', records: recordOf(0) }),
+    'aeron.reset': () => codeOf('aeron.reset', { ...OF, from: 'now' }),
+  };
   const inputs: Record<BuiltInCommand, () => object> = {
     'aeron.create': () => ({ topic: 't', settings: {} }),
     'aeron.configure': () => ({ topic: 't', settings: { keepUnread: true } }),
@@ -542,14 +560,16 @@ it('a command makes only those pools grow that its row names', () => {
     'aeron.join': () => ({ ...OF, ...JOIN }),
     'aeron.take': () => ({ ...OF, ...TAKE, count: 100, failed: [{ lease: take().messages[0]?.lease, error: '' }] }),
     'aeron.redeliver': () => OF,
-    'aeron.reset': () => ({ ...OF, from: 'now' }),
+    'aeron.reset': () => ({ ...OF, from: { offset: 200 } }),
     'aeron.dropConsumer': () => OF,
     'aeron.grant': () => grant,
     'aeron.revoke': () => grant,
     'aeron.removeCaller': () => ({ caller: 'eve', heir: null, isForced: false }),
+    'aeron.acceptLoss': () => ({ topic: 't', loss: emptyLossOf(state.topics.get('t')) }),
     'aeron.delete': () => ({ topic: 't' }),
   };
   for (const name of Object.keys(inputs).filter(isBuiltInCommand)) {
+    preparations[name]?.();
     const before = requests.usage();
     const code = codeOf(name, inputs[name]());
     const grown = POOL_NAMES.filter(

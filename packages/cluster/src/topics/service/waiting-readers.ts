@@ -18,7 +18,7 @@ import type { ClientSession } from '../../service/client-session.ts';
 import { activeConsumerOf, type Consumer, consumerOf, rootOf, type Topic } from '../store/topic.ts';
 import type { Topics } from '../store/topics.ts';
 import { Guard, type RecordFilter } from './guard.ts';
-import { nothingAt, readFrom } from './read-messages.ts';
+import { isWorthTaking, nothingAt, readFrom } from './read-messages.ts';
 import { hasWork } from './shared-work.ts';
 import type { TopicDependencies } from './topic-host.ts';
 
@@ -250,7 +250,8 @@ export class WaitingReaders {
     }
     guard.requireRight(wait.call, { topic: topic.name, consumer: wait.consumer });
     if (wait.call === 'aeron.await') {
-      reader.isWoken = isAvailable(topics, consumerOf(topic, wait.consumer));
+      const consumer = consumerOf(topic, wait.consumer);
+      reader.isWoken = isAvailable(topics, consumer) && (consumer.kind === 'single' || isWorthTaking(topics, consumer));
       return reader.isWoken ? DONE : undefined;
     }
     if (wait.consumer !== null) {
@@ -260,7 +261,7 @@ export class WaitingReaders {
       return undefined;
     }
     const filter = guard.filterOf(topic, wait.only, wait.consumer);
-    const result = readFrom(topic, wait, reader.session, filter && charged(filter, reader));
+    const result = readFrom(topics.readerOf(topic), wait, reader.session, filter && charged(filter, reader));
     wait.from = result.next;
     reader.servedLength += Math.max(
       SERVED_READ_LENGTH,

@@ -6,21 +6,20 @@
  * ```text
  *  behind its key ──▶ ready ──▶ held ──▶ done
  *                       ▲        │ failed, or its deadline has passed
- *                       └─ delayed ◀─┴──▶ dead, after the last delivery
+ *                       └─ delayed ◀─┴──▶ dying, after the last delivery ──▶ dead
  * ```
  *
- * Of the messages with one key, only the oldest is ready, held or delayed. So no two workers hold the same key.
+ * Of the messages with one key, only the oldest is past the first state. So no two workers hold the same key.
  */
 
 import { assert, fail } from '@aeron/core/internal';
 import { NO_KEY, type RetryPolicy, type Settlement } from '@aeron/services/internal';
 
-/** What the heap needs for a delivery with the entry of its key, and for a message or a dead letter behind it. */
+/** What the heap needs for a delivery with the entry of its key, and for a message behind it. */
 const DELIVERY_LENGTH = 384;
-const BEHIND_LENGTH = 16;
-const BEHIND_LETTER_LENGTH = 64;
-/** The least wait of a message for which the dead letters have no room. */
-const FULL_WAIT_MS = 10_000;
+const BEHIND_LENGTH = 24;
+/** The least wait of a message that can't become a dead letter now. */
+const SPARED_WAIT_MS = 10_000;
 const DEADLINE_ERROR = 'the deadline has passed';
 
 /** Where a message is stored. */
@@ -28,6 +27,8 @@ export interface MessagePlace {
   /** Whether it is a dead letter that was sent back. Then the offset is one of the consumer's dead letters. */
   readonly isSentBack: boolean;
   readonly offset: number;
+  /** That of its record. */
+  readonly length: number;
 }
 
 export interface Delivery extends MessagePlace {
@@ -40,31 +41,37 @@ export interface Delivery extends MessagePlace {
   holder: string | null;
   /** The deadline while it is held, and the end of the wait while it is delayed. */
   dueMs: number;
+  /** The error for its dead letter while it is dying; otherwise null. */
+  error: string | null;
 }
 
-/** A key can have many messages behind it, so each message of the topic itself is kept as its bare offset. */
-type Behind = number | MessagePlace;
+/**
+ * A key can have many messages behind it, so each is only two numbers: its offset and its length. The length of a dead
+ * letter that was sent back is negative.
+ */
+type Behind = number[];
 
 /** A delivery in a snapshot, with the messages behind it. */
 export interface DeliveryRow extends Readonly<Delivery> {
   readonly isReady: boolean;
-  readonly behind: readonly Behind[];
+  readonly behind: Readonly<Behind>;
 }
 
 export interface FailureRules {
   readonly policy: RetryPolicy;
   readonly nowMs: number;
-  /** Stores a dead letter, unless the message no longer exists, or the dead letters have no room. */
-  readonly bury: (delivery: Delivery, error: string) => 'stored' | 'gone' | 'full';
 }
 
-const placeOf = (behind: Behind): MessagePlace =>
-  typeof behind === 'number' ? { isSentBack: false, offset: behind } : behind;
-const behindLengthOf = ({ isSentBack }: MessagePlace): number => (isSentBack ? BEHIND_LETTER_LENGTH : BEHIND_LENGTH);
+function placeAt(behind: Readonly<Behind>, at: number): MessagePlace {
+  const length = behind[at + 1] as number;
+  return { isSentBack: length < 0, offset: behind[at] as number, length: Math.abs(length) };
+}
 
 export class Deliveries {
   /** Oldest first. */
   readonly ready = new Set<Delivery>();
+  /** Those that wait for the leader to read them for their dead letters, oldest first. */
+  readonly dying = new Set<Delivery>();
   /** All messages that are not done. */
   count = 0;
   /** Those that are dead letters which were sent back. */
@@ -75,7 +82,7 @@ export class Deliveries {
   readonly #held = new Map<number, Delivery>();
   readonly #delayed = new Set<Delivery>();
   /** Each key that has a delivery, and the messages behind that. */
-  readonly #behind = new Map<number, Behind[]>();
+  readonly #behind = new Map<number, Behind>();
   /** Undefined when it has to be searched. Each publish to a full topic asks for it. */
   #lowestOffset: number | undefined;
 
@@ -84,12 +91,14 @@ export class Deliveries {
       const delivery = this.add(row, row.keyHash) ?? fail(`a key has two deliveries: offset=${row.offset}`);
       if (row.lease !== null) {
         this.hold(delivery, row.lease, row.dueMs, row.holder);
+      } else if (row.error !== null) {
+        this.#condemn(delivery, row.error);
       } else if (!row.isReady) {
         this.#delay(delivery, row.dueMs);
       }
       delivery.count = row.count;
-      for (const each of row.behind) {
-        this.add(placeOf(each), row.keyHash);
+      for (let at = 0; at < row.behind.length; at += 2) {
+        this.add(placeAt(row.behind, at), row.keyHash);
       }
     }
   }
@@ -101,7 +110,9 @@ export class Deliveries {
   /** The lowest offset among the messages of the topic itself; Infinity if there is none. */
   get lowestOffset(): number {
     this.#lowestOffset ??= this.#all().reduce((lowest, { isSentBack, offset, keyHash }) => {
-      const first = isSentBack ? this.#behind.get(keyHash)?.find((each) => typeof each === 'number') : offset;
+      const first = isSentBack
+        ? this.#behind.get(keyHash)?.find((_, at, behind) => at % 2 === 0 && !placeAt(behind, at).isSentBack)
+        : offset;
       return Math.min(lowest, first ?? lowest);
     }, Number.POSITIVE_INFINITY);
     return this.#lowestOffset;
@@ -109,27 +120,28 @@ export class Deliveries {
 
   rows(): DeliveryRow[] {
     return this.#all().map((delivery) => {
-      const { isSentBack, offset, keyHash, count, lease, holder, dueMs } = delivery;
-      const behind = this.#behind.get(keyHash)?.slice() ?? [];
-      return { isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady: this.ready.has(delivery), behind };
+      const behind = this.#behind.get(delivery.keyHash)?.slice() ?? [];
+      return { ...delivery, isReady: this.ready.has(delivery), behind };
     });
   }
 
-  /** Only the messages that workers hold, without those behind them. */
+  /** Only the messages that workers hold and the dying ones, without those behind them. */
   held(): Deliveries {
-    return new Deliveries(Array.from(this.#held.values(), (each) => ({ ...each, isReady: false, behind: [] })));
+    return new Deliveries(
+      [...this.#held.values(), ...this.dying].map((each) => ({ ...each, isReady: false, behind: [] })),
+    );
   }
 
   /** Takes note of the next message. @returns its delivery, which is ready; undefined if it waits behind its key. */
   add(place: MessagePlace, keyHash: number): Delivery | undefined {
-    const { isSentBack, offset } = place;
+    const { isSentBack, offset, length } = place;
     const behind = this.#behind.get(keyHash);
     this.count++;
     this.sentBackCount += isSentBack ? 1 : 0;
     this.#lowestOffset = undefined;
     if (behind !== undefined) {
-      behind.push(isSentBack ? { isSentBack, offset } : offset);
-      this.memoryLength += behindLengthOf(place);
+      behind.push(offset, isSentBack ? -length : length);
+      this.memoryLength += BEHIND_LENGTH;
       return undefined;
     }
     if (keyHash !== NO_KEY) {
@@ -153,7 +165,7 @@ export class Deliveries {
   takeBackFrom(caller: string): void {
     for (const delivery of this.#held.values()) {
       if (delivery.holder === caller) {
-        this.#release(delivery);
+        this.release(delivery);
       }
     }
   }
@@ -161,16 +173,19 @@ export class Deliveries {
   /** Ends a message, and makes the next one of its key ready. */
   finish(delivery: Delivery): void {
     const { isSentBack, keyHash } = delivery;
-    const next = this.#behind.get(keyHash)?.shift();
+    const behind = this.#behind.get(keyHash) ?? [];
     this.#takeOut(delivery);
     this.count--;
     this.sentBackCount -= isSentBack ? 1 : 0;
     this.#lowestOffset = undefined;
-    if (next === undefined) {
+    if (behind.length === 0) {
       this.#behind.delete(keyHash);
       this.memoryLength -= DELIVERY_LENGTH;
     } else {
-      this.memoryLength -= behindLengthOf(this.#makeReady(placeOf(next), keyHash));
+      this.#makeReady(placeAt(behind, 0), keyHash);
+      behind.shift(); // V8 moves the start of the array for this, while `splice` would move all of it
+      behind.shift();
+      this.memoryLength -= BEHIND_LENGTH;
     }
   }
 
@@ -196,7 +211,7 @@ export class Deliveries {
       const delivery = this.#held.get(lease);
       if (delivery !== undefined) {
         delivery.count--;
-        this.#release(delivery);
+        this.release(delivery);
       }
     }
     for (const { lease, durationMs } of extended) {
@@ -222,7 +237,7 @@ export class Deliveries {
         break;
       }
       if (delivery.lease === null) {
-        this.#release(delivery);
+        this.release(delivery);
       } else {
         this.#fail(delivery, DEADLINE_ERROR, rules);
       }
@@ -230,23 +245,33 @@ export class Deliveries {
     return this.#timed().reduce((earliestMs, { dueMs }) => Math.min(earliestMs, dueMs), Number.POSITIVE_INFINITY);
   }
 
+  /** A dying message can't be stored now, so it is delivered again after a wait. @returns the end of that wait. */
+  spare(delivery: Delivery, { policy, nowMs }: FailureRules): number {
+    this.#delay(delivery, nowMs + Math.max(backoffMsOf(delivery, policy), SPARED_WAIT_MS));
+    return delivery.dueMs;
+  }
+
+  /** Makes a message ready again. */
+  release(delivery: Delivery): void {
+    this.#takeOut(delivery);
+    this.ready.add(delivery);
+  }
+
   #timed(): Delivery[] {
     return [...this.#held.values(), ...this.#delayed];
   }
 
   #all(): Delivery[] {
-    return [...this.ready, ...this.#timed()];
+    return [...this.ready, ...this.#timed(), ...this.dying];
   }
 
   /** @returns the end of its wait; Infinity if it does not wait. */
-  #fail(delivery: Delivery, error: string, { policy, nowMs, bury }: FailureRules): number {
-    const burial = delivery.count >= policy.maxDeliveries ? bury(delivery, error) : undefined;
-    const backoffMs = Math.min(policy.backoffMs * 2 ** Math.min(delivery.count - 1, 50), policy.maxBackoffMs);
-    const waitMs = burial === 'full' ? Math.max(backoffMs, FULL_WAIT_MS) : backoffMs;
-    if (burial === 'stored') {
-      this.finish(delivery);
-    } else if (burial === 'gone' || waitMs === 0) {
-      this.#release(delivery); // if retention has deleted the message, the next worker learns of that
+  #fail(delivery: Delivery, error: string, { policy, nowMs }: FailureRules): number {
+    const waitMs = backoffMsOf(delivery, policy);
+    if (delivery.count >= policy.maxDeliveries) {
+      this.#condemn(delivery, error);
+    } else if (waitMs === 0) {
+      this.release(delivery);
     } else {
       this.#delay(delivery, nowMs + waitMs);
       return delivery.dueMs;
@@ -260,25 +285,45 @@ export class Deliveries {
     this.#delayed.add(delivery);
   }
 
-  #release(delivery: Delivery): void {
+  #condemn(delivery: Delivery, error: string): void {
     this.#takeOut(delivery);
-    this.ready.add(delivery);
+    delivery.error = error;
+    this.memoryLength += 2 * error.length;
+    this.dying.add(delivery);
   }
 
   /** Ends the present state of a delivery, whichever that is. */
   #takeOut(delivery: Delivery): void {
     const { lease } = delivery;
     const wasFound =
-      lease === null ? this.ready.delete(delivery) || this.#delayed.delete(delivery) : this.#held.delete(lease);
-    assert(wasFound, 'a delivery is neither ready, held nor delayed');
+      lease === null
+        ? this.ready.delete(delivery) || this.#delayed.delete(delivery) || this.dying.delete(delivery)
+        : this.#held.delete(lease);
+    assert(wasFound, 'a delivery is neither ready, held, delayed nor dying');
+    this.memoryLength -= 2 * (delivery.error?.length ?? 0);
+    delivery.error = null;
     delivery.lease = null;
     delivery.holder = null;
     delivery.dueMs = 0;
   }
 
-  #makeReady({ isSentBack, offset }: MessagePlace, keyHash: number): Delivery {
-    const delivery = { isSentBack, offset, keyHash, count: 0, lease: null, holder: null, dueMs: 0 };
+  #makeReady({ isSentBack, offset, length }: MessagePlace, keyHash: number): Delivery {
+    const delivery = {
+      isSentBack,
+      offset,
+      length,
+      keyHash,
+      count: 0,
+      lease: null,
+      holder: null,
+      dueMs: 0,
+      error: null,
+    };
     this.ready.add(delivery);
     return delivery;
   }
+}
+
+function backoffMsOf({ count }: Delivery, { backoffMs, maxBackoffMs }: RetryPolicy): number {
+  return Math.min(backoffMs * 2 ** Math.min(count - 1, 50), maxBackoffMs);
 }

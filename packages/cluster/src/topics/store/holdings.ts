@@ -10,6 +10,9 @@ import type { Consumer, Publisher, RootTopic, SharedConsumer, Topic } from './to
 const SURE_MEMORY_LENGTH = 8 * 1024;
 const HELD_MEMORY_LENGTH = 64 * 1024 ** 2;
 const CONSUMER_MEMORY_LENGTH = 4 * 1024 ** 2;
+/** The messages in an outline. Two of the longest takes fit, so the next note comes before the workers need it. */
+const OUTLINE_COUNT = 2048;
+const SURE_OUTLINE_COUNT = 64;
 /**
  * A deleted file stays on the disk for about this long, until no snapshot names it (ADR 237). A few bytes of log can
  * make a long dead letter, so a caller could fill the disk by deleting its letters and failing again.
@@ -105,7 +108,10 @@ export class Holdings {
   }
 
   recountConsumer(consumer: Consumer): void {
-    const length = consumer.kind === 'shared' ? consumer.deliveries.memoryLength : 0;
+    const length =
+      consumer.kind === 'shared'
+        ? consumer.deliveries.memoryLength + consumer.outline.memoryLength + consumer.deadOutline.memoryLength
+        : 0;
     this.#countHeld(consumer, Math.max(0, length - SURE_MEMORY_LENGTH));
   }
 
@@ -136,6 +142,11 @@ export class Holdings {
       memoryLength < SURE_MEMORY_LENGTH ||
       (memoryLength < CONSUMER_MEMORY_LENGTH && !this.heldMemory.isFull(owner, this.heldLimit))
     );
+  }
+
+  /** How many messages an outline may have. Outlines leave half of a share to the messages that workers need. */
+  outlineLimitOf({ owner }: SharedConsumer): number {
+    return this.heldMemory.isFull(owner, this.heldLimit / 2) ? SURE_OUTLINE_COUNT : OUTLINE_COUNT;
   }
 
   diskUsageOf(publisher: Publisher, { limits, anonymousDiskLength }: RulesInForce): Usage {

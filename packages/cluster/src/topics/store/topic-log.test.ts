@@ -9,9 +9,11 @@ import {
   withOwnHeaders,
 } from '@aeron/services/wire/records';
 import fc from 'fast-check';
-import { Deliveries, type Delivery } from './deliveries.ts';
+import { Deliveries } from './deliveries.ts';
 import { memoryFiles } from './fixtures/memory-files.ts';
-import { BlockCache, TopicLog } from './topic-log.ts';
+import type { Topic } from './topic.ts';
+import { TopicLog } from './topic-log.ts';
+import { BlockCache, TopicReader } from './topic-reader.ts';
 
 const LIMITS = { maxAgeMs: null, maxBytes: 8 * 200_000 };
 const recordOf = (value: Uint8Array, key?: string) =>
@@ -59,7 +61,10 @@ describe('a record', () => {
 
 describe('the log of a topic', () => {
   const reloaded = (log: TopicLog, files: Map<string, Buffer>) =>
-    new TopicLog(memoryFiles(files), new BlockCache(), { ...log.scalars }, log.segmentRows());
+    new TopicLog(memoryFiles(files), { ...log.scalars }, log.segmentRows());
+
+  const readerOf = (log: TopicLog, files: Map<string, Buffer>, cache = new BlockCache()) =>
+    new TopicReader(memoryFiles(files), cache, { name: 't', log } as Topic);
 
   it('finds each message by offset and by time, across blocks, segments, deletions and restarts', () => {
     const step = fc.record({
@@ -69,38 +74,72 @@ describe('the log of a topic', () => {
     });
     const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
       const files = new Map<string, Buffer>();
-      const model: { timeMs: number; length: number; batchOffset: number }[] = [];
-      let log = new TopicLog(memoryFiles(files), new BlockCache(), TopicLog.emptyScalars(1, 7));
+      const model: { timeMs: number; length: number }[] = [];
+      let log = new TopicLog(memoryFiles(files), TopicLog.emptyScalars(1, 7));
+      const cache = new BlockCache();
+      const reader = () => readerOf(log, files, cache);
       let [nowMs, firstOffset] = [0, 0];
       for (const [index, { lengths, delayMs, deletedShare }] of steps.entries()) {
         const batchOffset = model.length;
         nowMs += delayMs;
         const records = lengths.map((length, at) => recordOf(Buffer.alloc(length, batchOffset + at)));
         log.append(Buffer.concat(records), lengths.length, { nowMs, logPosition: index }, LIMITS);
-        model.push(...lengths.map((length) => ({ timeMs: nowMs, length, batchOffset })));
-        expect(log.batchAt(batchOffset).count).toBe(lengths.length);
+        model.push(...lengths.map((length) => ({ timeMs: nowMs, length })));
+        expect(reader().requireBatchAt(batchOffset).nextOffset).toBe(model.length);
         const cut = Math.floor(deletedShare * model.length);
-        const place = log.placeAt(Math.max(firstOffset, model[cut]?.batchOffset ?? model.length));
+        const place = reader().placeAt(Math.max(firstOffset, cut));
         log.deleteBefore(cut);
+        log.cut(reader().cutBefore(nowMs + 1, cut) ?? log.scalars);
         firstOffset = place.offset;
-        expect(log.placeAt(log.firstOffset)).toEqual(place);
+        expect(reader().placeAt(log.firstOffset)).toEqual(place);
         log = index % 7 === 0 ? reloaded(log, files) : log;
       }
       expect(log.length).toBe([...files.values()].reduce((sum, { length }) => sum + length, 0));
-      expect([...log.batchesFrom(firstOffset)].reduce((sum, { count }) => sum + count, firstOffset)).toBe(model.length);
       for (let offset = firstOffset; offset < model.length; offset++) {
         const { timeMs, length } = model[offset] as (typeof model)[0];
-        const { value } = decodeRecord(log.batchAt(offset).recordAt(offset), 0);
+        const { value } = decodeRecord(reader().requireBatchAt(offset).recordAt(offset), 0);
         expect([value.length, value[0]]).toEqual([length, offset % 256]);
-        expect(log.offsetAt(timeMs)).toBe(
-          Math.max(
-            firstOffset,
-            model.findIndex((each) => each.timeMs >= timeMs),
-          ),
-        );
+        const firstAtTime = model.findIndex((each) => each.timeMs >= timeMs);
+        const found = timeMs > log.scalars.deletedTimeMs ? reader().locate({ timeMs }).offset : 'gone';
+        expect(found).toBe(firstAtTime < firstOffset ? 'gone' : firstAtTime);
       }
     });
     fc.assert(property, { numRuns: 25 });
+  });
+
+  it('finds each damaged byte, and loses only the batch that has it', () => {
+    const files = new Map<string, Buffer>();
+    const log = new TopicLog(memoryFiles(files), TopicLog.emptyScalars(1, 7));
+    for (let nowMs = 0; nowMs < 4; nowMs++) {
+      log.append(recordOf(Buffer.from('value'), 'key'), 1, { nowMs, logPosition: 0 }, { maxAgeMs: 16, maxBytes: null });
+    }
+    expect(files.size).toBe(2);
+    const batchLength = (log.segments[0]?.length ?? 0) / 2;
+    for (const [number, bytes] of [...files.values()].entries()) {
+      for (let at = 0; at < bytes.length; at++) {
+        (bytes[at] as number) ^= 4;
+        const unreadable = [0, 1, 2, 3].filter((offset) => readerOf(log, files).batchAt(offset) === undefined);
+        const { damage } = readerOf(log, files).verifyBlockAt(2 * number);
+        const offset = 2 * number + Math.min(2, Math.floor(at / batchLength));
+        const isIndex = at >= 2 * batchLength;
+        expect(unreadable).toEqual(isIndex ? [] : [offset]);
+        expect(damage).toMatchObject([{ firstOffset: offset, nextOffset: isIndex ? offset : offset + 1 }]);
+        (bytes[at] as number) ^= 4;
+      }
+    }
+  });
+
+  it('does not serve the file of another cluster, although its name and all its checksums are right', () => {
+    const [own, foreign] = [7, 8].map((fingerprint) => {
+      const files = new Map<string, Buffer>();
+      const log = new TopicLog(memoryFiles(files), TopicLog.emptyScalars(1, fingerprint));
+      for (let nowMs = 0; nowMs < 4; nowMs++) {
+        log.append(recordOf(Buffer.alloc(70_000)), 1, { nowMs, logPosition: 0 }, LIMITS);
+      }
+      return { files, log };
+    });
+    const reader = own && foreign && readerOf(own.log, foreign.files);
+    expect([0, 1, 2, 3].filter((offset) => reader?.batchAt(offset) !== undefined)).toEqual([]);
   });
 });
 
@@ -114,7 +153,6 @@ it('deliveries end each message once, in the order of its key, and never give a 
     const ended: number[] = [];
     const held = new Map<number, number>();
     const policy = { maxDeliveries: 2, backoffMs: 1, maxBackoffMs: 5 };
-    const bury = ({ offset }: Delivery) => (ended.push(offset) > 0 ? 'stored' : 'gone');
     const none = { done: [], failed: [], returned: [], extended: [] };
     let deliveries = new Deliveries();
     let [nowMs, lease] = [0, 0];
@@ -122,25 +160,29 @@ it('deliveries end each message once, in the order of its key, and never give a 
       const ready = [...deliveries.ready][choice % deliveries.ready.size];
       const [item, itemLease] = [...held][choice % held.size] ?? [0, 0];
       if (kind === 'add') {
-        deliveries.add({ isSentBack: false, offset: keys.push(choice % 4) - 1 }, choice % 4);
+        deliveries.add({ isSentBack: false, offset: keys.push(choice % 4) - 1, length: 9 }, choice % 4);
       } else if (kind === 'hold' && ready !== undefined) {
         expect(ready.keyHash !== NO_KEY && [...held.keys()].some((each) => keys[each] === ready.keyHash)).toBe(false);
         deliveries.hold(ready, ++lease, nowMs + 10, '');
         held.set(ready.offset, lease);
       } else if (kind === 'late') {
         const done = [...Array(lease).keys()].filter((each) => ![...held.values()].includes(each));
-        deliveries.settle({ ...none, done }, { policy, nowMs, bury });
+        deliveries.settle({ ...none, done }, { policy, nowMs });
       } else if (kind === 'wait') {
         nowMs += 10;
         held.clear();
-        deliveries.expire({ policy, nowMs, bury }, () => true);
+        for (const delivery of deliveries.dying) {
+          ended.push(delivery.offset);
+          deliveries.finish(delivery);
+        }
+        deliveries.expire({ policy, nowMs }, () => true);
       } else if (kind === 'load') {
         deliveries = new Deliveries(deliveries.rows());
       } else if (kind !== 'hold' && held.delete(item)) {
         ended.push(...(kind === 'done' ? [item] : []));
         deliveries.settle(
           { ...none, [kind]: [kind === 'failed' ? { lease: itemLease, error: 'error' } : itemLease] },
-          { policy, nowMs, bury },
+          { policy, nowMs },
         );
       }
       expect(deliveries.lowestOffset).toBe(Math.min(...[...keys.keys()].filter((each) => !ended.includes(each))));

@@ -9,6 +9,8 @@ import type { RowLoader, Section } from '../../machine/sections.ts';
 import { Shares } from '../../machine/shares.ts';
 import { Deliveries, type DeliveryRow } from './deliveries.ts';
 import type { DeletedLetters } from './holdings.ts';
+import type { NoteSubject } from './note-queue.ts';
+import { Outline } from './outline.ts';
 import { type Consumer, deadLettersOf, rootOf, type Topic } from './topic.ts';
 import type { Topics } from './topics.ts';
 
@@ -16,7 +18,7 @@ type TopicRow = ReturnType<typeof topicRowOf>;
 type ConsumerRow = ReturnType<typeof consumerRowOf>;
 
 /** A topic comes before its dead letters, because it is older. */
-export function topicSections({ all, grants, holdings }: Topics): Section[] {
+export function topicSections({ all, grants, holdings, notes }: Topics): Section[] {
   const topics = [...all.values()];
   const consumersOf = ({ name, consumers }: Topic) =>
     Array.from(consumers.values(), (each) => [name, consumerRowOf(each)] as const);
@@ -24,6 +26,7 @@ export function topicSections({ all, grants, holdings }: Topics): Section[] {
     [['topics'], topics.map((topic) => [topic.name, topicRowOf(topic)])],
     [['consumers'], topics.flatMap(consumersOf)],
     [['grants'], grants.all().map(({ caller, topics, rights }) => [caller, { topics, rights }])],
+    [['notes'], notes.all().map(({ owner, topic, consumer }) => [owner, { topic, consumer }])],
     [
       ['deletedLetters'],
       Array.from(holdings.deletedLetters.values(), ({ owner, length, untilMs }) => [owner, { length, untilMs }]),
@@ -40,6 +43,8 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
       return (name, row: ConsumerRow) => loadConsumer(topics, loaded(topics, name), row);
     case 'grants':
       return (caller, row: Omit<Grant, 'caller'>) => topics.grants.set({ caller, ...row });
+    case 'notes':
+      return (owner, row: Omit<NoteSubject, 'owner'>) => void topics.notes.add({ owner, ...row });
     case 'deletedLetters':
       return (owner, row: Omit<DeletedLetters, 'owner'>) => topics.holdings.addDeleted({ owner, ...row });
     default:
@@ -50,14 +55,33 @@ export function topicLoaderOf(topics: Topics, section: string): RowLoader<string
 function topicRowOf(topic: Topic) {
   const { owner, dueMs, isHeldBack, log } = topic;
   const { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access } = topic.settings;
-  const { topicId, firstOffset, firstFingerprint, firstTimeMs, deletedTimeMs, nextOffset, nextFingerprint, index } =
-    log.scalars;
+  const {
+    topicId,
+    firstOffset,
+    firstFingerprint,
+    firstTimeMs,
+    deletedTimeMs,
+    nextOffset,
+    nextFingerprint,
+    index,
+    losses,
+  } = log.scalars;
   const common = {
     owner,
     settings: { maxAgeMs, maxBytes, keepUnread, duplicateWindowMs, access },
     dueMs,
     isHeldBack,
-    log: { topicId, firstOffset, firstFingerprint, firstTimeMs, deletedTimeMs, nextOffset, nextFingerprint, index },
+    log: {
+      topicId,
+      firstOffset,
+      firstFingerprint,
+      firstTimeMs,
+      deletedTimeMs,
+      nextOffset,
+      nextFingerprint,
+      index,
+      losses,
+    },
     segments: log.segmentRows(),
   };
   if (topic.kind === 'deadLetters') {
@@ -85,7 +109,7 @@ function consumerRowOf(consumer: Consumer) {
     const { kind, initialOffset, epoch, instance, sessionId } = consumer;
     return { kind, name, owner, hasOtherUsers, offset, isReset, initialOffset, epoch, instance, sessionId };
   }
-  const { kind, dueMs, deadOffset, deliveries } = consumer;
+  const { kind, dueMs, deadOffset, deliveries, outline, deadOutline, letterParts } = consumer;
   const { maxDeliveries, backoffMs, maxBackoffMs } = consumer.policy;
   const policy = { maxDeliveries, backoffMs, maxBackoffMs };
   return {
@@ -99,6 +123,9 @@ function consumerRowOf(consumer: Consumer) {
     dueMs,
     deadOffset,
     deliveries: deliveries.rows().map(deliveryFields),
+    outline: [outline.offset, outline.rows] as const,
+    deadOutline: [deadOutline.offset, deadOutline.rows] as const,
+    letterParts,
   };
 }
 
@@ -107,18 +134,37 @@ function loadConsumer(topics: Topics, topic: Topic, row: ConsumerRow): void {
     topics.addConsumer(topic, row);
   } else {
     const dead = deadLettersOf(topic, row.name) ?? lacks(deadLetterTopicOf(topic.name, row.name));
-    topics.addConsumer(topic, { ...row, dead, deliveries: new Deliveries(row.deliveries.map(decodeDelivery)) });
+    topics.addConsumer(topic, {
+      ...row,
+      dead,
+      deliveries: new Deliveries(row.deliveries.map(decodeDelivery)),
+      outline: new Outline(...row.outline),
+      deadOutline: new Outline(...row.deadOutline),
+      letterParts: row.letterParts.map((part) => Uint8Array.from(part)),
+    });
   }
 }
 
 /** There can be a delivery for each of many messages, and names would make it three times as long. */
-function deliveryFields({ isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind }: DeliveryRow) {
-  return [isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind] as const;
+function deliveryFields({
+  isSentBack,
+  offset,
+  length,
+  keyHash,
+  count,
+  lease,
+  holder,
+  dueMs,
+  error,
+  isReady,
+  behind,
+}: DeliveryRow) {
+  return [isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind] as const;
 }
 
 function decodeDelivery(fields: ReturnType<typeof deliveryFields>): DeliveryRow {
-  const [isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind] = fields;
-  return { isSentBack, offset, keyHash, count, lease, holder, dueMs, isReady, behind };
+  const [isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind] = fields;
+  return { isSentBack, offset, length, keyHash, count, lease, holder, dueMs, error, isReady, behind };
 }
 
 function loaded(topics: Topics, name: string): Topic {

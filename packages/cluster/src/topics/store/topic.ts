@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What is replicated of one topic and its named consumers, and what can be told from that. See ADR 239. */
-import type { ConsumerInfo, RetryPolicy, Start, TopicInfo, TopicSettings } from '@aeron/services/internal';
+import type { ConsumerInfo, KnownStart, RetryPolicy, TopicInfo, TopicSettings } from '@aeron/services/internal';
 import { reject } from '../../machine/budgets.ts';
 import type { Shares } from '../../machine/shares.ts';
 import type { Deliveries } from './deliveries.ts';
+import type { Outline } from './outline.ts';
 import type { TopicLog } from './topic-log.ts';
 
 export const DEFAULT_SETTINGS: TopicSettings = {
@@ -44,6 +45,11 @@ export interface SharedConsumer extends ConsumerBase {
   readonly dead: DeadLetters;
   policy: RetryPolicy;
   deliveries: Deliveries;
+  /** They describe the messages from `offset` on, and the dead letters from `deadOffset` on. */
+  readonly outline: Outline;
+  readonly deadOutline: Outline;
+  /** The start of the record of the oldest dying message, if that is too long for one note. */
+  letterParts: readonly Uint8Array[];
   /** No deadline or wait ends earlier. */
   dueMs: number | null;
   /** The dead letters from this offset up to their `sentBackOffset` have yet to be delivered. */
@@ -149,12 +155,16 @@ export function settingsInForce(topic: Topic): TopicSettings {
 /** The dead letters of a consumer that have not been sent back. */
 export function deadLetterCountOf(topic: Topic, consumer: string): number {
   const dead = deadLettersOf(topic, consumer);
-  return dead === undefined ? 0 : dead.log.nextOffset - Math.max(dead.log.firstOffset, dead.sentBackOffset);
+  return dead === undefined ? 0 : countFrom(dead.log, Math.max(dead.log.firstOffset, dead.sentBackOffset));
+}
+
+function countFrom(log: TopicLog, offset: number): number {
+  return log.nextOffset - offset - log.lostCountFrom(offset);
 }
 
 /** The messages that a consumer has not done. */
 export function lagOf({ log }: Topic, consumer: Consumer): number {
-  const unseenCount = log.nextOffset - consumer.offset;
+  const unseenCount = countFrom(log, consumer.offset);
   return consumer.kind === 'single'
     ? unseenCount
     : unseenCount + consumer.dead.sentBackOffset - consumer.deadOffset + consumer.deliveries.count;
@@ -162,28 +172,24 @@ export function lagOf({ log }: Topic, consumer: Consumer): number {
 
 export function topicInfo(topic: Topic): TopicInfo {
   const { firstOffset, nextOffset, length: bytes } = topic.log;
-  const info = { name: topic.name, owner: topic.owner, ...settingsInForce(topic), firstOffset, nextOffset, bytes };
+  const lostCount = topic.log.lostCountFrom(firstOffset);
+  const info = {
+    name: topic.name,
+    owner: topic.owner,
+    ...settingsInForce(topic),
+    firstOffset,
+    nextOffset,
+    bytes,
+    lostCount,
+  };
   return topic.kind === 'deadLetters' ? { ...info, sentBackOffset: topic.sentBackOffset } : info;
 }
 
-const knownTimes = new WeakMap<Consumer, { readonly offset: number; readonly timeMs: number }>();
-
-/**
- * The metrics ask several times a second. A consumer that stands still must not cost a read from the disk each time.
- */
-function timeAt(log: TopicLog, consumer: Consumer, offset: number): number {
-  const known = knownTimes.get(consumer);
-  const timeMs = known?.offset === offset ? known.timeMs : log.batchAt(offset).timeMs;
-  knownTimes.set(consumer, { offset, timeMs });
-  return timeMs;
-}
-
-/** @param nowMs for the lag. Only one member may use its own clock for it. */
-export function consumerInfo(topic: Topic, consumer: Consumer, nowMs: number): ConsumerInfo {
+/** The lag in time needs a read from the disk, so it is left to `TopicReader`. */
+export function consumerInfo(topic: Topic, consumer: Consumer): Omit<ConsumerInfo, 'lagMs'> {
   const { log } = topic;
   const { name, owner, kind } = consumer;
   const offset = neededOffsetOf(consumer);
-  const oldestOffset = Math.max(offset, log.firstOffset);
   return {
     topic: topic.name,
     name,
@@ -191,42 +197,26 @@ export function consumerInfo(topic: Topic, consumer: Consumer, nowMs: number): C
     kind,
     offset,
     lagMessages: lagOf(topic, consumer),
-    lagMs: oldestOffset < log.nextOffset ? Math.max(0, nowMs - timeAt(log, consumer, oldestOffset)) : 0,
     isActive: kind === 'single' ? consumer.sessionId !== null : consumer.deliveries.isHeld,
     hasLostMessages: offset < log.firstOffset,
     deadLetterCount: deadLetterCountOf(topic, name),
   };
 }
 
-/**
- * The offset at which a loop or a new consumer begins. It never passes over a message without an error.
- *
- * @throws Rejection MESSAGES_GONE, HISTORY_CHANGED or INVALID_INPUT.
- */
-export function locate(topic: Topic, from: Start, consumer: string | null = null): number {
+/** The offset at which a loop or a consumer begins. @throws Rejection MESSAGES_GONE or INVALID_INPUT. */
+export function offsetOf(topic: Topic, from: KnownStart, consumer: string | null = null): number {
   const { log, name } = topic;
   if (typeof from === 'string') {
     return from === 'start' ? log.firstOffset : log.nextOffset;
   }
-  if ('timeMs' in from) {
-    return from.timeMs > log.scalars.deletedTimeMs
-      ? log.offsetAt(from.timeMs)
-      : rejectGone(topic, `timeMs=${from.timeMs}`, consumer);
+  const { offset } = from;
+  if (offset > log.nextOffset) {
+    reject(
+      'INVALID_INPUT',
+      `the offset is beyond the end: topic=${name} offset=${offset} nextOffset=${log.nextOffset}`,
+    );
   }
-  const { offset, fingerprint } = from;
-  const facts = `topic=${name} offset=${offset} nextOffset=${log.nextOffset}`;
-  if (offset < log.firstOffset) {
-    rejectGone(topic, `offset=${offset}`, consumer);
-  }
-  if (fingerprint !== undefined && (offset > log.nextOffset || fingerprint !== log.placeAt(offset).fingerprint)) {
-    const cause = 'The cluster was restored, the topic was made anew, or the checkpoint is of another topic';
-    const advice =
-      consumer === null
-        ? 'To go on, read from "start", "now" or a time'
-        : 'To go on, delete your checkpoint if you store one, reset the consumer to a time or the start, and run it again';
-    reject('HISTORY_CHANGED', `the topic has other messages before this place: ${facts}. ${cause}. ${advice}`);
-  }
-  return offset <= log.nextOffset ? offset : reject('INVALID_INPUT', `the offset is beyond the end: ${facts}`);
+  return offset >= log.firstOffset ? offset : rejectGone(topic, `offset=${offset}`, consumer);
 }
 
 export function rejectGone({ name, log }: Topic, wanted: string, consumer: string | null): never {

@@ -9,7 +9,9 @@ import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import { Shares } from '../../machine/shares.ts';
 import { Grants } from './grants.ts';
 import { Holdings } from './holdings.ts';
-import { deleteByAge, deleteBySize, nextExpiryOf } from './retention.ts';
+import { NoteQueue } from './note-queue.ts';
+import { outlineRowsOf } from './outline.ts';
+import { deleteByAge, deleteBySize, mayCut, nextExpiryOf } from './retention.ts';
 import {
   type Consumer,
   DEFAULT_SETTINGS,
@@ -19,7 +21,8 @@ import {
   settingsInForce,
   type Topic,
 } from './topic.ts';
-import { BlockCache, type LogScalars, type SegmentRow, type TopicFiles, TopicLog } from './topic-log.ts';
+import { type Cut, type LogScalars, type SegmentRow, TopicLog, type WrittenFiles } from './topic-log.ts';
+import { BlockCache, type ReadFiles, TopicReader } from './topic-reader.ts';
 
 /** The `maxBytes` of the dead letters of a topic that has none. */
 const DEAD_LETTERS_LENGTH = 1024 ** 3;
@@ -27,6 +30,8 @@ const DEAD_LETTERS_LENGTH = 1024 ** 3;
  * Only whole segments are freed, and the share for dead letters is small. So they get the segments of a small topic.
  */
 const SMALL_TOPIC_LENGTH = 4 * 1024 ** 2;
+
+export type TopicFiles = WrittenFiles & ReadFiles;
 
 export interface TopicScalars {
   readonly memberSecret: string;
@@ -43,6 +48,7 @@ export interface TopicScalars {
 export class Topics {
   readonly all = new Map<string, Topic>();
   readonly grants = new Grants();
+  readonly notes = new NoteQueue();
   readonly holdings: Holdings;
   readonly scalars: TopicScalars;
   /** The topics that the present entry has changed. */
@@ -103,7 +109,12 @@ export class Topics {
   }
 
   openLog(scalars: LogScalars, segments?: readonly SegmentRow[]): TopicLog {
-    return new TopicLog(this.#files, this.#cache, scalars, segments);
+    return new TopicLog(this.#files, scalars, segments);
+  }
+
+  /** Nothing that is replicated may depend on what it reads. */
+  readerOf(topic: Topic): TopicReader {
+    return new TopicReader(this.#files, this.#cache, topic);
   }
 
   configure(topic: Topic, settings: TopicSettings, nowMs: number): void {
@@ -133,6 +144,14 @@ export class Topics {
   }
 
   append(topic: Topic, records: Uint8Array, count: number, moment: Moment, publisher: Publisher = null): void {
+    for (const consumer of topic.consumers.values()) {
+      // A consumer that keeps up needs no note.
+      if (consumer.kind === 'shared' && consumer.outline.nextOffset === topic.log.nextOffset) {
+        const room = this.holdings.outlineLimitOf(consumer) - consumer.outline.count;
+        consumer.outline.add(outlineRowsOf(records, Math.max(0, Math.min(count, room))));
+        this.holdings.recountConsumer(consumer);
+      }
+    }
     const checksum = topic.log.append(records, count, moment, segmentLimitsOf(topic));
     this.scalars.resultHash = mix(this.scalars.resultHash, checksum);
     this.holdings.onAppend(topic, publisher);
@@ -146,9 +165,20 @@ export class Topics {
 
   /** Deletes the messages that are too old. */
   expire(topic: Topic, nowMs: number): void {
-    deleteByAge(topic, nowMs);
+    if (deleteByAge(topic, nowMs)) {
+      this.notes.ask({ owner: topic.owner, topic: topic.name, consumer: null });
+    }
     topic.dueMs = null;
     this.#afterChange(topic, nowMs);
+  }
+
+  /** Applies the note that `expire` has asked for. */
+  cut(topic: Topic, cut: Cut | null, nowMs: number): void {
+    if (cut !== null && mayCut(topic, cut, nowMs)) {
+      topic.log.cut(cut);
+      topic.dueMs = null;
+      this.#afterChange(topic, nowMs);
+    }
   }
 
   /** A consumer of the topic has moved or gone, so retention may be able to delete more. */

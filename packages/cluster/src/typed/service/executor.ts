@@ -444,7 +444,7 @@ function validInputOf({ schema }: Handler, input: unknown): unknown {
 /** Empty until the first version has begun. */
 export function checkpointOf({ topics }: ServiceState): string {
   const log = topics.all.get(EVENTS_TOPIC)?.log;
-  return log === undefined ? '' : checkpointText(log.placeAt(log.nextOffset));
+  return log === undefined ? '' : checkpointText(log.end);
 }
 
 /** MessagePack has no undefined. */

@@ -247,7 +247,8 @@ export class Observer {
     }
     const nowMs = this.#cluster.aeron.platform.clock.epochMs();
     for (const { topic, consumer } of shownConsumers(topics)) {
-      const { lagMessages, lagMs, deadLetterCount } = consumerInfo(topic, consumer, nowMs);
+      const { lagMessages, deadLetterCount } = consumerInfo(topic, consumer);
+      const lagMs = topics.readerOf(topic).lagMsOf(consumer, nowMs);
       const labels = { topic: topic.name, consumer: consumer.name };
       yield [labelOf('consumer_lag_messages', labels), lagMessages];
       yield [labelOf('consumer_lag_seconds', labels), 1e6 * lagMs];

@@ -69,6 +69,7 @@ import type { Cluster } from '../../service/cluster.ts';
 import type { StandbyQuery } from '../../service/clustered-service.ts';
 import { applyBuiltIn, checkRequest } from '../../topics/service/built-in-commands.ts';
 import { answerBuiltIn, type QueryOrigin } from '../../topics/service/built-in-queries.ts';
+import { isNote, offerNotes, onNote } from '../../topics/service/leader-notes.ts';
 import { configureEvents } from '../../topics/service/topic-commands.ts';
 import { onTopicsTimer, setTopicsTimer, TOPICS_TIMER_ID } from '../../topics/service/topic-timer.ts';
 import { WaitingReaders } from '../../topics/service/waiting-readers.ts';
@@ -159,7 +160,9 @@ export class Requests {
   /** A message of the log. One without a session is from a service. */
   onMessage(session: ClientSession | undefined, message: unknown): void {
     this.#hasRun = false;
-    if (session === undefined) {
+    if (session === undefined && isNote(message)) {
+      onNote(this.#dependencies, message);
+    } else if (session === undefined) {
       this.#onFirstVersion(decodeFirstVersion(message));
     } else if (isList(message) && message.length <= MAX_LIST_COUNT) {
       this.#onCommands(session, message);
@@ -282,6 +285,9 @@ export class Requests {
       setTopicsTimer(this.#dependencies);
       this.#listener.onEntryEnd();
       this.#replies.flush();
+      if (this.#state.topics.notes.due.length > 0) {
+        offerNotes(this.#dependencies);
+      }
       this.#readers.serveWaiting();
     }
   }
@@ -353,7 +359,7 @@ export class Requests {
 
   /**
    * @param refused takes the place of running the command.
-   * @returns undefined for a late copy of a command that nobody waits for.
+   * @returns undefined for a late copy of a command that nobody waits for, and if the leader answers by itself.
    */
   #onCommand(session: ClientSession, command: Command, refused?: StoredOutcome): PackedOutcome | undefined {
     const { id, callerId, secret, oldestPendingId, idempotencyKey: key, name, input } = command;
@@ -390,7 +396,7 @@ export class Requests {
     callers.trim(identity, nowMs, rules.limits);
     this.#listener.onChange();
     this.#replies.track(execution, name);
-    return outcome;
+    return execution.isAnswered ? undefined : outcome;
   }
 
   /** A publish that one leader has refused before the log can reach the next one, behind a later publish. */

@@ -11,7 +11,7 @@ import type { Grant, TopicAccess, TopicAction, TopicInfo, TopicRight } from '@ae
 import * as v from 'valibot';
 import { topicSections } from '../../topics/store/topic-snapshot.ts';
 import { type Credentials, codeOf, MEMBER, TestService } from './fixtures/test-service.ts';
-import { CALL_NAMES, messageFor, valid } from './fixtures/valid-inputs.ts';
+import { CALL_NAMES, emptyLossOf, messageFor, valid } from './fixtures/valid-inputs.ts';
 
 /** The consumers that begin with `my` belong to the caller, and those with `their` to another client. */
 const SUBJECTS = {
@@ -83,6 +83,8 @@ const NEEDS: Record<BuiltInName, Needs> = {
   'aeron.stop': { service: 'anybody' },
   'aeron.grants': { service: 'admin' },
   'aeron.callers': { service: 'admin' },
+  'aeron.verify': { service: 'admin' },
+  'aeron.acceptLoss': { service: 'admin' },
   'aeron.grant': { service: 'admin' },
   'aeron.revoke': { service: 'admin' },
   'aeron.removeCaller': { service: 'admin' },
@@ -344,6 +346,9 @@ function prepare({ is = EVE, owner, grant, access = {}, service: code = plain }:
 type Scene = ReturnType<typeof prepare>;
 
 function messageOf({ state, client }: Scene, { name, subject }: Case) {
+  if (name === 'aeron.acceptLoss') {
+    return messageFor(client, name, { loss: emptyLossOf(state.topics.all.get('orders')) });
+  }
   const consumer = state.topics.all.get(subject.topic ?? '')?.consumers.get(subject.consumer ?? '');
   const needsEpoch = 'epoch' in BUILT_IN_CALLS[name].fields && consumer?.kind === 'single';
   return messageFor(client, name, needsEpoch ? { ...subject, epoch: consumer.epoch } : subject);

@@ -33,8 +33,8 @@ import {
 } from '../../machine/sections.ts';
 import { Shares } from '../../machine/shares.ts';
 import { topicUsage } from '../../topics/service/topic-usage.ts';
-import type { TopicFiles } from '../../topics/store/topic-log.ts';
 import { topicLoaderOf, topicSections } from '../../topics/store/topic-snapshot.ts';
+import type { TopicFiles } from '../../topics/store/topics.ts';
 import { Topics } from '../../topics/store/topics.ts';
 import { OrderedMap } from './ordered-map.ts';
 import { TableStore } from './tables.ts';

@@ -12,6 +12,7 @@ import type { IdempotencyKeys } from '../../machine/idempotency-keys.ts';
 import { Shares } from '../../machine/shares.ts';
 import { Deliveries } from '../../topics/store/deliveries.ts';
 import { memoryFiles } from '../../topics/store/fixtures/memory-files.ts';
+import { Outline } from '../../topics/store/outline.ts';
 import { DEFAULT_SETTINGS, rootOf } from '../../topics/store/topic.ts';
 import { ServiceState } from './service-state.ts';
 
@@ -66,7 +67,7 @@ function publish({ topics }: ServiceState, count: number): void {
     topics.create({ kind: 'events', name: EVENTS_TOPIC, ...owned }, moment);
     topics.grants.set({ caller: 'mailer', topics: 't*', rights: ['read'] });
     const held = { isSentBack: false, offset: 0, keyHash: 7, count: 1, lease: 99, holder: 'shop', dueMs: 500 };
-    const deliveries = new Deliveries([{ ...held, isReady: false, behind: [1, 2] }]);
+    const deliveries = new Deliveries([{ ...held, length: 9, error: null, isReady: false, behind: [1, 9, 2, 9] }]);
     const named = { owner: 'shop', hasOtherUsers: false, offset: 3, isReset: false };
     topics.addConsumer(topic, {
       kind: 'shared',
@@ -77,7 +78,11 @@ function publish({ topics }: ServiceState, count: number): void {
       deliveries,
       dueMs: 500,
       deadOffset: 0,
+      outline: new Outline(3),
+      deadOutline: new Outline(0),
+      letterParts: [Uint8Array.of(1)],
     });
+    topics.notes.add({ owner: 'shop', topic: 't', consumer: 'billing' });
     topics.addConsumer(topic, {
       kind: 'single',
       name: 'journal',
@@ -100,7 +105,9 @@ function publish({ topics }: ServiceState, count: number): void {
 }
 
 const valuesOf = ({ topics }: ServiceState): unknown[] =>
-  Array.from(topics.get('t').log.batchesFrom(0), ({ records }) => decode(decodeRecord(records, 0).value));
+  Array.from({ length: topics.get('t').log.nextOffset }, (_, offset) =>
+    decode(decodeRecord(topics.readerOf(topics.get('t')).requireBatchAt(offset).records, 0).value),
+  );
 
 describe('a table', () => {
   const keys = fc.constantFrom<TableKey>('a', 'b', '', '1', 1, 1n, 0, -0, Number.NaN, ...Array(60).keys());
@@ -227,7 +234,7 @@ describe('a snapshot', () => {
     for (const consumer of state.topics.get('t').consumers.values()) {
       consumer.offset++;
       if (consumer.kind === 'shared') {
-        consumer.deliveries.add({ isSentBack: false, offset: 3 }, 7);
+        consumer.deliveries.add({ isSentBack: false, offset: 3, length: 9 }, 7);
       }
     }
     publish(state, 10);
@@ -273,7 +280,7 @@ describe('a snapshot', () => {
         .update(Buffer.concat([...each.snapshot()]))
         .digest('hex')
         .slice(0, 16);
-    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['ee16292a6c5463e5', 'ee16292a6c5463e5']);
+    expect([hashOf(state), hashOf(await load(state.snapshot()))]).toEqual(['25ab9e8c92632c90', '25ab9e8c92632c90']);
   });
 
   it('is refused if it is cut off, or of another service', async () => {

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The bytes of a topic's files. Each batch and each index is one piece of its file, so it has a checksum. See ADR 239.
+ *
+ * ```text
+ * segment: batch | batch | … | index, once the segment is complete
+ * batch:   f64 first offset | f64 time in ms | u32 count | u32 fingerprint before the batch | u32 fingerprint after it |
+ *          records
+ * index:   f64 first offset | f64 time in ms | u32 position | u32 fingerprint before it, for each block
+ * ```
+ *
+ * A block is a row of batches that is read as a whole.
+ */
+import { fail } from '@aeron/core/internal';
+import { bufferOf, recordEndOf } from '@aeron/services/internal';
+
+export const BATCH_HEADER_LENGTH = 28;
+export const BLOCK_LENGTH = 64 * 1024;
+const INDEX_ENTRY_LENGTH = 24;
+const header = Buffer.alloc(BATCH_HEADER_LENGTH);
+
+/** Where a batch begins, or where the last one of a segment ends. */
+export interface Boundary {
+  readonly offset: number;
+  /** No message before the boundary is newer. */
+  readonly timeMs: number;
+  readonly position: number;
+  readonly fingerprint: number;
+}
+
+/** Messages that were appended together. */
+export class Batch {
+  readonly firstOffset: number;
+  readonly nextOffset: number;
+  readonly timeMs: number;
+  readonly fingerprintBefore: number;
+  readonly fingerprint: number;
+  readonly records: Buffer;
+  #starts: number[] | undefined;
+
+  constructor(bytes: Buffer) {
+    this.firstOffset = bytes.readDoubleLE(0);
+    this.timeMs = bytes.readDoubleLE(8);
+    this.nextOffset = this.firstOffset + bytes.readUInt32LE(16);
+    this.fingerprintBefore = bytes.readUInt32LE(20);
+    this.fingerprint = bytes.readUInt32LE(24);
+    this.records = bytes.subarray(BATCH_HEADER_LENGTH);
+  }
+
+  /** The position in `records` of a message of this batch, or of the end. */
+  startOf(offset: number): number {
+    if (offset === this.firstOffset || offset === this.nextOffset) {
+      return offset === this.firstOffset ? 0 : this.records.length;
+    }
+    if (this.#starts === undefined) {
+      this.#starts = [];
+      for (let start = 0; start < this.records.length; start = recordEndOf(this.records, start)) {
+        this.#starts.push(start);
+      }
+    }
+    return itemAt(this.#starts, offset - this.firstOffset);
+  }
+
+  recordAt(offset: number): Buffer {
+    return this.records.subarray(this.startOf(offset), this.startOf(offset + 1));
+  }
+}
+
+/** @returns bytes that are valid until the next call. */
+export function batchHeaderOf(start: Boundary, count: number, fingerprint: number): Uint8Array {
+  header.writeDoubleLE(start.offset, 0);
+  header.writeDoubleLE(start.timeMs, 8);
+  header.writeUInt32LE(count, 16);
+  header.writeUInt32LE(start.fingerprint, 20);
+  header.writeUInt32LE(fingerprint, 24);
+  return header;
+}
+
+export function blockCountOf(index: Uint8Array): number {
+  return index.length / INDEX_ENTRY_LENGTH;
+}
+
+export function blockStartOf(index: Buffer, at: number): Boundary {
+  const entry = at * INDEX_ENTRY_LENGTH;
+  return {
+    offset: index.readDoubleLE(entry),
+    timeMs: index.readDoubleLE(entry + 8),
+    position: index.readUInt32LE(entry + 16),
+    fingerprint: index.readUInt32LE(entry + 20),
+  };
+}
+
+/** @returns a longer copy of the index if the batch begins a new block; otherwise the same index. */
+export function indexWith(index: Uint8Array, batchStart: Boundary): Uint8Array {
+  if (index.length > 0 && batchStart.position - bufferOf(index).readUInt32LE(index.length - 8) < BLOCK_LENGTH) {
+    return index;
+  }
+  const longer = Buffer.alloc(index.length + INDEX_ENTRY_LENGTH);
+  longer.set(index);
+  longer.writeDoubleLE(batchStart.offset, index.length);
+  longer.writeDoubleLE(batchStart.timeMs, index.length + 8);
+  longer.writeUInt32LE(batchStart.position, index.length + 16);
+  longer.writeUInt32LE(batchStart.fingerprint, index.length + 20);
+  return longer;
+}
+
+export function itemAt<Item>(items: readonly Item[], at: number): Item {
+  return items[at] ?? fail(`a topic was read outside of its retained messages: at=${at} count=${items.length}`);
+}
+
+/** A binary search. @returns the number of items at the start of a sorted list for which the test holds. */
+export function countWhile(count: number, holds: (at: number) => boolean): number {
+  let [low, high] = [0, count];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (holds(middle)) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Damage in the files of a topic costs only the messages that it has hit. See ADR 262. */
+import type { Topic } from '@aeron/cluster/typed';
+import { follow, range, run, type Stage } from './stage.ts';
+
+type Node = Stage['cluster']['nodes'][number];
+
+const COUNT = 60;
+const VALUE_LENGTH = 5000;
+const PURGING = { 'aeron.cluster.retention.snapshots': '1', 'aeron.cluster.retention.interval': '100ms' };
+const SINGLE = { nodes: 1, stepMs: 8, properties: PURGING };
+
+const without = (...lost: number[]): number[] => range(COUNT).filter((offset) => !lost.includes(offset));
+const filesOf = ({ disk }: Node): string[] => disk.files().filter((path) => /topic-2-\d+\.seg\.dat$/.test(path));
+const damaged = (firstOffset: number, nextOffset: number) => ({
+  code: 'MESSAGES_DAMAGED',
+  message: expect.stringContaining(`topic=clicks offsets=${firstOffset}..${nextOffset - 1}`),
+  data: { topic: 'clicks', firstOffset, nextOffset },
+});
+
+/** Makes three segments, with a batch for each message. Afterwards no member has the log that could write them again. */
+async function fill({ client, cluster }: Stage): Promise<Topic> {
+  const clicks = await client.topic('clicks', { maxBytes: '1m' });
+  for (const offset of range(COUNT)) {
+    await clicks.publish(Buffer.alloc(VALUE_LENGTH, offset), { key: `${offset % 3}` });
+  }
+  await cluster.snapshot();
+  await cluster.until(() => cluster.nodes.every(({ disk }) => !disk.files().includes('/data/archive/0-0.rec')));
+  return clicks;
+}
+
+/** @param offset of a message in the first segment. */
+function hit(node: Node, offset: number): void {
+  node.disk.flip(filesOf(node)[0] as string, (offset + 0.5) * VALUE_LENGTH);
+}
+
+async function readAll(topic: Topic, offset = 0) {
+  const { items, ended } = follow(() => topic.read({ from: { offset }, end: 'now' }));
+  const error = await ended;
+  expect(items.filter((each) => !each.value.equals(Buffer.alloc(VALUE_LENGTH, each.offset)))).toEqual([]);
+  return { offsets: items.map((each) => each.offset), error };
+}
+
+/** Works until the consumer has no lag, or the worker fails. */
+async function workOff({ cluster }: Stage, topic: Topic, handle: (offset: number) => void = () => undefined) {
+  const abort = new AbortController();
+  const offsets: number[] = [];
+  const options = { signal: abort.signal, maxDeliveries: 1, onError: () => undefined };
+  let error: unknown;
+  const ended = topic
+    .work('statistics', options, ({ offset }) => {
+      offsets.push(offset);
+      handle(offset);
+    })
+    .catch((thrown) => {
+      error = thrown;
+    });
+  while (error === undefined && (await topic.consumers())[0]?.lagMessages !== 0) {
+    await cluster.advance(100);
+  }
+  abort.abort();
+  await ended;
+  return { offsets: offsets.sort((a, b) => a - b), error };
+}
+
+it('a single server names the damaged message, serves all others, and passes over it once the loss is accepted', () =>
+  run(async (stage) => {
+    const { client, cluster } = stage;
+    const [node] = cluster.nodes as [Node];
+    const clicks = await fill(stage);
+    hit(node, 10);
+    expect(await readAll(clicks)).toMatchObject({ offsets: range(10), error: damaged(10, 11) });
+    expect(await workOff(stage, clicks)).toMatchObject({ offsets: range(10), error: damaged(10, 11) });
+    node.kill();
+    await cluster.recover();
+    expect(await readAll(clicks, 11)).toEqual({ offsets: range(COUNT - 11, 11) });
+    expect(await (await client.topic('orders')).publish('one')).toMatchObject({ offset: 0 });
+    expect(await client.admin.verify('clicks')).toMatchObject([damaged(10, 11).data]);
+    expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(10, 11).data]);
+    await cluster.snapshot();
+    node.kill();
+    hit(node, 10); // the bytes are intact again, but the log has decided
+    await cluster.recover();
+    expect(await readAll(clicks)).toEqual({ offsets: without(10) });
+    expect(await workOff(stage, clicks)).toEqual({ offsets: range(COUNT - 11, 11) });
+    expect([await client.admin.verify('clicks'), (await clicks.info()).lostCount]).toEqual([[], 1]);
+  }, SINGLE));
+
+it('a replay gives the same results, dead letters too, after a file that the workers have read is gone', () =>
+  run(async (stage) => {
+    const { client, cluster } = stage;
+    const [node] = cluster.nodes as [Node];
+    const clicks = await fill(stage);
+    await workOff(stage, clicks, (offset) => expect(offset).not.toBe(5));
+    const consumers = await clicks.consumers();
+    node.kill();
+    node.disk.delete(filesOf(node)[0] as string);
+    await cluster.recover();
+    expect(await clicks.consumers()).toEqual(consumers);
+    expect((await clicks.deadLetters('statistics').last())?.value).toEqual(Buffer.alloc(VALUE_LENGTH, 5));
+    expect(await readAll(clicks)).toMatchObject({ offsets: [], error: damaged(0, 26) });
+    expect(await client.admin.acceptLoss('clicks')).toMatchObject([damaged(0, 26).data]);
+    expect(await readAll(clicks)).toEqual({ offsets: without(...range(26)) });
+  }, SINGLE));
+
+it('a worker that was given a damaged message gives it back, and that counts as no delivery', () =>
+  run(async (stage) => {
+    const [node] = stage.cluster.nodes as [Node];
+    await workOff(stage, await stage.client.topic('clicks', { maxBytes: '1m' }));
+    const clicks = await fill(stage);
+    hit(node, 20);
+    const first = await workOff(stage, clicks);
+    expect(first.error).toMatchObject(damaged(20, 21));
+    hit(node, 20);
+    const second = await workOff(stage, clicks);
+    expect([...first.offsets, ...second.offsets].sort((a, b) => a - b)).toEqual(range(COUNT));
+  }, SINGLE));
+
+it('readers and workers notice nothing while each message has one intact copy', () =>
+  run(
+    async (stage) => {
+      const { cluster } = stage;
+      const clicks = await fill(stage);
+      const { leader } = cluster;
+      for (const node of cluster.nodes) {
+        [3, 21].forEach((first) => void [0, 1].map((step) => hit(node, first + ((node.id + step) % 3))));
+      }
+      const [read, worked] = await Promise.all([readAll(clicks), workOff(stage, clicks)]);
+      expect([read, worked]).toEqual([{ offsets: range(COUNT) }, { offsets: range(COUNT) }]);
+      expect([cluster.leader?.id, await stage.client.admin.verify('clicks')]).toEqual([leader?.id, []]);
+    },
+    { ...SINGLE, nodes: 3 },
+  ));
