@@ -23,12 +23,12 @@ it('a backup has the files, a restore brings them back, and damage restarts the 
   await ask('append a 100000 1');
   await ask('check a');
   const endpoint = nodes.endpoints[0]?.[1] ?? '';
-  expect(await clusterTool([backup, 'backup', endpoint])).toMatch(/^0 .*fileCount=3 length=4500000/s);
-  expect(await clusterTool([backup, 'verify-backup', SERVICE])).toMatch(/^0 backup is verified/);
+  expect(await clusterTool([backup, 'backup', endpoint])).toMatch(/^0 .*backup is complete: .* addedLength=45\d{5}\b/s);
+  expect(await clusterTool([backup, 'verify-backup', SERVICE])).toMatch(/^0 .*backup is verified/s);
   await nodes.stop(0);
   rmSync(nodes.directory(0), { recursive: true });
   const directories = [nodes.directory(0, 'cluster'), nodes.directory(0, 'archive')];
-  expect(await clusterTool([backup, 'restore', ...directories])).toMatch(/^0 member is restored/);
+  expect(await clusterTool([backup, 'restore', ...directories])).toMatch(/^0 .*member is restored/s);
   await nodes.startNode(0);
   await nodes.untilLeader();
   expect(await ask('check a')).toBe('1600000');

@@ -196,7 +196,7 @@ it('compare names the first difference in a backup, and tries new migrations', a
 
   const damaged = join(root, 'damaged');
   cpSync(backup, damaged, { recursive: true });
-  for (const name of readdirSync(join(damaged, 'archive')).filter((each) => each.endsWith('.rec'))) {
+  for (const name of readdirSync(join(damaged, 'archive')).filter((each) => each.endsWith('.part'))) {
     const path = join(damaged, 'archive', name);
     const bytes = readFileSync(path);
     const index = bytes.indexOf(LONG_NOTE.slice(0, 100));

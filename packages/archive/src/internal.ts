@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The entry for sister packages: what is polled and never waits. Its API may change in any release. */
 export { createChecksum } from './checksum/checksum.ts';
+export { findOwnAddress } from './client/control/own-address.ts';
 export { replayFields, replicationFields } from './client/control/replay-params.ts';
 export { canVerify, listDamage, protectRecordings, verifyRecording } from './client/recording/integrity.ts';
 export { findActiveRecording } from './client/recording/recording-pos.ts';
@@ -9,7 +10,13 @@ export { stopReplay } from './client/replay/replay.ts';
 export type { RecordingDamage } from './common/recording-damage.ts';
 export { archiveSettings } from './config/archive-config.ts';
 export { readAroundBadSectors, writeOverBadSectors } from './storage/bad-sectors.ts';
+export { importRecordings } from './storage/import-recordings.ts';
 export { segmentBasePosition } from './storage/segment-files.ts';
-export { copyRange } from './storage/segment-store.ts';
-export { type StoredMessage, type StoredRecording, storedRecordings } from './storage/stored-recordings.ts';
+export {
+  messagesOf,
+  type StoredFrame,
+  type StoredMessage,
+  type StoredRecording,
+  storedRecordings,
+} from './storage/stored-recordings.ts';
 export { localTime, sbeText } from './tools/describe.ts';

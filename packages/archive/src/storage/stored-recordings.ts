@@ -23,6 +23,11 @@ export interface StoredMessage {
   readonly position: number;
 }
 
+/** Its bytes are valid until the next frame is read. Of padding, the buffer has only the header. */
+export type StoredFrame = Readonly<
+  Pick<FrameCursor, 'buffer' | 'offset' | 'frameLength' | 'isPadding' | 'position' | 'endPosition'>
+>;
+
 export interface StoredRecording {
   readonly startPosition: number;
   /** -1 while it is being recorded, and after a crash. */
@@ -35,8 +40,15 @@ export interface StoredRecording {
   messages(from: number, to: number): Generator<StoredMessage>;
 }
 
+export interface ArchivedRecording extends StoredRecording, RecordingDescriptor {
+  readonly startPosition: number;
+  readonly stopPosition: number;
+  /** As `messages`. */
+  frames(from: number, to: number): Generator<StoredFrame>;
+}
+
 /** @returns the recordings by their ids; undefined if the directory is not that of an archive. */
-export function storedRecordings(files: Files, directory: string): Map<number, StoredRecording> | undefined {
+export function storedRecordings(files: Files, directory: string): Map<number, ArchivedRecording> | undefined {
   const path = `${directory}/${CATALOG_FILE_NAME}`;
   if (files.kind(path) !== 'file') {
     return undefined;
@@ -46,23 +58,23 @@ export function storedRecordings(files: Files, directory: string): Map<number, S
   return new Map(
     scanCatalog(catalog).entries.map(({ offset, recordingId }) => {
       const recording = readEntry(catalog, offset);
-      const messages = (from: number, to: number) => messagesOf(store, recording, from, to);
-      return [recordingId, { ...recording, messages }];
+      const frames = (from: number, to: number) => framesOf(store, recording, from, to);
+      const messages = (from: number, to: number) => messagesOf(frames(from, to));
+      return [recordingId, { ...recording, frames, messages }];
     }),
   );
 }
 
-function* messagesOf(
+function* framesOf(
   store: SegmentStore,
   recording: RecordingDescriptor,
   from: number,
   to: number,
-): Generator<StoredMessage> {
+): Generator<StoredFrame> {
   const { files, directory } = store;
   const { recordingId } = recording;
   const verifier = new FrameVerifier(recording, readCommitFile(files, directory, recordingId).record?.spans ?? []);
   const frame = new FrameCursor(store, recording, from);
-  let fragments: Uint8Array[] = [];
   try {
     while (frame.endPosition < to) {
       const isRead = frame.next() && frame.isWritten !== false;
@@ -75,26 +87,36 @@ function* messagesOf(
         const facts = `directory=${directory} recordingId=${recordingId} position=${frame.position}`;
         throw new AeronError('FILE_ACCESS', `a frame can't be read, because ${problem}: ${facts}`);
       }
-      if (frame.isPadding || position > to) {
-        continue;
-      }
-      const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET);
-      const [isFirst, isLast] = [(flags & DATA_HEADER_BEGIN_FLAG) !== 0, (flags & DATA_HEADER_END_FLAG) !== 0];
-      const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
-      if (isFirst && isLast) {
-        yield { buffer, offset: offset + DATA_HEADER_BLOCK_LENGTH, length, position };
-        continue;
-      }
-      fragments = isFirst ? [] : fragments;
-      fragments.push(new Uint8Array(buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length)));
-      if (isLast) {
-        const whole = Buffer.concat(fragments);
-        const assembled = AtomicBuffer.allocate(whole.length);
-        assembled.bytes.set(whole);
-        yield { buffer: assembled, offset: 0, length: whole.length, position };
+      if (position <= to) {
+        yield frame;
       }
     }
   } finally {
     frame.close();
+  }
+}
+
+/** Puts fragments together, and skips padding. */
+export function* messagesOf(frames: Iterable<StoredFrame>): Generator<StoredMessage> {
+  let fragments: Uint8Array[] = [];
+  for (const { buffer, offset, frameLength, isPadding, endPosition: position } of frames) {
+    if (isPadding) {
+      continue;
+    }
+    const flags = buffer.getUint8(offset + DATA_HEADER_FLAGS_OFFSET);
+    const [isFirst, isLast] = [(flags & DATA_HEADER_BEGIN_FLAG) !== 0, (flags & DATA_HEADER_END_FLAG) !== 0];
+    const length = frameLength - DATA_HEADER_BLOCK_LENGTH;
+    if (isFirst && isLast) {
+      yield { buffer, offset: offset + DATA_HEADER_BLOCK_LENGTH, length, position };
+      continue;
+    }
+    fragments = isFirst ? [] : fragments;
+    fragments.push(new Uint8Array(buffer.subarray(offset + DATA_HEADER_BLOCK_LENGTH, length)));
+    if (isLast) {
+      const whole = Buffer.concat(fragments);
+      const assembled = AtomicBuffer.allocate(whole.length);
+      assembled.bytes.set(whole);
+      yield { buffer: assembled, offset: 0, length: whole.length, position };
+    }
   }
 }

@@ -84,6 +84,10 @@ export function planBackup(options: ClusterBackupOptions) {
   return { config, platform: ports, properties, localOptions, sourceOptions, credentialsSupplier, notice, onError };
 }
 
+export function isLocalEndpoint(endpoint: string): boolean {
+  return LOCAL_ENDPOINT.test(endpoint);
+}
+
 export function withEndpoint(channel: string, endpoint: string): string {
   const uri = ChannelUri.parse(channel);
   uri.put('endpoint', endpoint);
@@ -97,7 +101,7 @@ function checkEndpoints(members: readonly string[], catchupEndpoint: string | un
       `expected the consensus endpoints of the members as host:port,host:port: aeron.cluster.consensus.endpoints=${members}`,
     );
   }
-  const own = catchupEndpoint ?? (members.every((endpoint) => LOCAL_ENDPOINT.test(endpoint)) ? 'localhost:0' : '');
+  const own = catchupEndpoint ?? (members.every(isLocalEndpoint) ? 'localhost:0' : '');
   if (!ENDPOINT.test(own)) {
     throw new ConfigurationError(
       `expected an address of this machine that the members can reach, such as backup-host:0: aeron.cluster.backup.catchup.endpoint=${own}`,

@@ -7,12 +7,21 @@
  */
 
 import { replayFields, settled, stopReplay } from '@aeron/archive/internal';
-import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
+import type { ArchiveSession } from '@aeron/archive/low-level';
 import { addSubscription } from '@aeron/client/internal';
 import type { BackupResponseFields } from '@aeron/codecs/cluster';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { AeronError, isAeronError, type Task, toError, until, watchProgress, within } from '@aeron/core/internal';
-import { type ClusterMember, memberWith } from '../config/cluster-members.ts';
+import {
+  AeronError,
+  isAeronError,
+  NS_PER_MS,
+  type Task,
+  toError,
+  until,
+  watchProgress,
+  within,
+} from '@aeron/core/internal';
+import { memberWith } from '../config/cluster-members.ts';
 import type { MemberConfiguration } from '../consensus/addresses.ts';
 import { latestSnapshots, type RecordingLogEntry, snapshotSets } from '../files/recording-log-entry.ts';
 import type { FileLists } from '../files/service-file-list.ts';
@@ -24,7 +33,7 @@ import { type CopySource, copySnapshots, sweepCopies } from '../recordings/repli
 import { readFileLists } from '../recordings/snapshot-format.ts';
 import type { BackupDependencies } from './backup-dependencies.ts';
 import { withEndpoint } from './backup-options.ts';
-import { findSource } from './find-source.ts';
+import { type BackupSource, connectToSource, findSource } from './find-source.ts';
 import { type RecordedLog, resumePosition } from './resume-position.ts';
 
 /** The interval at which a silent source is asked for more data. */
@@ -64,9 +73,10 @@ export class BackupRound {
 
   *#run(endpoints: readonly string[]): Task<void> {
     const dependencies = this.#dependencies;
-    const found = yield* findSource(dependencies, endpoints);
+    const found = yield* this.#query(endpoints);
     const { endpoint, member, response: first } = found;
-    const source = { archive: yield* this.#connect(member), recordingId: first.logRecordingId };
+    this.#sourceArchive = yield* connectToSource(dependencies, member);
+    const source = { archive: this.#sourceArchive, recordingId: first.logRecordingId };
     const position = yield* this.#startPosition(source, first);
     let recordingId: number | undefined;
     let { configuration, response } = found;
@@ -87,32 +97,22 @@ export class BackupRound {
         dependencies.emit('recordingLogUpdated', dependencies.recordingLog.entries);
       }
       yield* this.#follow(source);
-      ({ configuration, response } = yield* findSource(dependencies, [endpoint]));
+      ({ configuration, response } = yield* this.#query([endpoint]));
     }
     throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`, {
       category: 'WARN',
     });
   }
 
-  *#connect({ archiveEndpoint, archiveResponseEndpoint }: ClusterMember): Task<ArchiveSession> {
-    const { aeron, onError, sourceOptions } = this.#dependencies;
-    const config = resolveArchiveClientOptions({ errorHandler: onError, ...sourceOptions, aeron });
-    const response = ChannelUri.parse(config.channels.response);
-    if (archiveResponseEndpoint !== '') {
-      response.remove('endpoint');
-      response.put('control-mode', 'response');
-      response.put('control', archiveResponseEndpoint);
-    }
-    const channels = { request: withEndpoint(config.channels.request, archiveEndpoint), response: response.toString() };
-    const connecting = new AsyncConnect(aeron, { ...config, channels });
-    try {
-      this.#sourceArchive = yield* until('CONNECT_SOURCE', () => connecting.poll());
-      return this.#sourceArchive;
-    } finally {
-      if (this.#sourceArchive === undefined) {
-        connecting.close();
-      }
-    }
+  *#query(endpoints: readonly string[]): Task<BackupSource> {
+    const { config, counters, emit, enter, platform } = this.#dependencies;
+    // Read before the query, so that a deadline that a tool sets later causes another query.
+    counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
+    enter('BACKUP_QUERY');
+    const source = yield* findSource(this.#dependencies, endpoints);
+    const { memberId, leaderMemberId, clusterMembers } = source.response;
+    emit('response', memberId, leaderMemberId, clusterMembers);
+    return source;
   }
 
   *#startPosition(source: RecordedLog, { snapshots }: BackupResponseFields): Task<number | undefined> {

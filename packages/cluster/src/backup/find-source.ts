@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Finds a member to copy from. */
 
+import { type ArchiveSession, AsyncConnect, resolveArchiveClientOptions } from '@aeron/archive/low-level';
 import { type Aeron, FragmentAssembler, type Publication, type Subscription } from '@aeron/client';
 import { addPublication } from '@aeron/client/internal';
 import { type CredentialsSupplier, NULL_CREDENTIALS } from '@aeron/client/low-level';
-import { type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { type BackupOriginFields, type BackupResponseFields, CLUSTER_SCHEMA } from '@aeron/codecs/cluster';
+import { ChannelUri } from '@aeron/codecs/internal';
 import { SbeRouter } from '@aeron/codecs/sbe';
-import { AeronError, NS_PER_MS, type Task, toError, until, within } from '@aeron/core/internal';
+import { AeronError, type Task, toError, until, within } from '@aeron/core/internal';
 import { type ClusterMember, parseClusterMembers } from '../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../config/versions.ts';
 import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
@@ -21,18 +23,31 @@ export interface BackupSource {
   readonly member: ClusterMember;
   readonly response: BackupResponseFields;
   readonly configuration: MemberConfiguration;
+  /** A member of the reference sends none. */
+  readonly origin: BackupOriginFields | undefined;
 }
 
+export type QueryDependencies = Pick<BackupDependencies, 'aeron' | 'config' | 'credentialsSupplier' | 'subscription'>;
+
 /** Queries the members in turn. @throws AeronError with each member's reason, if none can be the source. */
-export function* findSource(dependencies: BackupDependencies, endpoints: readonly string[]): Task<BackupSource> {
-  const { config, counters, platform } = dependencies;
+export function* findSource(dependencies: QueryDependencies, endpoints: readonly string[]): Task<BackupSource> {
+  const { sourceType } = dependencies.config;
   const problems: string[] = [];
-  // Read before the query, so that a deadline that a tool sets later causes another query.
-  counters.queryDeadline.set(Math.floor(platform.clock.epochMs() + config.intervalNs / NS_PER_MS));
-  dependencies.enter('BACKUP_QUERY');
-  for (const endpoint of endpoints) {
+  const candidates = new Set(endpoints);
+  for (const endpoint of candidates) {
     try {
-      return yield* ask(dependencies, endpoint);
+      const source = yield* askMember(dependencies, endpoint);
+      const { memberId, leaderMemberId, clusterMembers } = source.response;
+      const role = memberId === leaderMemberId ? 'LEADER' : 'FOLLOWER';
+      if (sourceType === 'ANY' || sourceType === role) {
+        return source;
+      }
+      problems.push(`the member has another role: endpoint=${endpoint} role=${role} sourceType=${sourceType}`);
+      // As for a client, it is enough to know one member that runs.
+      const leader = parseClusterMembers(clusterMembers).find(({ id }) => id === leaderMemberId);
+      if (role === 'FOLLOWER' && leader !== undefined && endpoints.includes(endpoint)) {
+        candidates.add(leader.consensusEndpoint);
+      }
     } catch (error) {
       problems.push(toError(error).message);
     }
@@ -43,9 +58,15 @@ export function* findSource(dependencies: BackupDependencies, endpoints: readonl
   });
 }
 
-function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSource> {
+/** @param logPosition see `BackupQuery`. */
+export function* askMember(
+  dependencies: QueryDependencies,
+  endpoint: string,
+  logPosition?: number,
+): Task<BackupSource> {
   const { config, subscription } = dependencies;
   const configurations = new Map<number, MemberConfiguration>();
+  const origins: BackupOriginFields[] = [];
   const response = yield* queryBackup({
     ...dependencies,
     channel: withEndpoint(config.consensusChannel, endpoint),
@@ -53,23 +74,48 @@ function* ask(dependencies: BackupDependencies, endpoint: string): Task<BackupSo
     responseChannel: yield* until('RESOLVE_PORT', () => subscription.tryResolveChannelEndpointPort()),
     timeoutNs: config.responseTimeoutNs,
     configurations,
+    origins,
+    logPosition,
   });
-  const { memberId, leaderMemberId, clusterMembers } = response;
+  const { memberId, clusterMembers } = response;
   const members = parseClusterMembers(clusterMembers);
   const member = members.find(({ id }) => id === memberId);
   if (member === undefined) {
     throw new AeronError('CLUSTER', `the answer does not name its sender: endpoint=${endpoint} memberId=${memberId}`);
   }
-  const role = memberId === leaderMemberId ? 'LEADER' : 'FOLLOWER';
-  if (config.sourceType !== 'ANY' && config.sourceType !== role) {
-    throw new AeronError(
-      'CLUSTER',
-      `the member has another role: endpoint=${endpoint} role=${role} sourceType=${config.sourceType}`,
-    );
-  }
-  dependencies.emit('response', memberId, leaderMemberId, clusterMembers);
   // A member of the reference sends no configuration, because its members never change, and all of them vote.
-  return { endpoint, member, response, configuration: configurations.get(memberId) ?? foundersOf(members) };
+  return {
+    endpoint,
+    member,
+    response,
+    origin: origins[0],
+    configuration: configurations.get(memberId) ?? foundersOf(members),
+  };
+}
+
+/** Connects to the archive of a member. */
+export function* connectToSource(
+  { aeron, onError, sourceOptions }: Pick<BackupDependencies, 'aeron' | 'onError' | 'sourceOptions'>,
+  { archiveEndpoint, archiveResponseEndpoint }: ClusterMember,
+): Task<ArchiveSession> {
+  const config = resolveArchiveClientOptions({ errorHandler: onError, ...sourceOptions, aeron });
+  const response = ChannelUri.parse(config.channels.response);
+  if (archiveResponseEndpoint !== '') {
+    response.remove('endpoint');
+    response.put('control-mode', 'response');
+    response.put('control', archiveResponseEndpoint);
+  }
+  const channels = { request: withEndpoint(config.channels.request, archiveEndpoint), response: response.toString() };
+  const connecting = new AsyncConnect(aeron, { ...config, channels });
+  let session: ArchiveSession | undefined;
+  try {
+    session = yield* until('CONNECT_SOURCE', () => connecting.poll());
+    return session;
+  } finally {
+    if (session === undefined) {
+      connecting.close();
+    }
+  }
 }
 
 // Asks one member for its log, its last leadership term and a set of snapshots.
@@ -88,6 +134,8 @@ export interface BackupQuery {
   readonly timeoutNs: number;
   /** Gets the configurations that precede the answers, by the ids of their senders. */
   readonly configurations: Map<number, MemberConfiguration>;
+  /** Gets the origin that precedes the answer. */
+  readonly origins: BackupOriginFields[];
   readonly credentialsSupplier?: CredentialsSupplier | undefined;
   /** Asks for the newest snapshots up to this position. By default for the newest of all. */
   readonly logPosition?: number | undefined;
@@ -134,13 +182,22 @@ function* exchange(query: BackupQuery, publication: Publication): Task<BackupRes
 
 type Answer = BackupResponseFields | { readonly clusterSessionId: number; readonly encodedChallenge: Uint8Array };
 
-function* nextAnswer({ channel, configurations, subscription }: BackupQuery, correlationId: number): Task<Answer> {
+function* nextAnswer(
+  { channel, configurations, origins, subscription }: BackupQuery,
+  correlationId: number,
+): Task<Answer> {
   let answer: Answer | Error | undefined;
   const take = (message: { readonly correlationId: number | bigint; toObject(): Answer }): void => {
     answer = message.correlationId === correlationId ? message.toObject() : answer;
   };
   const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, void>(CLUSTER_SCHEMA, {
     MemberConfiguration: (message) => void configurations.set(message.memberId, configurationOf(message.toObject())),
+    BackupOrigin: (message) => {
+      if (message.correlationId === correlationId) {
+        const origin = message.toObject();
+        origins.push({ ...origin, directory: Uint8Array.from(origin.directory) });
+      }
+    },
     BackupResponse: take,
     Challenge: take,
     SessionEvent: (event) => {

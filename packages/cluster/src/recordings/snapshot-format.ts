@@ -269,8 +269,11 @@ export interface StoredSnapshot {
   readonly body: Iterable<{ readonly data: Uint8Array }>;
 }
 
-/** As `openSnapshot`, for the snapshot of a service in the files of an archive. */
-export function readStoredSnapshot(recording: StoredRecording): StoredSnapshot {
+/** As `openSnapshot`, for a snapshot in the files of an archive or a backup. */
+export function readStoredSnapshot(
+  recording: StoredRecording,
+  owner: SnapshotPlace['owner'] = 'service',
+): StoredSnapshot {
   const { startPosition, stopPosition } = recording;
   const end = stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
   const markers = markerRouter();
@@ -286,7 +289,7 @@ export function readStoredSnapshot(recording: StoredRecording): StoredSnapshot {
       const copy = AtomicBuffer.allocate(length);
       copy.bytes.set(buffer.subarray(offset, length));
       entries.push({ buffer: copy, offset: 0, length, position });
-    } else if (marker.mark === SnapshotMark.END && marker.typeId === TYPE_IDS.service) {
+    } else if (marker.mark === SnapshotMark.END && marker.typeId === TYPE_IDS[owner]) {
       return { label: marker, entries, body: bodyFrom(position) };
     }
   }

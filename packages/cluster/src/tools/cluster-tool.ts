@@ -10,6 +10,7 @@ import {
   resolveSettings,
   type SettingsOptions,
 } from '@aeron/core/internal';
+import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 import { readRecordingLog } from '../files/recording-log.ts';
 import type { RecordingLogEntry } from '../files/recording-log-entry.ts';
 import { COMMANDS } from './commands.ts';
@@ -25,6 +26,8 @@ export interface ClusterToolDependencies {
   readonly printError?: (line: string) => void;
   /** Settings of the tool, and of the components that it launches. Options and the environment have priority. */
   readonly properties?: Readonly<Record<string, string | undefined>>;
+  /** How `backup` proves who it is, to the consensus modules and to their archives. */
+  readonly credentials?: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
   /** Cancels commands. */
   readonly signal?: AbortSignal;
   /** Access to the operating system; by default through Node. */
@@ -47,6 +50,7 @@ export class ClusterTool {
       print = (line) => console.log(line),
       printError = (line) => console.error(line),
       properties = {},
+      credentials = {},
       signal = new AbortController().signal,
       platform = nodePlatform(),
       ...data
@@ -68,6 +72,7 @@ export class ClusterTool {
       printRefusal: settings.isJson ? printError : print,
       properties,
       settings,
+      credentials,
       signal,
     };
   }
@@ -80,7 +85,7 @@ export class ClusterTool {
    */
   async run(command: string, ...args: readonly string[]): Promise<number> {
     const row = findCommand(COMMANDS, command, args);
-    if (this.#call.settings.isDryRun && command !== 'purge' && command !== 'force-new-cluster') {
+    if (this.#call.settings.isDryRun && !['purge', 'force-new-cluster', 'prune-points'].includes(command)) {
       throw new ConfigurationError(`only purge and force-new-cluster have a dry run: command=${command}`);
     }
     return await row.run(this.#call, args);

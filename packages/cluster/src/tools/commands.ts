@@ -14,6 +14,7 @@ import { withNode } from './live-node.ts';
 import { awaitMark, noMarkText, readMark } from './mark-files.ts';
 import { isLeader, listMembers, showMembers } from './members.ts';
 import { addMember, backupQuery, changeMembers, purge, transferLeadership } from './operator-commands.ts';
+import { listPoints, prunePoints } from './point-commands.ts';
 import {
   invalidateLatestSnapshot,
   printRecordingLog,
@@ -22,8 +23,9 @@ import {
   seedRecordingLog,
   sortRecordingLog,
 } from './recording-log-commands.ts';
+import { restore } from './restore.ts';
 import { setServiceLimit } from './set-limit.ts';
-import { restore, takeBackup } from './take-and-restore.ts';
+import { takeBackup } from './take-backup.ts';
 import { applyToggle, type ToggleRow } from './toggles.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 import { verifyBackup } from './verify-backup.ts';
@@ -126,25 +128,35 @@ export const COMMANDS: Readonly<Record<string, CommandRow>> = {
   backup: {
     group: 'Back up and restore',
     usage: '<consensus-endpoints>',
-    doc: 'Copies the snapshot and log of a cluster into the directory.',
+    doc: 'Adds a restore point to the directory. It copies only what is new.',
     run: takeBackup,
+  },
+  'list-points': {
+    group: 'Back up and restore',
+    doc: 'Prints the restore points, with the times and positions that each covers.',
+    run: listPoints,
+  },
+  'prune-points': {
+    group: 'Back up and restore',
+    doc: 'Deletes old restore points. The newest always stays.',
+    run: prunePoints,
   },
   'verify-backup': {
     group: 'Back up and restore',
     usage: '[service...]',
-    doc: 'Lets the services load and replay a backup in a scratch node.',
+    doc: 'Reads all points, or one. The services load and replay the newest in a scratch node.',
     run: verifyBackup,
   },
   restore: {
     group: 'Back up and restore',
     usage: '<new-cluster-dir> <new-archive-dir> [address...]',
-    doc: 'Makes the directories of a member from a backup. With addresses, the cluster goes on with those members.',
+    doc: 'Makes the directories of a member from a restore point. With addresses, the cluster goes on with those members.',
     run: restore,
   },
   'backup-query': {
     group: 'Back up and restore',
     usage: '[delay]',
-    doc: 'Prints or sets when a backup next asks for snapshots.',
+    doc: 'Prints or sets when a ClusterBackup next asks for snapshots.',
     run: withMark(backupQuery),
   },
   'standby-snapshot': {

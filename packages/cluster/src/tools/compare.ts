@@ -9,7 +9,7 @@ import type { Cluster } from '../service/cluster.ts';
 import { Executor } from '../typed/service/executor.ts';
 import { callText, Evidence, jsonOf } from './inspect.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
-import { StoredHistory } from './stored-history.ts';
+import { StoredHistory, toPositionOf } from './stored-history.ts';
 import { type ClusterToolCall, fail } from './tool-call.ts';
 
 export async function compare(call: ClusterToolCall, [newPath = '', deployedPath]: readonly string[]): Promise<number> {
@@ -22,7 +22,7 @@ export async function compare(call: ClusterToolCall, [newPath = '', deployedPath
     const service = await startService(rules, start);
     const deployed = deployedRules && (await startService(deployedRules, start));
     let [callCount, lastCallPosition] = [0, 0];
-    for (const entry of history.entries(start.logPosition, call.settings.toPosition)) {
+    for (const entry of history.entries(start.logPosition, toPositionOf(call))) {
       const { resultHash } = service.state.scalars;
       const calls = await service.apply(entry);
       const difference = deployed && differenceOf(await deployed.apply(entry), calls, deployed, service);

@@ -3,7 +3,7 @@
 import { AeronError, ConfigurationError, EXIT_SUCCESS } from '@aeron/core/internal';
 import { readSections } from '../machine/sections.ts';
 import { importRules, type PastCall, type ReplayedService, withServices } from './replayed-service.ts';
-import { type HistoryStart, StoredHistory } from './stored-history.ts';
+import { type HistoryStart, StoredHistory, toPositionOf } from './stored-history.ts';
 import type { ClusterToolCall } from './tool-call.ts';
 
 export async function inspect(call: ClusterToolCall, args: readonly string[]): Promise<number> {
@@ -11,7 +11,11 @@ export async function inspect(call: ClusterToolCall, args: readonly string[]): P
   if (subject !== 'calls' && subject !== 'tables') {
     throw new ConfigurationError(`expected calls or tables: argument=${subject}`);
   }
-  const { fromPosition, toPosition = Number.POSITIVE_INFINITY } = call.settings;
+  const { fromPosition } = call.settings;
+  const toPosition = toPositionOf(call);
+  if (subject === 'tables' && fromPosition !== undefined) {
+    throw new ConfigurationError(`tables are shown at one position, which --to names: --from=${fromPosition}`);
+  }
   const rules = await importRules(call, path);
   const history = new StoredHistory(call);
   const from = subject === 'tables' ? toPosition : (fromPosition ?? history.starts[0]?.logPosition ?? 0);

@@ -10,16 +10,28 @@ const DEFAULTS = {
   'aeron.archive.protect.recordings': 'true',
   'aeron.term.buffer.sparse.file': 'true',
   'aeron.client.liveness.timeout': '600s',
+  'aeron.driver.timeout': '600000',
   'aeron.publication.unblock.timeout': '700s',
 };
 
-/** Returns the directory of the backup's recordings. */
-export function backupArchiveDirectory({ directory, platform, settings }: ClusterToolCall): string {
-  return platform.files.canonical(settings.archiveDirectoryName ?? `${directory}/archive`);
+function uniqueName({ platform }: ClusterToolCall): string {
+  return `cluster-tool-${platform.host.pid}-${Math.floor(platform.clock.nanoTime())}`;
 }
 
-export function uniqueName({ platform }: ClusterToolCall): string {
-  return `cluster-tool-${platform.host.pid}-${Math.floor(platform.clock.nanoTime())}`;
+/** A new path for temporary files. */
+export function scratchDirectoryOf(call: ClusterToolCall): string {
+  const { files, host } = call.platform;
+  return files.canonical(`${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`);
+}
+
+export function ownDriverOptions(call: ClusterToolCall) {
+  const { platform, print } = call;
+  return {
+    platform,
+    aeronDirectoryName: `${defaultAeronDirectory(platform.host)}-${uniqueName(call)}`,
+    properties: { ...DEFAULTS, ...call.properties },
+    errorHandler: (error: Error): void => print(error.message),
+  };
 }
 
 export async function withOwnArchive<Result>(
@@ -28,12 +40,11 @@ export async function withOwnArchive<Result>(
   act: (archive: AeronArchive, aeronDirectoryName: string) => Promise<Result>,
 ): Promise<Result> {
   const { platform, print } = call;
-  const aeronDirectoryName = `${defaultAeronDirectory(platform.host)}-${uniqueName(call)}`;
-  const errorHandler = (error: Error): void => print(error.message);
+  const { aeronDirectoryName, errorHandler, properties } = ownDriverOptions(call);
   const common = { platform, threadingMode: 'SHARED', callingThread: 'guest' } as const;
   const server = await ArchivingMediaDriver.launch({
     errorHandler,
-    properties: { ...DEFAULTS, ...call.properties },
+    properties,
     environment: {}, // on the machine of a member it has the ports and directories of that member
     driver: { ...common, aeronDirectoryName, dirDeleteOnShutdown: true, notice: (_stream, text) => print(text) },
     archive: { ...common, archiveDirectoryName, controlChannelEnabled: false, notice: print },

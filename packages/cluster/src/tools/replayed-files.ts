@@ -8,6 +8,7 @@ import { readAroundBadSectors } from '@aeron/archive/internal';
 import { AgentTerminationError, type Files, withOpenFile } from '@aeron/core/internal';
 import type { ByteRange } from '../files/byte-ranges.ts';
 import { fileDamageText, filePath, type ListedFile } from '../files/service-file-list.ts';
+import type { ReadFile } from '../points/backup-directory.ts';
 import { FileStore } from '../service/file-store.ts';
 import { ServiceFiles } from '../service/service-files.ts';
 
@@ -18,6 +19,7 @@ export class ReplayedFiles {
   readonly #appended: FileStore;
   readonly #listedLengths = new Map<string, number>();
   #directory = '';
+  #readFile: ReadFile | undefined;
 
   constructor(files: Files, scratchDirectory: string) {
     this.#files = files;
@@ -40,8 +42,9 @@ export class ReplayedFiles {
     });
   }
 
-  /** @param directory has the files of the member or the backup. */
-  begin(directory: string, listed: readonly ListedFile[]): void {
+  /** @param directory has the files of the member. @param readFile reads those of a restore point instead. */
+  begin(directory: string, listed: readonly ListedFile[], readFile?: ReadFile): void {
+    this.#readFile = readFile;
     this.#directory = directory;
     for (const file of listed) {
       this.#listedLengths.set(file.name, file.length);
@@ -77,7 +80,9 @@ export class ReplayedFiles {
     const firstLength = Math.max(0, Math.min(length, listedLength - position));
     const bytes = new Uint8Array(length);
     const path = filePath(this.#directory, name);
-    if (firstLength > 0 && this.#files.kind(path) === 'file') {
+    if (firstLength > 0 && this.#readFile !== undefined) {
+      bytes.set(this.#readFile({ serviceId: 0, name, position, length: firstLength }));
+    } else if (firstLength > 0 && this.#files.kind(path) === 'file') {
       withOpenFile(this.#files, path, 'read', (file) =>
         readAroundBadSectors(file, position, bytes.subarray(0, firstLength)),
       );

@@ -20,7 +20,7 @@ import { type Call, type RequestListener, Requests } from '../typed/service/requ
 import { decodeMessage } from '../typed/service/typed-service.ts';
 import { requireRules } from '../typed/service/versions.ts';
 import { ServiceState } from '../typed/state/service-state.ts';
-import { uniqueName } from './own-archive.ts';
+import { scratchDirectoryOf } from './own-archive.ts';
 import { ReplayedFiles } from './replayed-files.ts';
 import type { HistoryStart } from './stored-history.ts';
 import type { ClusterToolCall } from './tool-call.ts';
@@ -83,8 +83,8 @@ export async function withServices<Result>(
   call: ClusterToolCall,
   act: (start: (rules: Rules, at: HistoryStart) => Promise<ReplayedService>) => Promise<Result>,
 ): Promise<Result> {
-  const { files, host } = call.platform;
-  const scratch = `${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`;
+  const { files } = call.platform;
+  const scratch = scratchDirectoryOf(call);
   const services: ReplayedService[] = [];
   const start = (rules: Rules, at: HistoryStart): Promise<ReplayedService> => {
     const service = new ReplayedService(call, `${scratch}/${services.length}`);
@@ -171,10 +171,10 @@ export class ReplayedService {
     const { cluster, state } = this;
     Object.assign(cluster, { logPosition, time });
     if (readSnapshot !== undefined) {
-      const { label, entries, body, filesDirectory } = readSnapshot();
+      const { label, entries, body, filesDirectory, readFile } = readSnapshot();
       cluster.timeUnit = timeUnitName(label.timeUnit);
       entries.forEach((entry) => void this.#router.route(entry.buffer, entry.offset, entry.length, entry));
-      this.files.begin(filesDirectory, this.#listedFiles);
+      this.files.begin(filesDirectory, this.#listedFiles, readFile);
       await state.load(body, ({ version, outline }) => requireRules(newest, version, outline, logPosition));
     }
     const nothing = (): void => undefined;

@@ -6,6 +6,9 @@ import { readCopies } from '../files/member-record.ts';
 import { RECORDING_LOG_NAME, readRecordingLog } from '../files/recording-log.ts';
 import { snapshotSets } from '../files/recording-log-entry.ts';
 import { serviceFilesDirectory } from '../files/service-file-list.ts';
+import { BackupDirectory, fileReader, type ReadFile } from '../points/backup-directory.ts';
+import { choosePoint } from '../points/choose-points.ts';
+import { storedRecordingOf } from '../points/recording-parts.ts';
 import { readStoredSnapshot, type StoredSnapshot } from '../recordings/snapshot-format.ts';
 import { newestNote, RESULTS_FILE_NAME } from '../typed/service/result-record.ts';
 import type { ClusterToolCall } from './tool-call.ts';
@@ -15,7 +18,9 @@ export interface HistoryStart {
   readonly logPosition: number;
   readonly time: number;
   /** Undefined at the start of the first log. */
-  readonly readSnapshot: (() => StoredSnapshot & { readonly filesDirectory: string }) | undefined;
+  readonly readSnapshot:
+    | (() => StoredSnapshot & { readonly filesDirectory: string; readonly readFile?: ReadFile })
+    | undefined;
 }
 
 export class StoredHistory {
@@ -29,12 +34,19 @@ export class StoredHistory {
 
   /** @throws AeronError INVALID_ARGUMENT if the directory has no history; FILE_ACCESS. */
   constructor({ platform: { files }, directory: given, settings }: ClusterToolCall) {
+    if (settings.pointId !== undefined || files.kind(`${given}/points`) === 'directory') {
+      const { starts, log } = historyOfPoints(new BackupDirectory(files, given).load(), settings.pointId);
+      this.starts = starts;
+      this.#log = log;
+      this.#endPosition = log.stopPosition;
+      return;
+    }
     // `serve` and `aeron-cluster node` each keep the cluster directory within that of the member.
     const directory = [`${given}/cluster`, `${given}/aeron-cluster`, given].find(
       (each) => files.kind(`${each}/${RECORDING_LOG_NAME}`) === 'file',
     );
     if (directory === undefined) {
-      const problem = `expected the directory of a member or a backup, which has the file ${RECORDING_LOG_NAME}`;
+      const problem = `expected the directory of a backup, or of a member, which has the file ${RECORDING_LOG_NAME}`;
       throw new AeronError('INVALID_ARGUMENT', `${problem}: directory=${given}`);
     }
     const notes = `${directory}/${RESULTS_FILE_NAME}`;
@@ -91,4 +103,43 @@ export class StoredHistory {
   entries(from: number, to = Number.POSITIVE_INFINITY): Iterable<StoredMessage> {
     return this.#log.messages(from, Math.min(to, this.#endPosition));
   }
+}
+
+/** A point, and the earlier ones as far back as the log has no gap. */
+function historyOfPoints(backup: BackupDirectory, pointId: number | undefined) {
+  const last = choosePoint(backup, { pointId });
+  const chain = [last];
+  for (const point of backup.points.toReversed()) {
+    if (point.id === chain[0]?.bridge?.afterId) {
+      chain.unshift(backup.extended(point));
+    }
+  }
+  const points = chain.filter(({ log }, index) => log.startPosition !== chain[index + 1]?.log.startPosition);
+  const starts = points.map(
+    ({ files, log, snapshots: [, service] }): HistoryStart => ({
+      logPosition: log.startPosition,
+      time: service?.timestamp ?? 0,
+      readSnapshot:
+        service &&
+        (() => ({
+          ...readStoredSnapshot(storedRecordingOf(backup.parts, service)),
+          filesDirectory: serviceFilesDirectory(backup.path, 0),
+          readFile: fileReader(backup.parts, files),
+        })),
+    }),
+  );
+  function* messages(from: number, to: number): Generator<StoredMessage> {
+    for (const [index, { log }] of points.entries()) {
+      yield* storedRecordingOf(backup.parts, log).messages(from, Math.min(to, starts[index + 1]?.logPosition ?? to));
+    }
+  }
+  return { starts, log: { startPosition: starts[0]?.logPosition ?? 0, stopPosition: last.log.stopPosition, messages } };
+}
+
+/** The value of `--to` for the commands that replay a history. @throws AeronError INVALID_ARGUMENT for a time. */
+export function toPositionOf({ settings }: ClusterToolCall): number {
+  if (settings.to !== undefined && !/^\d{1,15}$/.test(settings.to)) {
+    throw new AeronError('INVALID_ARGUMENT', `expected a log position: --to=${settings.to}`);
+  }
+  return Number(settings.to ?? Number.POSITIVE_INFINITY);
 }

@@ -5,6 +5,7 @@ import { delay } from '@aeron/client/internal';
 import {
   boolean,
   duration,
+  durationInMs,
   EXIT_FAILURE,
   integer,
   NS_PER_MS,
@@ -16,6 +17,7 @@ import {
   type Task,
   text,
 } from '@aeron/core/internal';
+import type { ClusterBackupDependencies } from '../backup/backup-options.ts';
 
 const DISK_STEPS_PER_TURN = 64;
 const POLL_INTERVAL_MS = 2;
@@ -27,6 +29,7 @@ export interface ClusterToolCall {
   readonly settings: SettingsConfig<typeof clusterToolSettings>;
   /** The properties of the components that a command launches or connects. */
   readonly properties: Readonly<Record<string, string | undefined>>;
+  readonly credentials: Pick<ClusterBackupDependencies, 'clusterArchive' | 'credentialsSupplier'>;
   readonly print: Print;
   /** Takes the reason why a command was refused. */
   readonly printRefusal: (line: string) => void;
@@ -112,23 +115,40 @@ export const clusterToolSettings = settingsTable({
     default: '0',
     doc: 'How long to wait for the mark file of a node that is starting. It also extends the waits for the answers of a node.',
   }),
-  isDryRun: boolean({ default: false, doc: 'purge and force-new-cluster only print what they would do.' }),
-  follow: boolean({ default: false, doc: 'backup: go on copying until the tool is stopped.' }),
+  isDryRun: boolean({ default: false, doc: 'Only print what the command would do.' }),
+  follow: boolean({ default: false, doc: 'Go on copying until the tool is stopped.' }),
   catchupEndpoint: text({
-    doc: 'backup: an address of this machine that the members can reach. Port 0 is any free one. Not needed for members on localhost.',
+    doc: 'An address of this machine that the members can reach. Port 0 is any free one. Unset: it is found by itself.',
   }),
   archiveDirectoryName: text({
-    doc: 'Archive directory of a backup, or of a member to inspect. Unset: the folder archive in the cluster directory, or beside it.',
+    doc: 'Archive directory of a member, or of the mirror of a ClusterBackup. Unset: the folder archive in the cluster directory, or beside it.',
   }),
   fromPosition: integer({
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
-    doc: 'inspect, compare: begin after this log position.',
+    doc: 'Begin after this log position.',
   }),
-  toPosition: integer({ min: 0, max: Number.MAX_SAFE_INTEGER, doc: 'inspect, compare: end at this log position.' }),
+  to: text({ doc: 'End at this log position. A restore also takes a time, such as 2030-01-31T14:05:00Z.' }),
+  pointId: integer({ min: 1, doc: 'The restore point, as list-points names it. Unset: the newest.' }),
+  keepLast: integer({ min: 1, doc: 'Keep this many of the newest restore points, and delete the others.' }),
+  keepWithinMs: durationInMs({ doc: 'Keep the restore points of this last time, such as 14d, and delete the others.' }),
+  isQuick: boolean({
+    default: false,
+    doc: 'Check only the lengths of the files that the backup has already, and not their bytes.',
+  }),
+  giveUpAfterMs: durationInMs({
+    property: 'aeron.cluster.tool.follow.timeout',
+    default: '5m',
+    doc: 'A following backup ends with an error if it has failed for this long.',
+  }),
+  readsLocalFiles: boolean({
+    property: 'aeron.cluster.tool.read.local.files',
+    default: true,
+    doc: 'Whether backup reads the files of the services directly, if the member runs on this machine.',
+  }),
   isJson: boolean({ default: false, doc: 'Print the results as JSON, one object on each line.' }),
   scratchDirectoryName: text({
-    doc: 'verify-backup, inspect, compare: where to put temporary files. Unset: the temporary directory.',
+    doc: 'Where to put temporary files. Unset: the temporary directory.',
   }),
   replayChannel: text({
     property: 'aeron.cluster.tool.replay.channel',
@@ -150,5 +170,9 @@ export const TOOL_OPTIONS = {
   archiveDirectoryName: '--archive-dir <path>',
   scratchDirectoryName: '--scratch-dir <path>',
   fromPosition: '--from <position>',
-  toPosition: '--to <position>',
+  to: '--to <position|time>',
+  pointId: '--point <id>',
+  keepLast: '--keep-last <count>',
+  keepWithinMs: '--keep-within <duration>',
+  isQuick: '--quick',
 } as const;

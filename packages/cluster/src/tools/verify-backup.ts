@@ -1,42 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `verify-backup`: the real services load the snapshot and apply the log, on a scratch copy of the backup. */
+/** `verify-backup`: reads all parts. Then the real services load and replay a scratch copy of a point. */
 import type { AeronArchive } from '@aeron/archive/low-level';
 import { ChannelUri } from '@aeron/codecs/internal';
-import { assert, EXIT_SUCCESS, isAeronError } from '@aeron/core/internal';
+import { AeronError, assert, EXIT_SUCCESS, isAeronError } from '@aeron/core/internal';
 import { ROLES } from '../consensus/states.ts';
 import { ServiceAcks } from '../module/base/service-acks.ts';
 import { ServiceLink } from '../module/base/service-link.ts';
+import type { BackupDirectory } from '../points/backup-directory.ts';
+import { choosePoint } from '../points/choose-points.ts';
+import { lengthOf, partsOf, positionsText, type RestorePoint } from '../points/manifest.ts';
+import { checkRoom, LOG_RECORDING_ID, writePoint } from '../points/write-point.ts';
 import { ClusteredServiceContainer } from '../service/service-container.ts';
 import { clusterCounter, recoveryCounter } from '../status/cluster-counter-details.ts';
-import { type BackupContents, contentsText, inspectBackup, readBackupFiles } from './inspect-backup.ts';
-import { uniqueName, withOwnArchive } from './own-archive.ts';
+import { scratchDirectoryOf, withOwnArchive } from './own-archive.ts';
+import { progressOf, runPointTask, withBackup } from './point-commands.ts';
 import { serviceModuleOf } from './replayed-service.ts';
-import { copyBackup } from './take-and-restore.ts';
+import { type OpenPoint, openPoint } from './restore.ts';
 import { type ClusterToolCall, fail, waitFor } from './tool-call.ts';
 
 export async function verifyBackup(call: ClusterToolCall, serviceModules: readonly string[]): Promise<number> {
-  const { files, host } = call.platform;
-  const scratch = files.canonical(
-    `${call.settings.scratchDirectoryName ?? host.temporaryDirectory}/${uniqueName(call)}`,
-  );
+  const { pointId } = call.settings;
   try {
-    const entries = await copyBackup(call, `${scratch}/archive`);
-    return await withOwnArchive(call, `${scratch}/archive`, async (archive, aeronDirectoryName) => {
-      const contents = await inspectBackup(call, archive, entries);
-      await readBackupFiles(call, contents, serviceModules.length === 0 ? undefined : scratch);
+    return await withBackup(call, {}, async (backup) => {
+      const pointCount = await readParts(call, backup);
+      const open = await openPoint(call, backup, { pointId });
+      const facts = `${positionsText(open.point)} points=${pointCount}`;
       if (serviceModules.length === 0) {
-        call.print(`backup is readable: ${contentsText(contents)}; name the modules of your services to replay it`);
-        return EXIT_SUCCESS;
+        call.print(`backup is readable: ${facts}; name the modules of your services to replay it`);
+      } else {
+        await replayPoint(call, open, serviceModules);
+        call.print(`backup is verified: ${facts} services=${serviceModules.length}`);
       }
-      const serviceCount = contents.latest === undefined ? serviceModules.length : contents.latest.length - 1;
-      if (serviceCount !== serviceModules.length) {
-        return fail(
-          call,
-          `name one module for each service: serviceCount=${serviceCount} modules=${serviceModules.length}`,
-        );
-      }
-      await runServices(call, { archive, aeronDirectoryName, scratch }, contents, serviceModules);
-      call.print(`backup is verified: ${contentsText(contents)} services=${serviceCount}`);
       return EXIT_SUCCESS;
     });
   } catch (error) {
@@ -44,6 +38,53 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
       return fail(call, `backup is not verified: ${error.message}`);
     }
     throw error;
+  }
+}
+
+/** Reads each part once. @returns the number of points. @throws AeronError if one is damaged. */
+async function readParts(call: ClusterToolCall, backup: BackupDirectory): Promise<number> {
+  const { pointId } = call.settings;
+  const points = pointId === undefined ? backup.points : [choosePoint(backup, { pointId })];
+  const unreadableIds = pointId === undefined ? backup.damagedIds : [];
+  const reach = (point: RestorePoint) => partsOf(pointId === undefined ? backup.extended(point) : point);
+  const parts = [...new Map(points.flatMap(reach).map((part) => [part.name, part])).values()];
+  const progress = progressOf(call);
+  progress.begin('verifying', lengthOf(parts));
+  backup.parts.onDamage = call.print;
+  const found = await runPointTask(call, backup.parts.findDamaged(parts, progress.advance), progress);
+  const damaged = new Set(found.map(({ name }) => name));
+  for (const part of parts) {
+    backup.parts.mark(part, damaged.has(part.name));
+  }
+  for (const id of unreadableIds) {
+    call.print(`a manifest is damaged: path=${backup.manifestPath(id)}. Replace that file, or delete it`);
+  }
+  if (damaged.size + unreadableIds.length === 0) {
+    return points.length;
+  }
+  const idsOf = (isDamaged: boolean): number[] =>
+    points.filter((point) => partsOf(point).some(({ name }) => damaged.has(name)) === isDamaged).map(({ id }) => id);
+  const facts = `damagedPoints=[${[...unreadableIds, ...idsOf(true)]}] intactPoints=[${idsOf(false)}]`;
+  const advice = 'Run backup again. It makes an intact point, and mends the older ones that share its parts';
+  throw new AeronError('FILE_ACCESS', `${facts}. ${advice}`);
+}
+
+async function replayPoint(call: ClusterToolCall, open: OpenPoint, serviceModules: readonly string[]): Promise<void> {
+  const { files } = call.platform;
+  const { backup, point } = open;
+  if (point.snapshots.length > 0 && point.snapshots.length - 1 !== serviceModules.length) {
+    const facts = `serviceCount=${point.snapshots.length - 1} modules=${serviceModules.length}`;
+    throw new AeronError('INVALID_ARGUMENT', `name one module for each service: ${facts}`);
+  }
+  const scratch = scratchDirectoryOf(call);
+  const target = { files, clusterDirectory: scratch, archiveDirectory: `${scratch}/archive` };
+  const progress = progressOf(call);
+  try {
+    checkRoom(point, target);
+    await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
+    await withOwnArchive(call, target.archiveDirectory, (archive, aeronDirectoryName) =>
+      runServices(call, { archive, aeronDirectoryName, scratch }, open, serviceModules),
+    );
   } finally {
     files.deleteTree(scratch);
   }
@@ -52,7 +93,7 @@ export async function verifyBackup(call: ClusterToolCall, serviceModules: readon
 async function runServices(
   call: ClusterToolCall,
   node: { readonly archive: AeronArchive; readonly aeronDirectoryName: string; readonly scratch: string },
-  contents: BackupContents,
+  { point, reader }: OpenPoint,
   serviceModules: readonly string[],
 ): Promise<void> {
   const { platform, properties } = call;
@@ -66,7 +107,7 @@ async function runServices(
         serviceId,
         environment: {},
         serviceModule: serviceModuleOf(call, path),
-        appVersion: contents.appVersion,
+        appVersion: reader.appVersion,
         aeronDirectoryName: node.aeronDirectoryName,
         clusterDirectoryName: node.scratch,
         markFileDirectoryName: node.scratch,
@@ -80,7 +121,7 @@ async function runServices(
       containers.push(container);
     }
     const signal = AbortSignal.any([call.signal, failure.signal]);
-    await replayToServices({ ...call, signal }, node.archive, contents, containers);
+    await replayToServices({ ...call, signal }, node.archive, point, containers);
     signal.throwIfAborted();
   } finally {
     await Promise.allSettled(containers.map((container) => container.close()));
@@ -94,7 +135,7 @@ async function runServices(
 async function replayToServices(
   call: ClusterToolCall,
   archive: AeronArchive,
-  contents: BackupContents,
+  point: RestorePoint,
   containers: readonly ClusteredServiceContainer[],
 ): Promise<void> {
   const config = containers[0]?.config;
@@ -109,13 +150,12 @@ async function replayToServices(
       }
       return probe();
     });
-  await addCounters(archive, config.clusterId, contents, containers.length);
+  await addCounters(archive, config.clusterId, point, containers.length);
   await wait(() => acks.take());
-  const { logRecordingId, logPosition: endPosition } = contents;
-  const position = contents.latest?.[0].logPosition ?? 0;
+  const { startPosition: position, stopPosition: endPosition } = point.log;
   if (position < endPosition) {
     const { replayChannel, replayStreamId } = config;
-    const { image, subscription } = await archive.replay(logRecordingId, replayChannel, replayStreamId, {
+    const { image, subscription } = await archive.replay(LOG_RECORDING_ID, replayChannel, replayStreamId, {
       position,
       length: endPosition - position,
     });
@@ -144,13 +184,13 @@ async function replayToServices(
 async function addCounters(
   { aeron }: AeronArchive,
   clusterId: number,
-  { latest, logPosition }: BackupContents,
+  { snapshots, log }: RestorePoint,
   serviceCount: number,
 ): Promise<void> {
   const commit = clusterCounter('COMMIT_POSITION', clusterId);
-  (await aeron.addCounter(commit.typeId, commit)).set(logPosition);
-  const start = latest?.[0] ?? { leadershipTermId: -1, logPosition: 0, timestamp: 0 };
-  const snapshotRecordingIds = latest?.slice(1).map(({ recordingId }) => recordingId) ?? [];
+  (await aeron.addCounter(commit.typeId, commit)).set(log.stopPosition);
+  const start = snapshots[0] ?? { leadershipTermId: -1, logPosition: 0, timestamp: 0 };
+  const snapshotRecordingIds = snapshots.map((_, index) => LOG_RECORDING_ID + 1 + index).slice(1);
   const recovery = recoveryCounter(clusterId, { ...start, snapshotRecordingIds, serviceCount });
   await aeron.addCounter(recovery.typeId, recovery);
 }

@@ -110,12 +110,12 @@ describe('cluster-tool', () => {
   );
 
   it(
-    'refuses to continue another log, and finds damage',
+    'finds damage in a mirror, which does not continue another log',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const { files } = stage.cluster.world.platform(VAULT);
         await stage.send(5);
-        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.mirror();
         expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
         const bytes = Buffer.from(files.read(LOG_SEGMENT));
         // With its old checksum the changed frame would be damage, and not another log.
@@ -124,27 +124,30 @@ describe('cluster-tool', () => {
         bytes.write('y', bytes.indexOf('xxxx'));
         putFrameChecksums(frame, frame.getInt32(0), epoch);
         files.write(LOG_SEGMENT, bytes);
-        expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).toMatch(
-          /^1 .*logs of the member and the backup differ/,
-        );
+        const { server } = await stage.startArchive();
+        const notes: string[] = [];
+        const { backup } = await stage.startBackup({ notice: (text) => notes.push(text) });
+        await stage.cluster.until(() => notes.join().includes('logs of the member and the backup differ'));
+        await backup.close();
+        await server.close();
         files.write(LOG_SEGMENT, bytes.fill(0, 4096, 8192));
         expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^1 .*backup is not verified/s);
         await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
           'recordingId=0',
         );
-        expect(files.list('/new/archive')).toEqual([]);
+        expect(files.kind('/new')).toBe('none');
       }),
     LIMIT_MS,
   );
 
   it(
-    'restores a log that ends between two fragments up to its last whole message',
+    'restores a mirror that ends between two fragments up to its last whole message',
     () =>
       onStage({ nodes: 1 }, async (stage) => {
         const MTU = 1408;
         const HEADERS_LENGTH = 64;
         await stage.send(2);
-        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.mirror();
         const { platform, server } = await stage.startArchive();
         const messageStart = Buffer.from(platform.files.read(LOG_SEGMENT)).indexOf('2 xxxx') - HEADERS_LENGTH;
         const archive = await AeronArchive.connect({ platform });
@@ -200,11 +203,14 @@ it(
       stop.abort();
       expect(await following).toMatch(/^0 backup is up to date/);
       expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^0 /);
-      const segment = `${BACKUP}/archive/${stage.entries(VAULT, BACKUP)[0]?.recordingId}-0.rec`;
+      const [segment = ''] = stage.cluster.world
+        .host(VAULT)
+        .disk.filesBelow(BACKUP)
+        .filter((path) => Buffer.from(files.read(path)).includes('2 xxxx'));
       const bytes = Buffer.from(files.read(segment));
       bytes.write('y', bytes.indexOf('2 xxxx'));
       files.write(segment, bytes);
-      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^1 .*damaged frame/is);
+      expect(await stage.tool(VAULT, BACKUP, ['verify-backup'], { properties })).toMatch(/^1 .*checksum is wrong/s);
     }),
   LIMIT_MS,
 );

@@ -133,6 +133,15 @@ export class BackupStage {
     return { platform, backup };
   }
 
+  /** Lets a `ClusterBackup` catch up, and stops it and its archive. */
+  async mirror(): Promise<void> {
+    const { server } = await this.startArchive();
+    const { backup } = await this.startBackup();
+    await this.untilLevel(backup);
+    await backup.close();
+    await server.close();
+  }
+
   untilLevel(backup: ClusterBackup): Promise<void> {
     return this.cluster.until(
       () =>
@@ -141,21 +150,21 @@ export class BackupStage {
   }
 
   /** Wipes all members, carries the backup to them, restores and starts them. */
-  async restoreAll(): Promise<void> {
+  async restoreAll(options?: ClusterToolOptions): Promise<void> {
     for (const node of this.cluster.nodes) {
       node.wipeDisk();
     }
     for (const node of this.cluster.nodes) {
-      await this.restore(node);
+      await this.restore(node, options);
     }
     await this.cluster.recover();
   }
 
   /** The member must have an empty disk. */
-  async restore({ host }: SimulatedNode): Promise<void> {
+  async restore({ host }: SimulatedNode, options?: ClusterToolOptions): Promise<void> {
     this.#carry(BACKUP, host.name);
-    expect(await this.tool(host.name, BACKUP, ['restore', '/data/cluster', '/data/archive'])).toMatch(
-      /^0 member is restored/,
+    expect(await this.tool(host.name, BACKUP, ['restore', '/data/cluster', '/data/archive'], options)).toMatch(
+      /^0 (restoring.*\n)*member is restored/,
     );
   }
 

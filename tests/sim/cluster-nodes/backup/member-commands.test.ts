@@ -147,7 +147,7 @@ describe('a member', () => {
         await stage.send(3);
         await stage.disconnect();
         await cluster.snapshot();
-        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.mirror();
         await stage.startArchive();
         // The state stays the same over this entry, so the backup's snapshot is what a standby would take.
         expect(await on(stage, 0, 'standby-snapshot')).toMatch(/^0 /);

@@ -3,47 +3,24 @@
 import { AeronArchive } from '@aeron/archive/low-level';
 import { KEY_PROPERTIES, testKey, writeKeys } from '@aeron/driver/testing/security-harness';
 import { MessageWriter } from '../../../../packages/cluster/src/protocol/message-writer.ts';
-import { hasReported } from '../counter-service.ts';
 import { type FileSite, onFileSite, pathOf } from '../file-site.ts';
 import { BACKUP, BackupStage, PROPERTIES, VAULT } from './backup-stage.ts';
-
-const inBackup = (name: string): string => `${BACKUP}/service-files/0/${name}.dat`;
 
 function stageOf({ cluster }: FileSite): BackupStage {
   return new BackupStage(cluster as unknown as BackupStage['cluster']);
 }
 
-it('a later backup copies only what is new, verify-backup finds damage, and a restore brings all back', () =>
-  onFileSite({ stepMs: 4 }, async (site) => {
-    const { cluster } = site;
+it('the mirror of a ClusterBackup has the files, and a restore brings them back', () =>
+  onFileSite({ nodes: 1, stepMs: 4 }, async (site) => {
     const stage = stageOf(site);
-    const backUp = () => stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
-    const { files } = cluster.world.platform(VAULT);
     await site.append('a', 70_000, 3);
-    await cluster.snapshot();
-    site.leader.disk.flip(pathOf('a2'), 9);
-    expect(await backUp()).toMatch(/^0 .*fileCount=3 .*backup is complete/s);
-    await site.append('a', 500);
-    await site.append('b', 20);
-    await site.delete('a1');
-    await cluster.snapshot();
+    await site.cluster.snapshot();
     await site.append('a', 27);
-    expect(await backUp()).toMatch(/^0 .*fileCount=2 length=520\n.*backup is complete/s);
-    files.write(inBackup('a2'), files.read(inBackup('a2')).fill(0, 50, 51));
-    expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(
-      /^1 .*a2\.dat: pieces are not intact.*delete that file/s,
-    );
-    await expect(stage.tool(VAULT, BACKUP, ['restore', '/new/cluster', '/new/archive'])).rejects.toThrow(
-      'its copy is damaged there',
-    );
-    expect(files.list('/new/cluster')).toEqual([]);
-    files.deleteFile(inBackup('a2'));
-    expect(await backUp()).toMatch(/^0 .*fileCount=1 /s);
-    expect(await stage.tool(VAULT, BACKUP, ['verify-backup'])).toMatch(/^0 backup is readable/);
-    cluster.permitLoss();
+    await stage.mirror();
+    await expect(stage.tool(VAULT, BACKUP, ['backup', stage.endpoints])).rejects.toThrow('a directory of their own');
+    site.cluster.permitLoss();
     await stage.restoreAll();
     await site.expectWhole();
-    expect(cluster.nodes.some((node) => site.has(node, 'a1') || hasReported(node, 'needs a repair'))).toBe(false);
   }));
 
 it('a forced new cluster keeps the files, and gives them to a member that joins', () =>
@@ -91,7 +68,9 @@ it('with keys, a replica may read the files, and no name leads out of their dire
       await site.append('a', 100);
       await cluster.snapshot();
       const properties = { ...PROPERTIES, ...KEY_PROPERTIES };
-      expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints], { properties })).toMatch(/^0 .*fileCount=1/s);
+      expect(await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints], { properties })).toMatch(
+        /^0 .*backup is complete/s,
+      );
       const local = await AeronArchive.connect({
         platform: cluster.world.platform(leader.host.name),
         aeronDirectoryName: '/dev/shm/aeron',
@@ -134,7 +113,7 @@ it.each(['when asked', 'when it starts'])(
           stage.entries('node0', '/data/cluster').filter((entry) => entry.type === type && entry.isValid).length;
         await site.append('a', 70_000, 2);
         await cluster.snapshot();
-        await stage.tool(VAULT, BACKUP, ['backup', stage.endpoints]);
+        await stage.mirror();
         const { platform } = await stage.startArchive();
         const { aeron, session } = await AeronArchive.connect({ platform });
         session.request('ShareFilesRequest', { clusterId: 0, directory: Buffer.from(`${BACKUP}/service-files`) });

@@ -71,7 +71,11 @@ it('a cluster that has grown is restored with its old settings, and serves only 
     a.moveTo(a.nextAddress());
     await operator.restore(a, backup, []);
     expect(await refusalOf(operator, a)).toBe('NOT_IN_BACKUP');
-    await operator.restore(a, backup, [a.address], 1);
+    const { faults } = a.node.host.disk;
+    const { syncMs } = faults;
+    faults.syncMs = Number.POSITIVE_INFINITY; // so the kill comes in the middle
+    await operator.restore(a, backup, [a.address], 100);
+    faults.syncMs = syncMs;
     expect(await refusalOf(operator, a)).toBe('RESTORE_INCOMPLETE');
     await operator.restore(a, backup, [a.address]);
     await untilReady(operator, a);

@@ -10,6 +10,7 @@ import { formatVersion, majorVersion } from '@aeron/codecs/internal';
 import { NS_PER_MS, toError } from '@aeron/core/internal';
 import { formatClusterMembers } from '../../config/cluster-members.ts';
 import { CLUSTER_PROTOCOL_VERSION } from '../../config/versions.ts';
+import { NO_HISTORY } from '../../consensus/plan-rejoin.ts';
 import { snapshotsForQuery } from '../../files/recording-log-entry.ts';
 import { configurationMessage } from '../../protocol/configuration-message.ts';
 import { type SessionDependencies, sessionEvent } from '../base/session-dependencies.ts';
@@ -159,7 +160,7 @@ export class BackupRequests {
   }
 
   #answerQuery({ stream, correlationId }: ConnectingClient, logPosition: number): boolean {
-    const { config, counters, recordingLog, roster, view } = this.#dependencies;
+    const { config, counters, memberFiles, recordingLog, roster, view } = this.#dependencies;
     const term = recordingLog.terms.at(-1);
     return (
       term !== undefined &&
@@ -167,6 +168,12 @@ export class BackupRequests {
       roster.configuration.changeTermId < term.leadershipTermId &&
       // The response has no roles. A backup of the reference skips this message.
       stream.send('MemberConfiguration', configurationMessage(roster, view.isConfigurationCommitted, true)) &&
+      stream.send('BackupOrigin', {
+        correlationId,
+        historyId: memberFiles.record.historyId ?? NO_HISTORY,
+        diskId: memberFiles.record.diskId,
+        directory: Buffer.from(config.servicesDirectoryName),
+      }) &&
       stream.send('BackupResponse', {
         correlationId,
         logRecordingId: term.recordingId,

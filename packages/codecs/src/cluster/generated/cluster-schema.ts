@@ -8,6 +8,7 @@ import { AddPassiveMemberFlyweight } from './add-passive-member.ts';
 import { AdminRequestFlyweight } from './admin-request.ts';
 import { AdminResponseFlyweight } from './admin-response.ts';
 import { AppendPositionFlyweight } from './append-position.ts';
+import { BackupOriginFlyweight } from './backup-origin.ts';
 import { BackupQueryFlyweight } from './backup-query.ts';
 import { BackupResponseFlyweight } from './backup-response.ts';
 import { CallPriceFlyweight } from './call-price.ts';
@@ -197,5 +198,6 @@ export const CLUSTER_SCHEMA = {
     ReleaseFiles: { templateId: 1172, sinceVersion: 0, Flyweight: ReleaseFilesFlyweight },
     RewriteRequest: { templateId: 1178, sinceVersion: 0, Flyweight: RewriteRequestFlyweight },
     RewriteRefusal: { templateId: 1179, sinceVersion: 0, Flyweight: RewriteRefusalFlyweight },
+    BackupOrigin: { templateId: 1257, sinceVersion: 0, Flyweight: BackupOriginFlyweight },
   },
 } as const satisfies SbeSchema;

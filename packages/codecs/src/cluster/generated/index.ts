@@ -8,6 +8,7 @@ export * from './admin-request-type.ts';
 export * from './admin-response.ts';
 export * from './admin-response-code.ts';
 export * from './append-position.ts';
+export * from './backup-origin.ts';
 export * from './backup-query.ts';
 export * from './backup-response.ts';
 export * from './call-price.ts';

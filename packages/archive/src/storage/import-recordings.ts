@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Makes the directory of a new archive from frames, without a running archive. Its recordings are protected. */
+import { alignFrame, DATA_HEADER_BLOCK_LENGTH, DATA_HEADER_STREAM_ID_OFFSET } from '@aeron/codecs/internal';
+import { AtomicBuffer, type Files, startFileSync, type Task, until, withOpenFile } from '@aeron/core/internal';
+import { putFrameChecksums, spanOf } from '../checksum/frame-checksums.ts';
+import { Catalog } from './catalog.ts';
+import type { NewRecording, RecordingDescriptor } from './recording-descriptor.ts';
+import { segmentBasePosition } from './segment-files.ts';
+import { SegmentStore } from './segment-store.ts';
+import type { StoredFrame } from './stored-recordings.ts';
+
+const BLOCK_LENGTH = 1024 * 1024;
+/** The archive extends the catalog to its own setting. */
+const CATALOG_CAPACITY = 4096;
+const FIRST_EPOCH = 1;
+
+interface ImportedRecording {
+  readonly facts: Required<NewRecording>;
+  /** All from the start position to the stop position. */
+  readonly frames: Iterable<StoredFrame>;
+}
+
+/** Ends when all is on the disk. The id of each recording is its index. */
+export function* importRecordings(
+  files: Files,
+  directory: string,
+  recordings: readonly ImportedRecording[],
+): Task<void> {
+  files.createDirectories(directory);
+  const config = { archiveDirectoryName: directory, catalogCapacity: CATALOG_CAPACITY, catalogFileSyncLevel: 1 };
+  const catalog = new Catalog(config, { files, isOwnVersion: true });
+  try {
+    for (const { facts, frames } of recordings) {
+      const descriptor = catalog.add(facts);
+      yield* writeSegments(new SegmentStore(files, directory), descriptor, frames);
+      const spans = [spanOf(descriptor.startPosition, FIRST_EPOCH)];
+      const record = { generation: FIRST_EPOCH, descriptor, durablePosition: descriptor.stopPosition, spans };
+      catalog.putProtected(record, 'always');
+      catalog.commitRecords.store(catalog.commitRecords.get(descriptor.recordingId) ?? record); // this one throws
+    }
+  } finally {
+    catalog.close();
+  }
+  files.syncDirectory(directory);
+}
+
+function* writeSegments(
+  store: SegmentStore,
+  recording: RecordingDescriptor,
+  frames: Iterable<StoredFrame>,
+): Task<void> {
+  const block = AtomicBuffer.allocate(BLOCK_LENGTH);
+  const paths = new Set<string>();
+  let [position, length] = [recording.startPosition, 0];
+  const write = (): void => {
+    const basePosition = segmentBasePosition(recording, position);
+    const path = store.pathOf(recording.recordingId, basePosition);
+    putFrameChecksums(block, length, FIRST_EPOCH);
+    withOpenFile(store.files, path, 'open-or-create', (file) => {
+      if (!paths.has(path)) {
+        file.truncate(recording.segmentFileLength);
+      }
+      file.write(position - basePosition, block.bytes, 0, length);
+    });
+    paths.add(path);
+  };
+  for (const { buffer, offset, frameLength, isPadding, endPosition } of frames) {
+    const storedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+    block.putBytes(length, buffer, offset, storedLength);
+    block.putInt32(length + DATA_HEADER_STREAM_ID_OFFSET, recording.streamId);
+    length += storedLength;
+    if (isPadding || length > BLOCK_LENGTH / 2 || endPosition % recording.termBufferLength === 0) {
+      write();
+      [position, length] = [endPosition, 0];
+      yield 'WRITE_SEGMENT';
+    }
+  }
+  write();
+  for (const path of paths) {
+    const sync = startFileSync(store.files, path);
+    yield* until('SYNC_SEGMENT', () => sync.state !== 'pending' || undefined);
+    if (sync.error !== undefined) {
+      throw sync.error;
+    }
+  }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The media driver of a tool that only talks to other machines. It shares the thread of its one client. */
+import { Aeron } from '@aeron/client';
+import { type ErrorHandler, environmentNameOf, type Platform } from '@aeron/core/internal';
+
+interface ToolDriverOptions {
+  readonly platform: Platform;
+  readonly aeronDirectoryName: string;
+  readonly properties: Readonly<Record<string, string | undefined>>;
+  readonly errorHandler: ErrorHandler;
+  readonly notice: (text: string) => void;
+}
+
+export async function withToolDriver<Result>(
+  { notice, ...common }: ToolDriverOptions,
+  act: (aeron: Aeron) => Promise<Result>,
+): Promise<Result> {
+  const { MediaDriver } = await import('@aeron/driver');
+  // On the machine of a member, the other variables have the ports and directories of that member.
+  const given = Object.keys(common.properties).map(environmentNameOf);
+  const keys = Object.entries(common.platform.host.environment).filter(
+    ([name]) => name.startsWith('AERON_SECURITY_') && !given.includes(name),
+  );
+  await using _driver = await MediaDriver.launch({
+    ...common,
+    environment: Object.fromEntries(keys),
+    threadingMode: 'SHARED',
+    callingThread: 'guest',
+    dirDeleteOnShutdown: true,
+    notice: (_stream, text) => notice(text),
+  });
+  await using aeron = await Aeron.connect({ ...common, clientName: 'backup' });
+  return await act(aeron);
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A set of restore points. One process at a time changes it, and any number read it. See ADR 257.
+ *
+ *     points/ID.point        the manifests
+ *     points/unfinished      the files that a run has copied for a point that it has not completed
+ *     archive/               parts of log and snapshots
+ *     service-files/ID/      parts of the files of a service
+ *     locks/                 empty files that the running commands have locked
+ */
+import {
+  AeronError,
+  type Files,
+  type OpenFile,
+  replaceFile,
+  syncNamesAbove,
+  type Task,
+  withOpenFile,
+} from '@aeron/core/internal';
+import { DISK_STEP } from '../files/piece-reader.ts';
+import { RECORDING_LOG_NAME } from '../files/recording-log.ts';
+import { deleteIfPresent } from '../files/service-file-list.ts';
+import { directorySource, type FileRange, type FileSource } from '../recordings/file-sources.ts';
+import {
+  type CopiedFiles,
+  decodeManifest,
+  encodeManifest,
+  type PointFile,
+  partsOf,
+  partsWithin,
+  type RestorePoint,
+} from './manifest.ts';
+import { PartStore } from './part-store.ts';
+
+/** Whether the directory has the files of a member, as the mirror of a `ClusterBackup` has. */
+export function isMirror(files: Files, directory: string): boolean {
+  return files.kind(`${directory}/${RECORDING_LOG_NAME}`) === 'file';
+}
+
+export class BackupDirectory {
+  readonly path: string;
+  readonly parts: PartStore;
+  /** Oldest first. */
+  points: readonly RestorePoint[] = [];
+  /** The points whose manifests can't be read. */
+  damagedIds: readonly number[] = [];
+  unfinished: CopiedFiles | undefined;
+  readonly #files: Files;
+  #lock: OpenFile | undefined;
+
+  constructor(files: Files, path: string) {
+    this.#files = files;
+    this.path = path;
+    this.parts = new PartStore(files, path);
+  }
+
+  get nextId(): number {
+    return Math.max(this.points.at(-1)?.id ?? 0, ...this.damagedIds) + 1;
+  }
+
+  /** @throws AeronError ACTIVE_MARK_FILE if another command changes the backup. */
+  lockToWrite(): this {
+    const files = this.#files;
+    if (isMirror(files, this.path) || isMirror(files, `${this.path}/cluster`)) {
+      const problem = `the directory belongs to a member or to a ClusterBackup: path=${this.path}`;
+      throw new AeronError('INVALID_ARGUMENT', `${problem}. Restore points need a directory of their own`);
+    }
+    this.parts.writing(() => {
+      files.createDirectories(`${this.path}/points`);
+      files.createDirectories(`${this.path}/locks`);
+      syncNamesAbove(files, this.path);
+      this.#lock = files.open(`${this.path}/locks/writer`, 'open-or-create');
+    });
+    if (this.#lock?.tryLock() === 'busy') {
+      const advice = 'Wait for it, or stop it. A following backup prunes by its own --keep-last and --keep-within';
+      throw new AeronError('ACTIVE_MARK_FILE', `another command is changing this backup: path=${this.path}. ${advice}`);
+    }
+    this.unfinished = this.#read(this.#unfinishedPath);
+    return this.load();
+  }
+
+  /** No part is deleted until `close`. */
+  lockToRead(): this {
+    try {
+      for (let slot = 0; this.#lock === undefined || this.#lock.tryLock() === 'busy'; slot++) {
+        this.close();
+        this.#lock = this.#files.open(`${this.path}/locks/reader-${slot}`, 'open-or-create');
+      }
+    } catch {
+      // The backup is read-only for us. If somebody prunes the point meanwhile, reading it fails with an error.
+    }
+    return this.load();
+  }
+
+  /** Reads the manifests. */
+  load(): this {
+    const found = new Map<number, RestorePoint | undefined>();
+    // A following backup may replace its point between the listing and the reading.
+    let ids = this.#listIds();
+    for (; ids.some((id) => !found.has(id)); ids = this.#listIds()) {
+      for (const id of ids.filter((each) => !found.has(each))) {
+        const point = this.#read<RestorePoint>(this.manifestPath(id));
+        found.set(id, point?.id === id && point.log !== undefined ? point : undefined);
+      }
+    }
+    this.points = ids.flatMap((id) => found.get(id) ?? []);
+    this.damagedIds = ids.filter((id) => found.get(id) === undefined);
+    return this;
+  }
+
+  /** Its parts must have been flushed. */
+  add(point: RestorePoint): void {
+    this.parts.writing(() => {
+      this.parts.syncNames();
+      replaceFile(this.#files, this.manifestPath(point.id), encodeManifest(point));
+    });
+    this.points = [...this.points, point];
+    this.storeUnfinished(undefined);
+  }
+
+  /** It is only a hint, and each of its parts is checked before it is used. */
+  storeUnfinished(copied: CopiedFiles | undefined): void {
+    this.unfinished = copied;
+    this.parts.writing(() =>
+      copied === undefined
+        ? deleteIfPresent(this.#files, this.#unfinishedPath)
+        : replaceFile(this.#files, this.#unfinishedPath, encodeManifest(copied)),
+    );
+  }
+
+  /** Deletes manifests. Their parts stay until `sweep`. */
+  remove(ids: readonly number[]): void {
+    for (const id of ids) {
+      this.parts.writing(() => deleteIfPresent(this.#files, this.manifestPath(id)));
+    }
+    this.points = this.points.filter(({ id }) => !ids.includes(id));
+    this.damagedIds = this.damagedIds.filter((id) => !ids.includes(id));
+  }
+
+  /**
+   * Deletes the parts that no point names.
+   *
+   * @param isInUse for the parts of the next point.
+   * @returns their bytes, or the reason why they must stay.
+   */
+  *sweep(isInUse = (_name: string): boolean => false): Task<number | string> {
+    const [damagedId] = this.damagedIds;
+    if (damagedId !== undefined) {
+      return `a damaged manifest may name them: path=${this.manifestPath(damagedId)}. Replace that file, or delete it`;
+    }
+    if (this.#hasReader()) {
+      return 'another command is reading the backup. The next run deletes them';
+    }
+    // A power cut must not bring back a manifest without its parts.
+    this.parts.writing(() => this.#files.syncDirectory(`${this.path}/points`));
+    const needed = new Set<string>();
+    for (const point of this.points) {
+      for (const { name } of partsOf(this.extended(point))) {
+        needed.add(name);
+      }
+    }
+    for (const { name } of this.unfinished?.files.flatMap(({ parts }) => parts) ?? []) {
+      needed.add(name);
+    }
+    return yield* this.parts.keepOnly((name) => needed.has(name) || isInUse(name));
+  }
+
+  /** The point with the log up to the snapshot of the next one, if the backup has that log. */
+  extended(point: RestorePoint): RestorePoint {
+    const next = this.points.find(({ bridge }) => bridge?.afterId === point.id);
+    if (next?.bridge === undefined || next.log.startPosition <= point.log.stopPosition) {
+      return point;
+    }
+    const log = {
+      ...point.log,
+      stopPosition: next.log.startPosition,
+      parts: [...point.log.parts, ...next.bridge.parts],
+    };
+    return { ...point, log, timeMs: next.startTimeMs, configuration: next.configuration };
+  }
+
+  manifestPath(id: number): string {
+    return `${this.path}/points/${String(id).padStart(8, '0')}.point`;
+  }
+
+  close(): void {
+    this.#lock?.close();
+    this.#lock = undefined;
+  }
+
+  get #unfinishedPath(): string {
+    return `${this.path}/points/unfinished`;
+  }
+
+  #listIds(): number[] {
+    const folder = `${this.path}/points`;
+    return (this.#files.kind(folder) === 'directory' ? this.#files.list(folder) : [])
+      .filter((name) => /^\d{8,15}\.point$/.test(name))
+      .map((name) => Number.parseInt(name, 10))
+      .sort((a, b) => a - b);
+  }
+
+  #read<Content extends CopiedFiles>(path: string): Content | undefined {
+    try {
+      return decodeManifest<Content>(this.#files.read(path), path);
+    } catch (error) {
+      if (['ENOENT', 'EIO'].includes((error as { readonly code?: string }).code ?? '')) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+
+  #hasReader(): boolean {
+    const isLocked = (name: string): boolean => {
+      try {
+        return withOpenFile(this.#files, `${this.path}/locks/${name}`, 'read', (file) => file.tryLock() === 'busy');
+      } catch {
+        return false; // another user has left it, which must not stop the pruning for good
+      }
+    };
+    return this.#files.list(`${this.path}/locks`).some((name) => name.startsWith('reader-') && isLocked(name));
+  }
+}
+
+/** As `FileSource.read`. */
+export type ReadFile = (range: FileRange) => Uint8Array;
+
+export function fileReader(store: PartStore, files: readonly PointFile[]): ReadFile {
+  const byName = new Map(files.map((file) => [`${file.serviceId}/${file.name}`, file]));
+  return ({ serviceId, name, position, length }) => {
+    const file = byName.get(`${serviceId}/${name}`);
+    if (file === undefined) {
+      throw new AeronError('FILE_ACCESS', 'the point does not have this file');
+    }
+    const bytes = new Uint8Array(Math.max(0, Math.min(length, file.length - position)));
+    for (const part of partsWithin(file.parts, position, position + length)) {
+      const from = Math.max(position, part.position);
+      store.readUnverified(part, from - part.position, bytes.subarray(from - position, part.endPosition - position));
+    }
+    return bytes;
+  };
+}
+
+/**
+ * The files of the services in a backup, newest point first. A point is left out if newer ones have all of its parts.
+ * Another history may have other bytes under the same name, so the caller must verify what it reads.
+ */
+export function backupFileSources(files: Files, backupDirectory: string): FileSource[] {
+  if (isMirror(files, backupDirectory)) {
+    return [directorySource(files, backupDirectory)];
+  }
+  const backup = new BackupDirectory(files, backupDirectory).load();
+  const seen = new Set<string>();
+  return backup.points.toReversed().flatMap((point): FileSource[] => {
+    const { size } = seen;
+    for (const file of point.files) {
+      file.parts.forEach((part) => void seen.add(`${file.name} ${part.name}`));
+    }
+    const readRange = fileReader(backup.parts, point.files);
+    const source: FileSource = {
+      label: `backup=${backupDirectory} point=${point.id}`,
+      poll: () => true,
+      *read(range) {
+        yield DISK_STEP;
+        return readRange(range);
+      },
+      close: () => undefined,
+    };
+    return seen.size > size ? [source] : [];
+  });
+}

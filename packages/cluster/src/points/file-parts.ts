@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Copies the files of the services into parts, as far as the backup lacks them. */
+import { AeronError, type Platform, type Task } from '@aeron/core/internal';
+import { rangesText } from '../files/byte-ranges.ts';
+import { NO_PREFIX } from '../files/file-pieces.ts';
+import type { FileLists, ListedFile } from '../files/service-file-list.ts';
+import { fetchFile, problemsText, type SourcePool } from '../recordings/fetch-file.ts';
+import type { FileSource } from '../recordings/file-sources.ts';
+import type { BackupDirectory } from './backup-directory.ts';
+import type { Part, PointFile } from './manifest.ts';
+import { PART_LENGTH, type PartStore } from './part-store.ts';
+import type { Progress } from './progress.ts';
+
+/** A run that is killed loses the work of about this time, and the file that it was copying. */
+const NOTE_INTERVAL_NS = 10e9;
+
+interface Dependencies {
+  readonly backup: BackupDirectory;
+  readonly platform: Pick<Platform, 'clock'>;
+  readonly progress: Progress;
+}
+
+const keyOf = ({ serviceId, name }: Pick<PointFile, 'serviceId' | 'name'>): string => `${serviceId}/${name}`;
+
+/** @throws AeronError SNAPSHOT_UNUSABLE if no source has a range; BackupDiskError. */
+export function* copyFiles(
+  dependencies: Dependencies,
+  history: string,
+  lists: FileLists,
+  pool: SourcePool,
+): Task<PointFile[]> {
+  const { backup, platform } = dependencies;
+  const point = backup.points.findLast((each) => each.history === history) ?? backup.points.at(-1);
+  const known = new Map(
+    [...(point?.files ?? []), ...(backup.unfinished?.files ?? [])].map((file) => [keyOf(file), file]),
+  );
+  const wanted = lists.flatMap((list, serviceId) => list.map((file) => ({ ...file, serviceId })));
+  const knownFiles = (): PointFile[] => wanted.flatMap((file) => known.get(keyOf(file)) ?? []);
+  const writer = new FileWriter(backup.parts);
+  let noteAtNs = platform.clock.nanoTime() + NOTE_INTERVAL_NS;
+  try {
+    for (const file of wanted) {
+      const parts = yield* copyFile({ ...dependencies, pool, writer }, file, known.get(keyOf(file)));
+      known.set(keyOf(file), { ...file, parts });
+      if (platform.clock.nanoTime() >= noteAtNs) {
+        yield* backup.parts.flush();
+        backup.storeUnfinished({ history, files: knownFiles() });
+        noteAtNs = platform.clock.nanoTime() + NOTE_INTERVAL_NS;
+      }
+    }
+    return knownFiles();
+  } finally {
+    backup.unfinished = { history, files: knownFiles() };
+  }
+}
+
+function* copyFile(
+  { backup, pool, progress, writer }: Dependencies & { readonly pool: SourcePool; readonly writer: FileWriter },
+  file: Omit<PointFile, 'parts'>,
+  known: PointFile | undefined,
+): Task<readonly Part[]> {
+  const { serviceId } = file;
+  let prefix = known !== undefined && mayBeginWith(file, known) ? known : undefined;
+  if (prefix !== undefined && (yield* backup.parts.findDamaged(prefix.parts, progress.advance)).length > 0) {
+    progress.expect(prefix.length);
+    prefix = undefined;
+  }
+  for (const without: FileSource[] = []; ; ) {
+    writer.begin(file, prefix?.parts ?? [], known?.parts ?? []);
+    const fetching = fetchFile(pool, { serviceId, file, without }, prefix ?? NO_PREFIX, (_, bytes) => {
+      writer.add(bytes);
+      progress.advance(bytes.length);
+    });
+    const { foreignSource, isPrefixForeign, missing, problems } = yield* atPaceOf(backup.parts, fetching);
+    if (
+      prefix !== undefined &&
+      (isPrefixForeign || foreignSource !== undefined || missing[0]?.from === prefix.length)
+    ) {
+      prefix = undefined;
+    } else if (foreignSource !== undefined && !without.includes(foreignSource)) {
+      without.push(foreignSource);
+    } else if (missing.length > 0) {
+      const facts = `serviceId=${serviceId} name=${file.name} ${rangesText(missing)}: ${problemsText(problems)}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', `no intact copy of a service's file was found: ${facts}`);
+    } else {
+      return writer.parts;
+    }
+  }
+}
+
+/** The checksums of the pieces decide the rest. They can't do that across a range that was given up. */
+function mayBeginWith(file: ListedFile, known: ListedFile): boolean {
+  const isStillGivenUp = known.givenUp.every((old) =>
+    file.givenUp.some(({ from, to }) => from <= old.from && old.to <= to),
+  );
+  const isJoined = !file.givenUp.some(({ from, to }) => from <= known.length && known.length < to);
+  return known.length <= file.length && isStillGivenUp && isJoined;
+}
+
+/** Runs a task that adds parts, and pauses it while the disk is behind. */
+function* atPaceOf<Result>(store: PartStore, task: Task<Result>): Task<Result> {
+  try {
+    for (;;) {
+      const step = store.poll() ? task.next() : undefined;
+      if (step?.done === true) {
+        return step.value;
+      }
+      yield step?.value ?? 'SYNC_PARTS';
+    }
+  } finally {
+    task.return(undefined as never);
+  }
+}
+
+class FileWriter {
+  parts: Part[] = [];
+  readonly #store: PartStore;
+  #buffer = new Uint8Array(0);
+  #length = 0;
+  #folder = '';
+  /** In falling order. */
+  #cuts: number[] = [];
+
+  constructor(store: PartStore) {
+    this.#store = store;
+  }
+
+  /** @param earlier parts of this file. The same cuts give the same parts, and so mend the older points. */
+  begin({ serviceId, length }: Omit<PointFile, 'parts'>, prefix: readonly Part[], earlier: readonly Part[]): void {
+    this.parts = [...prefix];
+    this.#length = 0;
+    this.#folder = `service-files/${serviceId}`;
+    const ends = earlier.slice(prefix.length).map(({ endPosition }) => endPosition);
+    this.#cuts = [length, ...ends.filter((end) => end < length).reverse()];
+    if (this.#buffer.length < Math.min(length, PART_LENGTH)) {
+      this.#buffer = new Uint8Array(Math.min(length, PART_LENGTH));
+    }
+  }
+
+  add(bytes: Uint8Array): void {
+    for (let rest = bytes; rest.length > 0; ) {
+      const position = this.parts.at(-1)?.endPosition ?? 0;
+      const cut = this.#cuts.at(-1) as number;
+      const partLength = Math.min(cut - position, PART_LENGTH);
+      const taken = rest.subarray(0, partLength - this.#length);
+      this.#buffer.set(taken, this.#length);
+      this.#length += taken.length;
+      rest = rest.subarray(taken.length);
+      if (this.#length === partLength) {
+        this.parts.push(this.#store.add(this.#folder, this.#buffer.subarray(0, partLength), position));
+        this.#length = 0;
+        this.#cuts.length -= position + partLength === cut ? 1 : 0;
+      }
+    }
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Makes a point from the mirror that a `ClusterBackup` has written, also that of the reference. It only reads that. */
+import { storedRecordings } from '@aeron/archive/internal';
+import { AeronError, type Platform, type Task } from '@aeron/core/internal';
+import { readNewestCopy } from '../files/member-record.ts';
+import { readRecordingLog } from '../files/recording-log.ts';
+import { latestSnapshots } from '../files/recording-log-entry.ts';
+import { SourcePool } from '../recordings/fetch-file.ts';
+import { directorySource } from '../recordings/file-sources.ts';
+import type { BackupDirectory } from './backup-directory.ts';
+import type { RestoreTarget } from './choose-points.ts';
+import { copyFiles } from './file-parts.ts';
+import type { PointRecording, PointSnapshot } from './manifest.ts';
+import type { Progress } from './progress.ts';
+import { PointReader } from './read-point.ts';
+import { RecordingWriter } from './recording-parts.ts';
+
+const HISTORY = 'mirror';
+
+interface Mirror {
+  readonly platform: Platform;
+  readonly directory: string;
+  readonly archiveDirectory: string;
+  /** Gets the point. */
+  readonly backup: BackupDirectory;
+  readonly progress: Progress;
+}
+
+/** The point begins with the newest snapshots before the target. @throws AeronError if no member could start. */
+export function* importMirror(mirror: Mirror, target: RestoreTarget): Task<void> {
+  const { archiveDirectory, backup, directory, platform } = mirror;
+  const { files, clock } = platform;
+  const entries = readRecordingLog(files, directory);
+  const logId = entries.findLast(({ type, isValid }) => type === 'TERM' && isValid)?.recordingId ?? -1;
+  const stored = storedRecordings(files, archiveDirectory)?.get(logId);
+  if (stored === undefined) {
+    const advice = 'If its archive is elsewhere, name it with --archive-dir';
+    throw new AeronError('FILE_ACCESS', `the log of the backup is not here: path=${archiveDirectory}. ${advice}`);
+  }
+  // The copy of the log may have ended before the newest snapshots.
+  let limit = Math.min(target.position ?? Number.POSITIVE_INFINITY, endOf(stored));
+  for (;;) {
+    const set = latestSnapshots(
+      entries.filter(({ logPosition }) => logPosition >= stored.startPosition && logPosition <= limit),
+    );
+    const position = set?.[0].logPosition ?? 0;
+    const log = position < stored.startPosition ? undefined : yield* importRecording(mirror, logId, position);
+    if (log === undefined || (set === undefined && log.stopPosition === 0)) {
+      const problem = 'the backup has neither the start of the log nor a snapshot before the end of the restore';
+      throw new AeronError('LOG_GAP', `${problem}: startPosition=${stored.startPosition}`);
+    }
+    const snapshots: PointSnapshot[] = [];
+    for (const entry of set ?? []) {
+      snapshots.push({ ...entry, ...(yield* importRecording(mirror, entry.recordingId, 0)) });
+    }
+    const reader = new PointReader(backup.parts, snapshots);
+    yield* reader.readLog(log);
+    const { startTimeMs, timeMs, fileLists } = reader;
+    if (position === 0 || startTimeMs <= (target.timeMs ?? startTimeMs)) {
+      const pool = new SourcePool(clock, [directorySource(files, directory)]);
+      const copied = { history: HISTORY, files: yield* copyFiles(mirror, HISTORY, fileLists, pool) };
+      const configuration = readNewestCopy(files, directory)?.backedUpConfiguration;
+      yield* backup.parts.flush();
+      backup.add({ id: 1, ...copied, startTimeMs, timeMs, configuration, snapshots, log, replaced: [] });
+      return;
+    }
+    limit = position - 1;
+  }
+}
+
+/** After a crash, a recording ends where its data does. */
+function endOf({ stopPosition }: { readonly stopPosition: number }): number {
+  return stopPosition < 0 ? Number.POSITIVE_INFINITY : stopPosition;
+}
+
+function* importRecording(
+  { archiveDirectory, backup, platform }: Mirror,
+  recordingId: number,
+  from: number,
+): Task<PointRecording> {
+  const stored = storedRecordings(platform.files, archiveDirectory)?.get(recordingId);
+  if (stored === undefined) {
+    const advice = 'use invalidate-latest-snapshot to go without it';
+    throw new AeronError('SNAPSHOT_UNUSABLE', `the archive lacks a snapshot: recordingId=${recordingId}; ${advice}`);
+  }
+  const writer = new RecordingWriter(backup.parts, from);
+  for (const { buffer, offset, endPosition } of stored.frames(from, endOf(stored))) {
+    writer.add(buffer, offset);
+    if (writer.cutPosition === endPosition) {
+      yield* backup.parts.flush();
+    }
+  }
+  const recording = writer.recording(stored, from);
+  yield* backup.parts.flush();
+  return recording;
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The manifest of a restore point. See ADR 257. Its file has two lines:
+ *
+ *     aeron-restore-point VERSION CRC-32
+ *     JSON
+ */
+import { crc32 } from 'node:zlib';
+import { AeronError } from '@aeron/core/internal';
+import type { MemberConfiguration } from '../consensus/addresses.ts';
+import { isFileName, type ListedFile } from '../files/service-file-list.ts';
+
+const VERSION = 1;
+const MAGIC = 'aeron-restore-point';
+
+/** The folder of the parts of log and snapshots. */
+export const RECORDINGS_FOLDER = 'archive';
+/** A part is named by the first half of its SHA-256. */
+export const PART_NAME = /^(archive|service-files\/\d+)\/[\da-f]{32}\.part$/;
+
+/** A file of the backup that never changes. */
+export interface Part {
+  /** Its path within the backup. */
+  readonly name: string;
+  readonly length: number;
+  /** The range that it covers in a file or a recording. */
+  readonly position: number;
+  readonly endPosition: number;
+}
+
+/** What an archive needs to know about a recording. */
+export interface StreamFacts {
+  readonly initialTermId: number;
+  readonly termBufferLength: number;
+  readonly segmentFileLength: number;
+  readonly mtuLength: number;
+  readonly sessionId: number;
+  readonly streamId: number;
+  readonly strippedChannel: string;
+  readonly originalChannel: string;
+}
+
+/** Its parts have whole messages, and may reach beyond both positions. */
+export interface PointRecording {
+  readonly stream: StreamFacts;
+  readonly startPosition: number;
+  readonly stopPosition: number;
+  readonly parts: readonly Part[];
+}
+
+export interface SnapshotFacts {
+  readonly serviceId: number;
+  readonly leadershipTermId: number;
+  readonly termBaseLogPosition: number;
+  readonly logPosition: number;
+  readonly timestamp: number;
+}
+
+export type PointSnapshot = SnapshotFacts & PointRecording;
+
+export interface PointFile extends ListedFile {
+  readonly serviceId: number;
+  readonly parts: readonly Part[];
+}
+
+/** The files that a run has copied. An interrupted run leaves this much for the next one. */
+export interface CopiedFiles {
+  /** Tells clusters apart, and the histories of one cluster. */
+  readonly history: string;
+  readonly files: readonly PointFile[];
+}
+
+export interface RestorePoint extends CopiedFiles {
+  readonly id: number;
+  /** The cluster's time at the start of the log, in ms since 1970. */
+  readonly startTimeMs: number;
+  /** The point has all that was answered before this time. */
+  readonly timeMs: number;
+  /** A mirror that the reference has made does not know the members. */
+  readonly configuration: MemberConfiguration | undefined;
+  /** That of the consensus module comes first. There are none if the log begins at 0. */
+  readonly snapshots: readonly PointSnapshot[];
+  readonly log: PointRecording;
+  /** The log between an earlier point and this one. It extends the earlier point, and this one does not need it. */
+  readonly bridge?: { readonly afterId: number; readonly parts: readonly Part[] } | undefined;
+  /** A following backup replaces its point as the log grows. The ids of the replaced points stay valid. */
+  readonly replaced: readonly { readonly id: number; readonly logPosition: number }[];
+}
+
+export function encodeManifest(content: CopiedFiles): Uint8Array {
+  const json = JSON.stringify(content);
+  return Buffer.from(`${MAGIC} ${VERSION} ${crc32(`${VERSION}${json}`)}\n${json}\n`);
+}
+
+/** @returns undefined if it is damaged. @throws AeronError FILE_ACCESS if it is too new. */
+export function decodeManifest<Content extends CopiedFiles>(bytes: Uint8Array, path: string): Content | undefined {
+  const [head = '', json = ''] = Buffer.from(bytes).toString().split('\n');
+  const [magic, version, checksum] = head.split(' ');
+  if (magic !== MAGIC || checksum !== String(crc32(`${version}${json}`))) {
+    return undefined;
+  }
+  if (version !== String(VERSION)) {
+    const facts = `path=${path} version=${version} supportedVersion=${VERSION}`;
+    throw new AeronError('FILE_ACCESS', `a newer release has written this backup: ${facts}. Use that release`);
+  }
+  try {
+    const content: Content & Partial<RestorePoint> = JSON.parse(json);
+    return isPlausible(content) ? content : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** No name may lead out of a directory, and no part may be left out. */
+function isPlausible({ files, snapshots = [], log, bridge }: CopiedFiles & Partial<RestorePoint>): boolean {
+  const isRow = (parts: readonly Part[]): boolean =>
+    parts.every((part, i) => PART_NAME.test(part.name) && (i === 0 || part.position === parts[i - 1]?.endPosition));
+  const covers = (parts: readonly Part[], from: number, to: number): boolean =>
+    isRow(parts) && (parts[0]?.position ?? from) <= from && (parts.at(-1)?.endPosition ?? from) >= to;
+  return (
+    isRow(bridge?.parts ?? []) &&
+    [...snapshots, ...(log ? [log] : [])].every((each) => covers(each.parts, each.startPosition, each.stopPosition)) &&
+    files.every(
+      (file) => Number.isInteger(file.serviceId) && isFileName(file.name) && covers(file.parts, 0, file.length),
+    )
+  );
+}
+
+/** The parts that a restore of the point reads. */
+export function partsOf({ snapshots, log, files }: RestorePoint): Part[] {
+  return [...snapshots, log, ...files].flatMap(({ parts }) => parts);
+}
+
+export function partsWithin(parts: readonly Part[], from: number, to: number): Part[] {
+  return parts.filter(({ position, endPosition }) => endPosition > from && position < to);
+}
+
+export function lengthOf(items: readonly { readonly length: number }[]): number {
+  return items.reduce((sum, { length }) => sum + length, 0);
+}
+
+export function positionsText({ snapshots, log }: RestorePoint): string {
+  return `snapshotPosition=${snapshots[0]?.logPosition ?? 'none'} logPosition=${log.stopPosition}`;
+}
+
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Where a backup reads the files of the services: on this machine if the member is here, and else from all members. */
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { ChannelUri } from '@aeron/codecs/internal';
+import type { Files } from '@aeron/core/internal';
+import { type BackupPlan, isLocalEndpoint, withEndpoint } from '../backup/backup-options.ts';
+import type { BackupSource } from '../backup/find-source.ts';
+import { memberWith } from '../config/cluster-members.ts';
+import { readNewestCopy } from '../files/member-record.ts';
+import { type FileLists, storedName } from '../files/service-file-list.ts';
+import { SourcePool } from '../recordings/fetch-file.ts';
+import { ArchiveFileSource, directorySource } from '../recordings/file-sources.ts';
+
+/** A member holds back its retention while its files were read within the last 5 s. */
+const HOLD_INTERVAL_NS = 1e9;
+/** One datagram then carries a whole chunk of a file. */
+const LOOPBACK_MTU = '8k';
+
+export class MemberSources {
+  readonly pool: SourcePool;
+  readonly #archive: ArchiveSession;
+  readonly #hold: () => void;
+  #holdAtNs = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    { config, platform, readsLocalFiles }: BackupPlan & { readonly readsLocalFiles: boolean },
+    archive: ArchiveSession,
+    { configuration, member, origin }: BackupSource,
+    lists: FileLists,
+  ) {
+    const { channels, credentialsSupplier, settings } = archive.config;
+    const { clusterId } = config;
+    const others = configuration.members.filter(({ id }) => id !== member.id).map(memberWith);
+    const remote = [member, ...others].map(({ id: memberId, archiveEndpoint }) => {
+      const response = ChannelUri.parse(settings.controlResponseChannel ?? config.catchupChannel);
+      if (isLocalEndpoint(archiveEndpoint) && !response.containsKey('mtu')) {
+        response.put('mtu', LOOPBACK_MTU);
+      }
+      const source = {
+        memberId,
+        credentialsSupplier,
+        controlChannel: withEndpoint(channels.request, archiveEndpoint),
+        controlStreamId: settings.controlRequestStreamId,
+        replicationChannel: response.toString(),
+        progressTimeoutNs: config.replicationProgressTimeoutNs,
+      };
+      return new ArchiveFileSource(archive, source, clusterId);
+    });
+    const directory = Buffer.from(origin?.directory ?? []).toString();
+    const isHere = readsLocalFiles && origin !== undefined && diskIdOf(platform.files, directory) === origin.diskId;
+    this.pool = new SourcePool(
+      platform.clock,
+      isHere ? [directorySource(platform.files, directory), ...remote] : remote,
+    );
+    this.#archive = archive;
+    const serviceId = lists.findIndex(({ length }) => length > 0);
+    const file = lists[serviceId]?.at(-1);
+    // The member sees neither local reads nor the check of the old parts, so we read a byte from it now and then.
+    this.#hold = () =>
+      file &&
+      archive.request('ReadFileRequest', {
+        clusterId,
+        serviceId,
+        fileName: storedName(file.name),
+        position: 0,
+        length: 1,
+      });
+  }
+
+  poll(): void {
+    const nowNs = this.#archive.config.platform.clock.nanoTime();
+    this.pool.poll();
+    if (nowNs >= this.#holdAtNs && this.#archive.state === 'CONNECTED') {
+      this.#holdAtNs = nowNs + HOLD_INTERVAL_NS;
+      this.#hold();
+    }
+  }
+}
+
+function diskIdOf(files: Files, directory: string): number | undefined {
+  try {
+    return readNewestCopy(files, directory)?.diskId;
+  } catch {
+    return undefined; // it belongs to another user
+  }
+}

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The parts of a backup. The name of a part is the hash of its bytes. So parts of different histories can't be mistaken
+ * for each other, and a part that is copied again mends every point that names it.
+ *
+ *     NAME.part           finished and synced
+ *     NAME.part.new       still being written
+ *     NAME.part.damaged   an empty mark that verify-backup has left
+ */
+import { createHash } from 'node:crypto';
+import { readAroundBadSectors } from '@aeron/archive/internal';
+import {
+  AeronError,
+  directoryOf,
+  type FileSync,
+  type Files,
+  type Task,
+  toError,
+  withOpenFile,
+} from '@aeron/core/internal';
+import { DISK_STEP } from '../files/piece-reader.ts';
+import { deleteIfPresent } from '../files/service-file-list.ts';
+import { PART_NAME, type Part, RECORDINGS_FOLDER } from './manifest.ts';
+
+/** A part is held in memory while it is written or read. */
+export const PART_LENGTH = 4 * 1024 * 1024;
+/** The disk works on this many parts while the next one is copied. */
+const MAX_PENDING_COUNT = 16;
+
+/** The disk of the backup has failed. Another attempt or another source would not help. */
+export class BackupDiskError extends AeronError {
+  constructor(directory: string, cause: unknown) {
+    const isFull = ['ENOSPC', 'EDQUOT'].includes((cause as { readonly code?: string }).code ?? '');
+    const advice = isFull ? 'Make room, for example with prune-points' : 'Check that disk';
+    const text = `the backup can't be written: directory=${directory}: ${toError(cause).message}`;
+    super(isFull ? 'STORAGE_SPACE' : 'FILE_ACCESS', `${text}. ${advice}, and run the command again`, { cause });
+  }
+}
+
+export class DamagedPartError extends AeronError {}
+
+export class PartStore {
+  /** The bytes of the parts that were not there before. */
+  addedLength = 0;
+  /** Whether a part counts as intact if it has its length, and no mark. */
+  isQuick = false;
+  onDamage: (problem: string) => void = () => undefined;
+  readonly #files: Files;
+  readonly #directory: string;
+  /** What this process has found out about the bytes of parts. */
+  readonly #verdicts = new Map<string, boolean>();
+  readonly #pending = new Map<string, FileSync>();
+  readonly #folders = new Set<string>();
+  #scratch = new Uint8Array(0);
+
+  constructor(files: Files, directory: string) {
+    this.#files = files;
+    this.#directory = directory;
+  }
+
+  /** The part is durable, and can be read, after `flush`. @throws BackupDiskError. */
+  add(folder: string, bytes: Uint8Array, position: number, endPosition = position + bytes.length): Part {
+    const part = { name: `${folder}/${fileNameOf(bytes)}`, length: bytes.length, position, endPosition };
+    const path = this.#pathOf(part.name);
+    this.writing(() => {
+      if (!this.#folders.has(folder)) {
+        this.#files.createDirectories(directoryOf(path));
+        this.#folders.add(folder);
+      }
+      if (!this.#pending.has(part.name) && (this.#files.kind(path) === 'none' || !this.isIntact(part))) {
+        deleteIfPresent(this.#files, `${path}.new`);
+        withOpenFile(this.#files, `${path}.new`, 'create', (file) => {
+          file.write(0, bytes, 0, bytes.length);
+          this.#pending.set(part.name, file.startSync());
+        });
+        this.addedLength += bytes.length;
+      }
+    });
+    return part;
+  }
+
+  /** Gives the synced parts their names. @returns whether the disk has kept up. @throws BackupDiskError. */
+  poll(): boolean {
+    for (const [name, { state, error }] of this.#pending) {
+      if (error !== undefined) {
+        throw new BackupDiskError(this.#directory, error);
+      }
+      if (state === 'done') {
+        const path = this.#pathOf(name);
+        this.writing(() => this.#files.rename(`${path}.new`, path));
+        this.writing(() => deleteIfPresent(this.#files, `${path}.damaged`));
+        this.#pending.delete(name);
+        this.#verdicts.set(name, true);
+      }
+    }
+    return this.#pending.size < MAX_PENDING_COUNT;
+  }
+
+  /** Waits for the parts that were added before the call. */
+  *flush(): Task<void> {
+    for (const name of [...this.#pending.keys()]) {
+      for (this.poll(); this.#pending.has(name); this.poll()) {
+        yield 'SYNC_PARTS';
+      }
+    }
+  }
+
+  /** Also covers the parts that a killed run has left. */
+  syncNames(): void {
+    for (const folder of [...this.#foldersOnDisk(), 'service-files']) {
+      if (this.#files.kind(this.#pathOf(folder)) === 'directory') {
+        this.#files.syncDirectory(this.#pathOf(folder));
+      }
+    }
+    this.#files.syncDirectory(this.#directory);
+  }
+
+  /** @param target gets the bytes. @throws AeronError FILE_ACCESS if the part is missing or damaged. */
+  read({ name, length }: Part, target: Uint8Array = new Uint8Array(length)): Uint8Array {
+    const path = this.#pathOf(name);
+    let problem = 'its checksum is wrong';
+    try {
+      const bytes = target.subarray(
+        0,
+        withOpenFile(this.#files, path, 'read', (file) => file.read(0, target, 0, length)),
+      );
+      if (name.endsWith(fileNameOf(bytes))) {
+        return bytes;
+      }
+    } catch (error) {
+      problem = this.#files.kind(path) === 'none' ? 'it is missing' : toError(error).message;
+    }
+    throw new DamagedPartError('FILE_ACCESS', `a part of the backup is damaged: path=${path}: ${problem}`);
+  }
+
+  /** What is left of a part, with zeros for the rest. For a reader that has finer checksums of its own. */
+  readUnverified({ name }: Part, position: number, target: Uint8Array): void {
+    const path = this.#pathOf(name);
+    if (this.#files.kind(path) === 'file') {
+      withOpenFile(this.#files, path, 'read', (file) => readAroundBadSectors(file, position, target));
+    }
+  }
+
+  /** As `read`. The bytes are valid until the next call of this store. */
+  peek(part: Part): Uint8Array {
+    this.#scratch = this.#scratch.length < part.length ? new Uint8Array(part.length) : this.#scratch;
+    return this.read(part, this.#scratch);
+  }
+
+  /** What shows without reading the part. */
+  looksIntact({ name, length }: Part): boolean {
+    const [files, path] = [this.#files, this.#pathOf(name)];
+    return files.kind(path) === 'file' && files.length(path) === length && files.kind(`${path}.damaged`) === 'none';
+  }
+
+  /** It reads a part only once, unless its length changes or it gets a mark. */
+  isIntact(part: Part): boolean {
+    const { name } = part;
+    const verdict = this.#verdicts.get(name);
+    if (this.#pending.has(name) || verdict === false) {
+      return this.#pending.has(name);
+    }
+    if (this.looksIntact(part) && (verdict === true || (this.isQuick && !name.startsWith(RECORDINGS_FOLDER)))) {
+      return true;
+    }
+    try {
+      this.peek(part);
+      this.#verdicts.set(name, true);
+    } catch (error) {
+      this.#verdicts.set(name, false);
+      this.onDamage(toError(error).message);
+    }
+    return this.#verdicts.get(name) === true;
+  }
+
+  /** @param onChecked gets the length of each part. @returns the damaged ones. */
+  *findDamaged(parts: readonly Part[], onChecked?: (length: number) => void): Task<Part[]> {
+    const damaged: Part[] = [];
+    for (const part of parts) {
+      if (!this.isIntact(part)) {
+        damaged.push(part);
+      }
+      onChecked?.(part.length);
+      yield DISK_STEP;
+    }
+    return damaged;
+  }
+
+  /** Tells the runs that would not read the part again. */
+  mark({ name }: Part, isDamaged: boolean): void {
+    const path = `${this.#pathOf(name)}.damaged`;
+    try {
+      if (isDamaged) {
+        this.#files.open(path, 'open-or-create').close();
+      } else {
+        deleteIfPresent(this.#files, path);
+      }
+    } catch {
+      // No run continues a backup that can't be written.
+    }
+  }
+
+  /** Deletes all other parts. @returns their bytes. */
+  *keepOnly(isNeeded: (name: string) => boolean): Task<number> {
+    let length = 0;
+    for (const folder of this.#foldersOnDisk()) {
+      for (const fileName of this.#files.list(this.#pathOf(folder))) {
+        const name = `${folder}/${fileName.replace(/\.(new|damaged)$/, '')}`;
+        const path = this.#pathOf(`${folder}/${fileName}`);
+        const isKept = this.#pending.has(name) || (!fileName.endsWith('.new') && isNeeded(name));
+        if (PART_NAME.test(name) && !isKept && this.#files.kind(path) === 'file') {
+          length += this.#files.length(path);
+          this.#files.deleteFile(path);
+          this.#verdicts.delete(name);
+          yield DISK_STEP;
+        }
+      }
+    }
+    return length;
+  }
+
+  /** Runs an action that changes the backup. @throws BackupDiskError. */
+  writing(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      throw new BackupDiskError(this.#directory, error);
+    }
+  }
+
+  #foldersOnDisk(): string[] {
+    const isFolder = (name: string): boolean => this.#files.kind(this.#pathOf(name)) === 'directory';
+    const ids = isFolder('service-files') ? this.#files.list(this.#pathOf('service-files')) : [];
+    return [RECORDINGS_FOLDER, ...ids.map((id) => `service-files/${id}`)].filter(isFolder);
+  }
+
+  #pathOf(name: string): string {
+    return `${this.#directory}/${name}`;
+  }
+}
+
+function fileNameOf(bytes: Uint8Array): string {
+  return `${createHash('sha256').update(bytes).digest('hex').slice(0, 32)}.part`;
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Tells a person how far a long command is. A short one prints nothing. */
+import type { Clock } from '@aeron/core/internal';
+
+const INTERVAL_NS = 2e9;
+const MIB = 1024 * 1024;
+
+export class Progress {
+  /** All bytes that were handled. It grows while there is work. */
+  workLength = 0;
+  readonly #clock: Clock;
+  readonly #print: (line: string) => void;
+  #dueNs: number;
+  #stage: { readonly name: string; totalLength: number; doneLength: number } | undefined;
+
+  constructor(clock: Clock, print: (line: string) => void) {
+    this.#clock = clock;
+    this.#print = print;
+    this.#dueNs = clock.nanoTime() + INTERVAL_NS;
+  }
+
+  begin(name: string, totalLength = 0): void {
+    this.#stage = { name, totalLength, doneLength: 0 };
+  }
+
+  /** The stage has turned out to be longer. */
+  expect(length: number): void {
+    if (this.#stage !== undefined) {
+      this.#stage.totalLength += length;
+    }
+  }
+
+  end(): void {
+    this.#stage = undefined;
+  }
+
+  readonly advance = (length: number): void => {
+    this.workLength += length;
+    const stage = this.#stage;
+    if (stage === undefined || length === 0) {
+      return;
+    }
+    stage.doneLength += length;
+    if (this.#clock.nanoTime() >= this.#dueNs) {
+      this.#dueNs = this.#clock.nanoTime() + INTERVAL_NS;
+      const [done, total] = [stage.doneLength / MIB, Math.max(stage.doneLength, stage.totalLength) / MIB];
+      this.#print(
+        `${stage.name}: ${done.toFixed(1)} of ${total.toFixed(1)} MiB (${Math.floor((100 * done) / total)}%)`,
+      );
+    }
+  };
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads the snapshots and the log of a point. A backup checks each point with the code that a restore uses. */
+import { messagesOf } from '@aeron/archive/internal';
+import { CLUSTER_SCHEMA, ClusterTimeUnit } from '@aeron/codecs/cluster';
+import { SbeRouter } from '@aeron/codecs/sbe';
+import { AeronError, SCHEMA_ID_OFFSET, type Task } from '@aeron/core/internal';
+import { DISK_STEP } from '../files/piece-reader.ts';
+import type { NewTerm } from '../files/recording-log.ts';
+import { type FileLists, type ListedFile, parseFileList } from '../files/service-file-list.ts';
+import { nowMsOf } from '../machine/cluster-time.ts';
+import { enumNames } from '../protocol/enum-names.ts';
+import { ownerAt, readStoredSnapshot } from '../recordings/snapshot-format.ts';
+import type { PointRecording, PointSnapshot } from './manifest.ts';
+import type { PartStore } from './part-store.ts';
+import { framesOf, storedRecordingOf } from './recording-parts.ts';
+
+const STEP_LENGTH = 1024 * 1024;
+const timeUnitName = enumNames(ClusterTimeUnit);
+
+export class PointReader {
+  /** The files that the snapshots name. */
+  readonly fileLists: FileLists;
+  /** Oldest first. */
+  readonly terms: Omit<NewTerm, 'recordingId'>[] = [];
+  appVersion = 1;
+  /** The end of the last entry that was read, and its time. */
+  logPosition = 0;
+  timeMs = 0;
+  startTimeMs = 0;
+  readonly #store: PartStore;
+  #timeUnit: number = ClusterTimeUnit.MILLIS;
+
+  /** @throws AeronError SNAPSHOT_UNUSABLE; FILE_ACCESS. */
+  constructor(store: PartStore, snapshots: readonly PointSnapshot[]) {
+    this.#store = store;
+    this.fileLists = snapshots.map((snapshot, index) => this.#readSnapshot(snapshot, index)).slice(1);
+    const [module] = snapshots;
+    if (module !== undefined) {
+      const { leadershipTermId, termBaseLogPosition, timestamp } = module;
+      this.terms.push({ leadershipTermId, termBaseLogPosition, timestamp });
+      this.logPosition = module.logPosition;
+      this.timeMs = this.#msOf(timestamp);
+      this.startTimeMs = this.timeMs;
+    }
+  }
+
+  /** Reads on, and stops before the first entry that is later than the time. */
+  *readLog(log: PointRecording, untilMs = Number.POSITIVE_INFINITY): Task<void> {
+    const timeOf = ({ timestamp }: { readonly timestamp: number | bigint }): number => this.#msOf(Number(timestamp));
+    const router = new SbeRouter<typeof CLUSTER_SCHEMA.messages, void, number>(CLUSTER_SCHEMA, {
+      SessionMessageHeader: timeOf,
+      SessionOpenEvent: timeOf,
+      SessionCloseEvent: timeOf,
+      TimerEvent: timeOf,
+      ClusterActionRequest: timeOf,
+      NewLeadershipTermEvent: ({ leadershipTermId, termBaseLogPosition, timestamp, timeUnit, appVersion }) => {
+        this.#timeUnit = timeUnit;
+        if (this.#msOf(timestamp) <= untilMs) {
+          this.terms.push({ leadershipTermId, termBaseLogPosition, timestamp });
+          this.appVersion = appVersion;
+        }
+        return this.#msOf(timestamp);
+      },
+    });
+    let pausePosition = this.logPosition + STEP_LENGTH;
+    for (const { buffer, offset, length, position } of messagesOf(framesOf(this.#store, log, this.logPosition))) {
+      const isOfExtension = buffer.getUint16(offset + SCHEMA_ID_OFFSET) !== CLUSTER_SCHEMA.id;
+      const timeMs = (isOfExtension ? undefined : router.route(buffer, offset, length, undefined)) ?? this.timeMs;
+      if (timeMs > untilMs) {
+        return;
+      }
+      this.logPosition = position;
+      this.timeMs = timeMs;
+      this.startTimeMs ||= timeMs;
+      if (position >= pausePosition) {
+        pausePosition = position + STEP_LENGTH;
+        yield DISK_STEP;
+      }
+    }
+  }
+
+  #readSnapshot(snapshot: PointSnapshot, index: number): ListedFile[] {
+    const { label, entries } = readStoredSnapshot(storedRecordingOf(this.#store, snapshot), ownerAt(index));
+    // A snapshot at position 0 is from an earlier log, and names any position.
+    if (snapshot.serviceId !== index - 1 || (snapshot.logPosition > 0 && label.logPosition !== snapshot.logPosition)) {
+      const facts = `serviceId=${snapshot.serviceId} logPosition=${label.logPosition} expected=${snapshot.logPosition}`;
+      throw new AeronError('SNAPSHOT_UNUSABLE', `a snapshot does not belong to its set: ${facts}`);
+    }
+    this.appVersion = label.appVersion;
+    this.#timeUnit = index === 0 ? label.timeUnit : this.#timeUnit;
+    const files: ListedFile[] = [];
+    const lists = new SbeRouter(CLUSTER_SCHEMA, { ServiceFileList: ({ lines }) => parseFileList(lines, files) });
+    for (const { buffer, offset, length } of entries) {
+      lists.route(buffer, offset, length, undefined);
+    }
+    return files.filter(({ length }) => length > 0);
+  }
+
+  #msOf(time: number): number {
+    return nowMsOf({ time, timeUnit: timeUnitName(this.#timeUnit) });
+  }
+}

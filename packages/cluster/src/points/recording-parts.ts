@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Log and snapshots as parts. A part has the frames of whole messages. Of padding it has only the header. Session id
+ * and stream id are 0, because each replay has others, and equal frames must give equal parts.
+ */
+import { messagesOf, type StoredFrame, type StoredRecording } from '@aeron/archive/internal';
+import {
+  alignFrame,
+  DATA_HEADER_BLOCK_LENGTH,
+  DATA_HEADER_END_FLAG,
+  DATA_HEADER_FLAGS_OFFSET,
+  DATA_HEADER_SESSION_ID_OFFSET,
+  DATA_HEADER_STREAM_ID_OFFSET,
+  DATA_HEADER_TERM_OFFSET_OFFSET,
+  isPaddingFrame,
+} from '@aeron/codecs/internal';
+import { AeronError, AtomicBuffer } from '@aeron/core/internal';
+import { type Part, type PointRecording, partsWithin, RECORDINGS_FOLDER, type StreamFacts } from './manifest.ts';
+import { PART_LENGTH, type PartStore } from './part-store.ts';
+
+export class RecordingWriter {
+  /** The finished parts. They end at `cutPosition`. */
+  parts: Part[] = [];
+  cutPosition: number;
+  /** A part ends at each of these positions. */
+  readonly cuts = new Set<number>();
+  readonly #store: PartStore;
+  #buffer = AtomicBuffer.allocate(64 * 1024);
+  #length = 0;
+  #position: number;
+  /** The end of the last whole message, in the buffer and in the stream. */
+  #wholeLength = 0;
+  #wholePosition: number;
+
+  constructor(store: PartStore, position: number) {
+    this.#store = store;
+    this.cutPosition = position;
+    this.#position = position;
+    this.#wholePosition = position;
+  }
+
+  /** Takes the next frame. */
+  add(source: AtomicBuffer, offset: number): void {
+    const frameLength = source.getInt32(offset);
+    const isPadding = isPaddingFrame(source, offset);
+    const usedLength = isPadding ? DATA_HEADER_BLOCK_LENGTH : frameLength;
+    const [start, end] = [this.#length, this.#length + alignFrame(usedLength)];
+    if (end > this.#buffer.capacity) {
+      const longer = AtomicBuffer.allocate(2 * end);
+      longer.putBytes(0, this.#buffer, 0, start);
+      this.#buffer = longer;
+    }
+    const buffer = this.#buffer;
+    buffer.putBytes(start, source, offset, usedLength);
+    buffer.bytes.fill(0, start + usedLength, end);
+    buffer.putInt32(start + DATA_HEADER_SESSION_ID_OFFSET, 0);
+    buffer.putInt32(start + DATA_HEADER_STREAM_ID_OFFSET, 0);
+    this.#length = end;
+    this.#position += alignFrame(frameLength);
+    if (!isPadding && (buffer.getUint8(start + DATA_HEADER_FLAGS_OFFSET) & DATA_HEADER_END_FLAG) !== 0) {
+      this.#wholeLength = end;
+      this.#wholePosition = this.#position;
+      if (end >= PART_LENGTH || this.cuts.has(this.#position)) {
+        this.cut();
+      }
+    }
+  }
+
+  /** Stores the whole messages that wait. */
+  cut(): void {
+    if (this.#wholeLength > 0) {
+      const bytes = this.#buffer.subarray(0, this.#wholeLength);
+      this.parts.push(this.#store.add(RECORDINGS_FOLDER, bytes, this.cutPosition, this.#wholePosition));
+      this.#buffer.bytes.copyWithin(0, this.#wholeLength, this.#length);
+      this.#length -= this.#wholeLength;
+      this.#wholeLength = 0;
+      this.cutPosition = this.#wholePosition;
+    }
+  }
+
+  /** All whole messages after a position. */
+  recording(descriptor: StreamFacts, startPosition: number): PointRecording {
+    const { initialTermId, termBufferLength, segmentFileLength, mtuLength } = descriptor;
+    const { sessionId, streamId, strippedChannel, originalChannel } = descriptor;
+    const lengths = { termBufferLength, segmentFileLength, mtuLength };
+    const stream = { initialTermId, ...lengths, sessionId, streamId, strippedChannel, originalChannel };
+    this.cut();
+    const stopPosition = this.cutPosition;
+    return { stream, startPosition, stopPosition, parts: partsWithin(this.parts, startPosition, stopPosition) };
+  }
+}
+
+/** @throws AeronError FILE_ACCESS if a part is damaged. */
+export function* framesOf(
+  store: PartStore,
+  recording: PointRecording,
+  from = 0,
+  to = recording.stopPosition,
+): Generator<StoredFrame> {
+  const [start, stop] = [Math.max(from, recording.startPosition), Math.min(to, recording.stopPosition)];
+  for (const part of partsWithin(recording.parts, start, stop)) {
+    const buffer = AtomicBuffer.allocate(part.length);
+    store.read(part, buffer.bytes);
+    for (let offset = 0, { position } = part; position < part.endPosition; ) {
+      const frameLength = buffer.getInt32(offset);
+      const termOffset = buffer.getInt32(offset + DATA_HEADER_TERM_OFFSET_OFFSET);
+      if (frameLength < DATA_HEADER_BLOCK_LENGTH || termOffset !== position % recording.stream.termBufferLength) {
+        throw new AeronError('FILE_ACCESS', `a part has an invalid frame: name=${part.name} position=${position}`);
+      }
+      const isPadding = isPaddingFrame(buffer, offset);
+      const endPosition = position + alignFrame(frameLength);
+      if (position >= start && endPosition <= stop) {
+        yield { buffer, offset, frameLength, isPadding, position, endPosition };
+      }
+      offset += isPadding ? DATA_HEADER_BLOCK_LENGTH : alignFrame(frameLength);
+      position = endPosition;
+    }
+  }
+}
+
+export function storedRecordingOf(store: PartStore, recording: PointRecording): StoredRecording {
+  return { ...recording, messages: (from, to) => messagesOf(framesOf(store, recording, from, to)) };
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Receives the replay of a member's recording, and stores it as parts. */
+import type { Replay } from '@aeron/archive';
+import { openReplay, type ReplayTarget } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { alignFrame } from '@aeron/codecs/internal';
+import { AeronError, type AtomicBuffer, type Task, toError, watchProgress } from '@aeron/core/internal';
+
+const BLOCK_LENGTH = 1024 * 1024;
+
+export class ReplayCopy {
+  readonly #archive: ArchiveSession;
+  readonly #onFrame: (buffer: AtomicBuffer, offset: number) => void;
+  #replay: Replay | undefined;
+  #failure: Error | undefined;
+  #stopPosition = Number.POSITIVE_INFINITY;
+  /** All frames before it were passed on. */
+  position = 0;
+
+  constructor(archive: ArchiveSession, onFrame: (buffer: AtomicBuffer, offset: number) => void) {
+    this.#archive = archive;
+    this.#onFrame = onFrame;
+  }
+
+  *open(target: ReplayTarget): Task<void> {
+    const { position = 0, length = Number.POSITIVE_INFINITY } = target.params;
+    this.position = position;
+    this.#stopPosition = position + length;
+    const onError = (error: Error): void => {
+      this.#failure ??= error;
+    };
+    this.#replay = length === 0 ? undefined : yield* openReplay(this.#archive, { ...target, onError });
+  }
+
+  /** @returns the bytes that have arrived. @throws Error if the replay has ended early; what `onFrame` throws. */
+  poll(): number {
+    const image = this.#replay?.image;
+    if (image === undefined) {
+      return 0;
+    }
+    const length = image.blockPoll(this.#onBlock, BLOCK_LENGTH);
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    this.position += length;
+    if (this.position >= this.#stopPosition) {
+      this.close(); // the member can't purge a recording while it is replayed
+    } else if (length === 0 && (image.isClosed || image.isEndOfStream)) {
+      throw new AeronError('CLUSTER', 'the member has stopped sending: it is down or in an election');
+    }
+    return length;
+  }
+
+  /** The caller polls meanwhile. @param problem what it means if nothing arrives. */
+  *reach(position: number, timeoutNs: number, problem: string): Task<void> {
+    const checkProgress = watchProgress(this.#archive.config.platform.clock, timeoutNs, problem);
+    while (this.position < position) {
+      checkProgress(this.position);
+      yield 'COPY_RECORDING';
+    }
+  }
+
+  close(): void {
+    this.#replay?.close();
+    this.#replay = undefined;
+  }
+
+  readonly #onBlock = (buffer: AtomicBuffer, offset: number, length: number): void => {
+    try {
+      for (let at = offset; at < offset + length; at += alignFrame(buffer.getInt32(at))) {
+        this.#onFrame(buffer, at);
+      }
+    } catch (error) {
+      this.#failure = toError(error); // the poll would give it to the error handler of the Aeron client
+    }
+  };
+}

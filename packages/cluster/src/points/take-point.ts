@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Takes points from one member, until something fails. See ADR 257.
+ *
+ *     query ─▶ snapshots ─▶ files ─▶ check ─▶ manifest
+ *          └─▶ log ────────────────┘
+ *
+ * The log begins to flow first, because the member purges it soonest.
+ */
+import type { RecordingDescriptor } from '@aeron/archive';
+import { messagesOf } from '@aeron/archive/internal';
+import type { ArchiveSession } from '@aeron/archive/low-level';
+import { AeronError, ignoring, isAeronError, type Task, within } from '@aeron/core/internal';
+import type { BackupPlan } from '../backup/backup-options.ts';
+import {
+  askMember,
+  type BackupSource,
+  connectToSource,
+  findSource,
+  type QueryDependencies,
+} from '../backup/find-source.ts';
+import { historyText, NO_HISTORY } from '../consensus/plan-rejoin.ts';
+import { describeRecording, recordedPosition } from '../recordings/archive-calls.ts';
+import { readRecording } from '../recordings/read-recording.ts';
+import type { BackupDirectory } from './backup-directory.ts';
+import { copyFiles } from './file-parts.ts';
+import { lengthOf, type PointFile, type PointSnapshot, partsOf, partsWithin, type RestorePoint } from './manifest.ts';
+import { MemberSources } from './member-sources.ts';
+import type { Progress } from './progress.ts';
+import { PointReader } from './read-point.ts';
+import { framesOf, RecordingWriter } from './recording-parts.ts';
+import { ReplayCopy } from './replay-copy.ts';
+
+/** That is more than an hour of a following backup. */
+const MAX_REPLACED_COUNT = 2000;
+
+export interface TakerDependencies extends BackupPlan, QueryDependencies {
+  readonly backup: BackupDirectory;
+  readonly progress: Progress;
+  /** Whether the log flows on after the first point. */
+  readonly follows: boolean;
+  readonly readsLocalFiles: boolean;
+}
+
+/** A set of snapshots with its files. */
+interface Base {
+  readonly snapshots: readonly PointSnapshot[];
+  readonly files: readonly PointFile[];
+  readonly reader: PointReader;
+}
+
+export class PointTaker {
+  readonly #dependencies: TakerDependencies;
+  readonly #copies = new Set<ReplayCopy>();
+  #source!: BackupSource;
+  #archive!: ArchiveSession;
+  #stream!: RecordingDescriptor;
+  #writer!: RecordingWriter;
+  #log!: ReplayCopy;
+  #base: Base | undefined;
+  #fileSources: MemberSources | undefined;
+  /** The newest point, if the log that flows continues it. */
+  #previous: RestorePoint | undefined;
+  #hasTakenPrevious = false;
+  /** The log that the member had at a time. */
+  #goal = { position: 0, timeMs: 0 };
+
+  constructor(dependencies: TakerDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Call it between the steps of each task. */
+  poll(): void {
+    const { backup, progress } = this.#dependencies;
+    this.#archive?.poll();
+    this.#fileSources?.poll();
+    for (const copy of backup.parts.poll() ? this.#copies : []) {
+      progress.advance(copy.poll());
+    }
+  }
+
+  close(): void {
+    for (const copy of this.#copies) {
+      copy.close();
+    }
+    this.#archive?.close();
+  }
+
+  /** Whether a part waits for the next point. */
+  readonly isInUse = (name: string): boolean => this.#writer.parts.some((part) => part.name === name);
+
+  *takeFirst(endpoints: readonly string[]): Task<RestorePoint> {
+    const dependencies = this.#dependencies;
+    this.#source = yield* findSource(dependencies, endpoints);
+    this.#archive = yield* connectToSource(dependencies, this.#source.member);
+    this.#stream = yield* this.#describe(this.#source.response.logRecordingId);
+    yield* this.#setGoal();
+    this.#previous = yield* this.#continuedPoint();
+    dependencies.progress.begin('backing up');
+    yield* this.#startLog();
+    this.#base = yield* this.#copyBase();
+    const point = yield* this.#complete(this.#base, true);
+    dependencies.progress.end();
+    return point;
+  }
+
+  /** @param asks whether to look for a newer snapshot, and for missing parts. @returns the newest point. */
+  *takeNext(asks: boolean): Task<RestorePoint> {
+    if (asks) {
+      const { endpoint, response: before } = this.#source;
+      const history = this.#history;
+      this.#source = yield* askMember(this.#dependencies, endpoint);
+      const { memberId, logRecordingId } = this.#source.response;
+      if (memberId !== before.memberId || logRecordingId !== before.logRecordingId || history !== this.#history) {
+        throw new AeronError('CLUSTER', `the endpoint now belongs to another member or log: endpoint=${endpoint}`);
+      }
+      if (this.#snapshotPosition > (this.#base?.snapshots[0]?.logPosition ?? 0)) {
+        this.#base = yield* this.#copyBase();
+      }
+    }
+    yield* this.#setGoal();
+    return yield* this.#complete(this.#base as Base, asks);
+  }
+
+  get #snapshotPosition(): number {
+    return this.#source.response.snapshots[0]?.logPosition ?? 0;
+  }
+
+  /** A cluster with members of the reference has no id. The random number with which its log begins stands in. */
+  get #history(): string {
+    const { historyId = NO_HISTORY } = this.#source.origin ?? {};
+    return historyId === NO_HISTORY ? `log-${this.#stream.initialTermId >>> 0}` : historyText(historyId);
+  }
+
+  *#setGoal(): Task<void> {
+    const timeMs = Math.floor(this.#dependencies.platform.clock.epochMs());
+    const position = yield* recordedPosition(this.#archive, this.#stream.recordingId);
+    this.#goal = { position: Math.max(position, this.#snapshotPosition), timeMs };
+  }
+
+  *#describe(recordingId: number): Task<RecordingDescriptor> {
+    const descriptor = yield* describeRecording(this.#archive, recordingId);
+    if (descriptor === undefined) {
+      throw new AeronError('LOG_GAP', `the member has purged a recording meanwhile: recordingId=${recordingId}`);
+    }
+    return descriptor;
+  }
+
+  /** Equal positions don't prove that two logs are equal, so the last entry is compared. It has its term and time. */
+  *#continuedPoint(): Task<RestorePoint | undefined> {
+    const { backup, config } = this.#dependencies;
+    const { endpoint, response } = this.#source;
+    const point = backup.points.findLast(({ history }) => history === this.#history);
+    if (point === undefined || point.log.startPosition > this.#snapshotPosition) {
+      return undefined;
+    }
+    const { log } = point;
+    if (log.stopPosition > this.#goal.position && response.memberId !== response.leaderMemberId) {
+      const facts = `backupPosition=${log.stopPosition} sourcePosition=${this.#goal.position}`;
+      throw new AeronError('CLUSTER', `the member has a shorter log than the backup: ${facts}`);
+    }
+    const isKept = log.stopPosition >= this.#stream.startPosition && log.stopPosition <= this.#goal.position;
+    if (!isKept || (yield* backup.parts.findDamaged(log.parts)).length > 0) {
+      return undefined;
+    }
+    const lastPart = log.parts.at(-1);
+    if (lastPart === undefined) {
+      return hasSnapshots(point, yield* askMember(this.#dependencies, endpoint, log.startPosition)) ? point : undefined;
+    }
+    let [startPosition, last]: [number, Uint8Array] = [
+      Math.max(log.startPosition, lastPart.position),
+      new Uint8Array(),
+    ];
+    for (const { buffer, offset, length, position } of messagesOf(framesOf(backup.parts, log, startPosition))) {
+      [startPosition, last] =
+        position < log.stopPosition ? [position, last] : [startPosition, buffer.subarray(offset, length)];
+    }
+    let isEqual = false;
+    const range = { ...this.#placeOf(this.#stream), startPosition, stopPosition: log.stopPosition };
+    const comparing = readRecording(this.#archive, range, (buffer, offset, length) => {
+      isEqual = Buffer.compare(last, buffer.subarray(offset, length)) === 0;
+      return true;
+    });
+    const { clock } = this.#dependencies.platform;
+    // The archive refuses a position at which its log has no frame.
+    yield* ignoring(
+      'ARCHIVE',
+      within(clock, config.progressTimeoutNs, 'the comparison of the logs has stalled:', comparing),
+    );
+    return isEqual ? point : undefined;
+  }
+
+  *#startLog(): Task<void> {
+    const { backup, follows, progress } = this.#dependencies;
+    const position = this.#previous?.log.stopPosition ?? this.#snapshotPosition;
+    if (position < this.#stream.startPosition) {
+      throw new AeronError('LOG_GAP', `the member has purged the log after its snapshot: logPosition=${position}`);
+    }
+    this.#writer = new RecordingWriter(backup.parts, position);
+    this.#writer.parts = [...(this.#previous?.log.parts ?? [])];
+    this.#writer.cuts.add(this.#snapshotPosition);
+    // If damaged log is copied again, the same cuts give the same parts, and so mend the older points.
+    for (const { endPosition } of backup.points.findLast(({ history }) => history === this.#history)?.log.parts ?? []) {
+      this.#writer.cuts.add(endPosition);
+    }
+    progress.expect(this.#goal.position - position);
+    const length = follows ? undefined : this.#goal.position - position;
+    // The member sends nothing beyond its commit position.
+    const params = { position, length, boundingLimitCounterId: this.#source.response.commitPositionCounterId };
+    this.#log = this.#copyInto(this.#writer);
+    yield* this.#log.open({ ...this.#placeOf(this.#stream), params });
+  }
+
+  #copyInto(writer: RecordingWriter): ReplayCopy {
+    const copy = new ReplayCopy(this.#archive, (buffer, offset) => writer.add(buffer, offset));
+    this.#copies.add(copy);
+    return copy;
+  }
+
+  #placeOf({ recordingId }: RecordingDescriptor) {
+    const { config } = this.#dependencies;
+    return { recordingId, replayChannel: config.catchupChannel, replayStreamId: config.logStreamId };
+  }
+
+  *#copyBase(): Task<Base> {
+    const dependencies = this.#dependencies;
+    const snapshots = yield* this.#copySnapshots();
+    yield* dependencies.backup.parts.flush();
+    const reader = new PointReader(dependencies.backup.parts, snapshots);
+    dependencies.progress.expect(lengthOf(reader.fileLists.flat()));
+    const sources = new MemberSources(dependencies, this.#archive, this.#source, reader.fileLists);
+    this.#fileSources = sources;
+    try {
+      return {
+        snapshots,
+        reader,
+        files: yield* copyFiles(dependencies, this.#history, reader.fileLists, sources.pool),
+      };
+    } catch (error) {
+      if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
+        const { response } = yield* askMember(dependencies, this.#source.endpoint, this.#snapshotPosition);
+        if (response.snapshots[0]?.logPosition !== this.#snapshotPosition) {
+          throw new AeronError('LOG_GAP', 'the member has purged the snapshot while its files were copied');
+        }
+      }
+      throw error;
+    } finally {
+      this.#fileSources = undefined;
+      sources.pool.close();
+    }
+  }
+
+  *#copySnapshots(): Task<readonly PointSnapshot[]> {
+    const { backup, config, progress } = this.#dependencies;
+    const known = backup.points.findLast(
+      (point) => point.history === this.#history && hasSnapshots(point, this.#source),
+    );
+    if (known && (yield* backup.parts.findDamaged(known.snapshots.flatMap(({ parts }) => parts))).length === 0) {
+      return known.snapshots;
+    }
+    const snapshots: PointSnapshot[] = [];
+    for (const { recordingId, ...facts } of this.#source.response.snapshots.toSorted(
+      (a, b) => a.serviceId - b.serviceId,
+    )) {
+      const stream = yield* this.#describe(recordingId);
+      const { startPosition: position } = stream;
+      const stopPosition = yield* recordedPosition(this.#archive, recordingId);
+      const writer = new RecordingWriter(backup.parts, position);
+      const copy = this.#copyInto(writer);
+      progress.expect(stopPosition - position);
+      yield* copy.open({ ...this.#placeOf(stream), params: { position, length: stopPosition - position } });
+      yield* copy.reach(stopPosition, config.replicationProgressTimeoutNs, 'the copy of a snapshot has stalled:');
+      this.#copies.delete(copy);
+      snapshots.push({ ...facts, timestamp: Number(facts.timestamp), ...writer.recording(stream, position) });
+    }
+    return snapshots;
+  }
+
+  *#complete({ snapshots, files, reader }: Base, checksAll: boolean): Task<RestorePoint> {
+    const { backup, config } = this.#dependencies;
+    const { configuration, response } = this.#source;
+    const stalled = 'the log does not arrive, or the member has no majority that commits it:';
+    yield* this.#log.reach(this.#goal.position, config.progressTimeoutNs, stalled);
+    const log = this.#writer.recording(this.#stream, snapshots[0]?.logPosition ?? 0);
+    yield* backup.parts.flush();
+    yield* reader.readLog(log);
+    // The members change only between terms. No restore may find log with fewer voters than have committed it.
+    if ((reader.terms.at(-1)?.leadershipTermId ?? Number.POSITIVE_INFINITY) > response.lastLeadershipTermId) {
+      throw new AeronError('CLUSTER', 'the cluster has had an election meanwhile');
+    }
+    if (reader.logPosition !== log.stopPosition) {
+      const facts = `logPosition=${log.stopPosition} expected=${reader.logPosition}`;
+      throw new AeronError('CLUSTER', `the log does not fit the snapshot: ${facts}`);
+    }
+    const times = { startTimeMs: reader.startTimeMs, timeMs: Math.max(reader.timeMs, this.#goal.timeMs) };
+    const point = {
+      id: backup.nextId,
+      history: this.#history,
+      ...times,
+      configuration,
+      snapshots,
+      log,
+      files,
+      replaced: [],
+    };
+    if (checksAll && (yield* backup.parts.findDamaged(partsOf(point))).length > 0) {
+      throw new AeronError('FILE_ACCESS', 'a part of the point must be copied again');
+    }
+    this.#previous = this.#store(point, checksAll);
+    this.#hasTakenPrevious = true;
+    this.#writer.parts = partsWithin(this.#writer.parts, log.startPosition, Number.POSITIVE_INFINITY);
+    return this.#previous;
+  }
+
+  /** @param isDue whether the point is worth storing for its later time alone. */
+  #store(point: RestorePoint, isDue: boolean): RestorePoint {
+    const { backup } = this.#dependencies;
+    const previous = this.#previous;
+    if (previous === undefined) {
+      backup.add(point);
+    } else if (!this.#hasTakenPrevious || previous.log.startPosition !== point.log.startPosition) {
+      const parts = partsWithin(this.#writer.parts, previous.log.stopPosition, point.log.startPosition);
+      backup.add({ ...point, bridge: { afterId: previous.id, parts } });
+    } else if (isDue || previous.log.stopPosition < point.log.stopPosition) {
+      const replaced = [...previous.replaced, { id: previous.id, logPosition: previous.log.stopPosition }];
+      backup.add({ ...point, bridge: previous.bridge, replaced: replaced.slice(-MAX_REPLACED_COUNT) });
+      backup.remove([previous.id]);
+    }
+    return backup.points.at(-1) as RestorePoint;
+  }
+}
+
+function hasSnapshots({ snapshots }: RestorePoint, { response }: BackupSource): boolean {
+  const [own, other] = [snapshots[0], response.snapshots.find(({ serviceId }) => serviceId < 0)];
+  return (
+    own !== undefined &&
+    own.logPosition === other?.logPosition &&
+    own.leadershipTermId === other.leadershipTermId &&
+    own.timestamp === Number(other.timestamp)
+  );
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Writes what a point has into the directories of a member. */
+import { importRecordings } from '@aeron/archive/internal';
+import { AeronError, type FileSync, type Files, type Task, until } from '@aeron/core/internal';
+import { DISK_STEP } from '../files/piece-reader.ts';
+import { filePath, serviceFilesDirectory, serviceFilesRoot } from '../files/service-file-list.ts';
+import { lengthOf, type RestorePoint } from './manifest.ts';
+import type { PartStore } from './part-store.ts';
+import type { Progress } from './progress.ts';
+import { framesOf } from './recording-parts.ts';
+
+/** The snapshots get the ids that follow, in their order. */
+export const LOG_RECORDING_ID = 0;
+const BLOCK_LENGTH = 4096;
+/** For the catalog, the commit files and the record of the member. */
+const SPARE_LENGTH = 128 * 1024;
+const MAX_PENDING_COUNT = 8;
+/** The disk writes this much of a long file while the rest is copied. */
+const SYNC_LENGTH = 32 * 1024 * 1024;
+
+export interface PointTarget {
+  readonly files: Files;
+  readonly clusterDirectory: string;
+  readonly archiveDirectory: string;
+}
+
+/** @throws AeronError STORAGE_SPACE. */
+export function checkRoom(point: RestorePoint, { files, clusterDirectory, archiveDirectory }: PointTarget): void {
+  const filesLength = lengthOf(point.files) + BLOCK_LENGTH * point.files.length;
+  // Two directories with the same figures are taken to be on one file system.
+  const isShared =
+    files.totalSpace(clusterDirectory) === files.totalSpace(archiveDirectory) &&
+    files.usableSpace(clusterDirectory) === files.usableSpace(archiveDirectory);
+  const needs = [
+    [clusterDirectory, SPARE_LENGTH + filesLength + (isShared ? recordingsLength(point) : 0)],
+    [archiveDirectory, SPARE_LENGTH + recordingsLength(point)],
+  ] as const;
+  for (const [path, length] of needs) {
+    if (files.usableSpace(path) < length) {
+      const facts = `path=${path} neededLength=${length} usableLength=${files.usableSpace(path)}`;
+      throw new AeronError(
+        'STORAGE_SPACE',
+        `the point does not fit, and nothing was written: ${facts}. Make room, or use a larger disk`,
+      );
+    }
+  }
+}
+
+/** The bytes that a restore writes. */
+export function restoredLength(point: RestorePoint): number {
+  return recordingsLength(point) + lengthOf(point.files);
+}
+
+function recordingsLength({ log, snapshots }: RestorePoint): number {
+  return [log, ...snapshots].reduce((sum, { startPosition, stopPosition }) => sum + stopPosition - startPosition, 0);
+}
+
+/** Ends when all is on the disk. @throws AeronError FILE_ACCESS if a part is damaged. */
+export function* writePoint(
+  store: PartStore,
+  point: RestorePoint,
+  target: PointTarget,
+  progress: Progress,
+): Task<void> {
+  const times = { startTimestamp: point.startTimeMs, stopTimestamp: point.timeMs };
+  const recordings = [point.log, ...point.snapshots].map((recording) => {
+    const { stream, startPosition, stopPosition } = recording;
+    const facts = { ...stream, ...times, startPosition, stopPosition, sourceIdentity: 'aeron:ipc' };
+    return { facts, frames: framesOf(store, recording) };
+  });
+  progress.begin('restoring', restoredLength(point));
+  for (const step of importRecordings(target.files, target.archiveDirectory, recordings)) {
+    yield step === 'WRITE_SEGMENT' ? DISK_STEP : step;
+  }
+  progress.advance(recordingsLength(point));
+  yield* writeFiles(store, point, target, progress);
+  progress.end();
+}
+
+function* writeFiles(
+  store: PartStore,
+  point: RestorePoint,
+  { files, clusterDirectory }: PointTarget,
+  progress: Progress,
+): Task<void> {
+  const syncs: FileSync[] = [];
+  const directories = new Set<string>();
+  for (const { serviceId, name, length, parts } of point.files) {
+    const directory = serviceFilesDirectory(clusterDirectory, serviceId);
+    files.createDirectories(directory);
+    directories.add(directory).add(serviceFilesRoot(clusterDirectory));
+    const file = files.open(filePath(directory, name), 'create');
+    try {
+      let syncedLength = 0;
+      for (const part of parts) {
+        file.write(part.position, store.peek(part), 0, part.length);
+        progress.advance(part.length);
+        if (part.endPosition >= Math.min(length, syncedLength + SYNC_LENGTH)) {
+          syncedLength = part.endPosition;
+          syncs.push(file.startSync());
+          yield* awaitSyncs(syncs, MAX_PENDING_COUNT);
+        }
+        yield DISK_STEP;
+      }
+    } finally {
+      file.close();
+    }
+  }
+  yield* awaitSyncs(syncs, 0);
+  for (const directory of [...directories, clusterDirectory]) {
+    files.syncDirectory(directory);
+  }
+}
+
+function* awaitSyncs(syncs: FileSync[], remainingCount: number): Task<void> {
+  for (const sync of syncs.splice(0, Math.max(0, syncs.length - remainingCount))) {
+    yield* until('SYNC_FILES', () => sync.state !== 'pending' || undefined);
+    if (sync.error !== undefined) {
+      throw sync.error;
+    }
+  }
+}

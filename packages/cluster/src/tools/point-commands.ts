@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The commands `list-points` and `prune-points`, and what all commands on restore points share. */
+import { delay } from '@aeron/client/internal';
+import { ConfigurationError, EXIT_SUCCESS, type Task } from '@aeron/core/internal';
+import { DISK_STEP } from '../files/piece-reader.ts';
+import { BackupDirectory, isMirror } from '../points/backup-directory.ts';
+import { choosePoint, expiredIds, type RestoreTarget } from '../points/choose-points.ts';
+import { importMirror } from '../points/import-mirror.ts';
+import { lengthOf, partsOf, positionsText, timeText } from '../points/manifest.ts';
+import { Progress } from '../points/progress.ts';
+import { restoredLength } from '../points/write-point.ts';
+import { whileStopped } from './mark-files.ts';
+import { scratchDirectoryOf } from './own-archive.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
+
+/** Sockets, syncs and signals get their turn after this many steps, or this many bytes. */
+const STEPS_PER_TURN = 32;
+const TURN_LENGTH = 4 * 1024 * 1024;
+/** After this many turns without a byte, the task sleeps between its steps. */
+const BUSY_TURNS = 100;
+const IDLE_MS = 20;
+
+export function listPoints(call: ClusterToolCall): number {
+  const backup = existingBackup(call);
+  for (const point of backup.points) {
+    const { id, history, log, snapshots } = point;
+    const reach = backup.extended(point);
+    const [time, fromTime, toTime] = [point.timeMs, point.startTimeMs, reach.timeMs].map(timeText);
+    const isDamaged = !partsOf(point).every((part) => backup.parts.looksIntact(part));
+    const length = restoredLength(point);
+    const [fromPosition, logPosition, toPosition] = [log.startPosition, log.stopPosition, reach.log.stopPosition];
+    const head = `point=${id} time=${time} ${positionsText(point)} length=${length} history=${history}`;
+    const covers = `  covers ${fromTime} to ${toTime}, positions ${fromPosition} to ${toPosition}`;
+    const facts = {
+      point: id,
+      time,
+      snapshotPosition: snapshots[0]?.logPosition ?? null,
+      logPosition,
+      length,
+      history,
+    };
+    const ranges = { fromTime, toTime, fromPosition, toPosition };
+    call.print(`${head}${isDamaged ? ' DAMAGED' : ''}\n${covers}`, { ...facts, ...ranges, isDamaged });
+  }
+  for (const id of backup.damagedIds) {
+    call.print(`point=${id} DAMAGED: its manifest can't be read`, { point: id, isDamaged: true });
+  }
+  return EXIT_SUCCESS;
+}
+
+export async function prunePoints(call: ClusterToolCall): Promise<number> {
+  const { platform, print, settings } = call;
+  if (settings.keepLast === undefined && settings.keepWithinMs === undefined) {
+    throw new ConfigurationError('say which points to keep, such as --keep-last 7 or --keep-within 14d');
+  }
+  const backup = existingBackup(call);
+  try {
+    const ids = expiredIds(settings.isDryRun ? backup : backup.lockToWrite(), settings, platform.clock.epochMs());
+    if (settings.isDryRun) {
+      print(`would delete points: count=${ids.length} ids=[${ids}]`);
+      return EXIT_SUCCESS;
+    }
+    const newest = backup.points.at(-1);
+    const parts = newest === undefined || ids.length === 0 ? [] : partsOf(newest);
+    const progress = progressOf(call);
+    progress.begin('checking the newest point', lengthOf(parts));
+    backup.parts.onDamage = print;
+    if ((await runPointTask(call, backup.parts.findDamaged(parts, progress.advance), progress)).length > 0) {
+      return fail(
+        call,
+        `nothing was deleted, because the newest point is damaged: point=${newest?.id}. Run backup first`,
+      );
+    }
+    await runPointTask(call, prune(call, backup));
+    print(`kept points: count=${backup.points.length}`);
+    return EXIT_SUCCESS;
+  } finally {
+    backup.close();
+  }
+}
+
+/** Deletes the points that the settings don't keep, and the parts that nothing needs. */
+export function* prune(
+  { platform, print, settings }: ClusterToolCall,
+  backup: BackupDirectory,
+  isInUse?: (name: string) => boolean,
+): Task<void> {
+  const ids = expiredIds(backup, settings, platform.clock.epochMs());
+  backup.remove(ids);
+  const freed = yield* backup.sweep(isInUse);
+  if (ids.length > 0) {
+    print(`deleted points: count=${ids.length} ids=[${ids}] freedLength=${typeof freed === 'number' ? freed : 0}`);
+  }
+  if (typeof freed === 'string') {
+    print(`unused parts stay, because ${freed}`);
+  }
+}
+
+function existingBackup({ directory, platform }: ClusterToolCall): BackupDirectory {
+  const backup = new BackupDirectory(platform.files, directory).load();
+  if (backup.nextId === 1) {
+    choosePoint(backup, {}); // it throws the error that a restore gives
+  }
+  return backup;
+}
+
+/** Opens the backup for reading. The mirror of a `ClusterBackup` is first made into a point in a scratch directory. */
+export async function withBackup<Result>(
+  call: ClusterToolCall,
+  target: RestoreTarget,
+  act: (backup: BackupDirectory) => Promise<Result>,
+): Promise<Result> {
+  const { directory, platform, settings } = call;
+  const { files } = platform;
+  const scratch = isMirror(files, directory) ? `${scratchDirectoryOf(call)}-point` : undefined;
+  const backup = new BackupDirectory(files, scratch ?? directory);
+  try {
+    if (scratch !== undefined) {
+      const archiveDirectory = files.canonical(settings.archiveDirectoryName ?? `${directory}/archive`);
+      const mirror = {
+        platform,
+        directory,
+        archiveDirectory,
+        backup: backup.lockToWrite(),
+        progress: progressOf(call),
+      };
+      await whileStopped(call, () => runPointTask(call, importMirror(mirror, target), mirror.progress));
+    } else if (settings.archiveDirectoryName === undefined) {
+      backup.lockToRead();
+    } else {
+      throw new ConfigurationError(`only the mirror of a ClusterBackup has an --archive-dir: directory=${directory}`);
+    }
+    return await act(backup);
+  } finally {
+    backup.close();
+    if (scratch !== undefined) {
+      files.deleteTree(scratch);
+    }
+  }
+}
+
+/** With `--json`, standard output has only results. */
+export function progressOf({ platform, printRefusal }: ClusterToolCall): Progress {
+  return new Progress(platform.clock, printRefusal);
+}
+
+/** Runs a task at full speed while bytes move. `DISK_STEP` waits for nothing, and `IDLE` for a long time. */
+export async function runPointTask<Result>(
+  { platform: { scheduler }, signal }: ClusterToolCall,
+  task: Task<Result>,
+  progress: Pick<Progress, 'workLength'> = { workLength: 0 },
+): Promise<Result> {
+  const isWork = (step: unknown): boolean => step === DISK_STEP;
+  try {
+    for (let idleCount = BUSY_TURNS; ; idleCount++) {
+      const { workLength } = progress;
+      let step = task.next();
+      for (
+        let count = 1;
+        count < STEPS_PER_TURN && isWork(step.value) && progress.workLength < workLength + TURN_LENGTH;
+        count++
+      ) {
+        step = task.next();
+      }
+      if (step.done === true) {
+        return step.value;
+      }
+      idleCount = isWork(step.value) || progress.workLength > workLength ? 0 : idleCount;
+      await (idleCount < BUSY_TURNS
+        ? new Promise<void>((resolve) => scheduler.soon(resolve))
+        : delay(scheduler, step.value === 'IDLE' && idleCount > 2 * BUSY_TURNS ? IDLE_MS : 1, signal));
+      signal.throwIfAborted();
+    }
+  } finally {
+    task.return(undefined as never);
+  }
+}

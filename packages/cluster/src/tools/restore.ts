@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The command `restore`: makes the directories of one member from a restore point. */
+import { crc32 } from 'node:zlib';
+import { AeronError, EXIT_SUCCESS, syncNamesAbove } from '@aeron/core/internal';
+import { boundEndpoints, type ClusterMember, memberAt, parseClusterMembers } from '../config/cluster-members.ts';
+import { foundersOf, type MemberConfiguration } from '../consensus/addresses.ts';
+import { MemberFiles } from '../files/member-files.ts';
+import type { BackupDirectory } from '../points/backup-directory.ts';
+import { choosePoint, endingAt, parseTarget, type RestoreTarget } from '../points/choose-points.ts';
+import { positionsText, type RestorePoint, timeText } from '../points/manifest.ts';
+import { DamagedPartError } from '../points/part-store.ts';
+import { PointReader } from '../points/read-point.ts';
+import { checkRoom, LOG_RECORDING_ID, type PointTarget, writePoint } from '../points/write-point.ts';
+import { describeHistory, type NewHistory, prepareHistory } from './new-history.ts';
+import { progressOf, runPointTask, withBackup } from './point-commands.ts';
+import type { ClusterToolCall } from './tool-call.ts';
+
+export interface OpenPoint {
+  readonly backup: BackupDirectory;
+  /** Its log ends with the last entry that is restored. */
+  readonly point: RestorePoint;
+  readonly reader: PointReader;
+}
+
+export async function restore(call: ClusterToolCall, args: readonly string[]): Promise<number> {
+  const {
+    platform: { files },
+    settings,
+  } = call;
+  const [clusterDirectory = '', archiveDirectory = ''] = args.slice(0, 2).map((path) => files.canonical(path));
+  const target = { files, clusterDirectory, archiveDirectory };
+  const wanted = { pointId: settings.pointId, ...parseTarget(settings.to) };
+  const [existing] = contentsOf(target);
+  if (existing !== undefined) {
+    throw new AeronError('FILE_ACCESS', `restore needs empty directories: found=${existing}; move the old files away`);
+  }
+  await withBackup(call, wanted, async (backup) => {
+    const open = await openPoint(call, backup, wanted);
+    const { point, reader } = open;
+    const configuration = membersToRestore(call, point, args.slice(2));
+    const history = { sourceId: sourceIdOf(reader, configuration), configuration, logPosition: reader.logPosition };
+    checkRoom(point, target);
+    await writeMember(call, open, target, history);
+  }).catch((error) => {
+    const advice = 'verify-backup names the points that are intact. Choose one with --point';
+    throw error instanceof DamagedPartError ? new AeronError(error.code, `${error.message}. ${advice}`) : error;
+  });
+  return EXIT_SUCCESS;
+}
+
+export async function openPoint(
+  call: ClusterToolCall,
+  backup: BackupDirectory,
+  wanted: RestoreTarget,
+): Promise<OpenPoint> {
+  const chosen = choosePoint(backup, wanted);
+  const reader = new PointReader(backup.parts, chosen.snapshots);
+  await runPointTask(call, reader.readLog(chosen.log, wanted.timeMs));
+  if (reader.terms.length === 0) {
+    throw new AeronError('INVALID_ARGUMENT', `the log has no entry up to there: --to=${wanted.position}`);
+  }
+  return { backup, reader, point: endingAt(chosen, reader.logPosition) };
+}
+
+async function writeMember(
+  call: ClusterToolCall,
+  { backup, point, reader }: OpenPoint,
+  target: PointTarget,
+  history: NewHistory,
+): Promise<void> {
+  const { files, clusterDirectory } = target;
+  const progress = progressOf(call);
+  files.createDirectories(clusterDirectory);
+  syncNamesAbove(files, clusterDirectory);
+  const onError = (error: Error): void => call.print(error.message);
+  const memberFiles = new MemberFiles(call.platform, clusterDirectory, { canRepair: false, onError });
+  try {
+    // Mark the directory as incomplete first, by an origin without members. Otherwise a member would found a new
+    // cluster after an interrupted restore.
+    memberFiles.change({ origin: { sourceId: 1, founderDiskIds: [] } });
+    await runPointTask(call, writePoint(backup.parts, point, target, progress), progress);
+    prepareHistory(call, memberFiles, history, () => {
+      // The module's entry comes last, and completes the set.
+      for (const [index, { stream, parts, startPosition, stopPosition, ...facts }] of [
+        ...point.snapshots.entries(),
+      ].reverse()) {
+        memberFiles.recordingLog.appendSnapshot({ ...facts, recordingId: LOG_RECORDING_ID + 1 + index });
+      }
+      for (const term of reader.terms) {
+        memberFiles.recordingLog.storeTerm({ ...term, recordingId: LOG_RECORDING_ID });
+      }
+    });
+  } catch (error) {
+    for (const path of contentsOf(target)) {
+      files[files.kind(path) === 'file' ? 'deleteFile' : 'deleteTree'](path);
+    }
+    throw error;
+  } finally {
+    memberFiles.close();
+  }
+  const facts = `point=${call.settings.pointId ?? point.id} lastEntryTime=${timeText(reader.timeMs)}`;
+  call.print(`member is restored: ${positionsText(point)} ${facts}`);
+  describeHistory(call, history);
+  call.print('Grants and limits are those of that time too: repeat each later revoke, remove-caller and set-limit.');
+}
+
+/**
+ * @param named the address of each member, or one value of `aeron.cluster.members`. None for the members of the backup.
+ * @throws AeronError if neither names the members; ConfigurationError.
+ */
+function membersToRestore(
+  { directory }: ClusterToolCall,
+  { configuration }: RestorePoint,
+  named: readonly string[],
+): MemberConfiguration {
+  if (named.length > 0) {
+    const members = named.flatMap((text, id): readonly ClusterMember[] =>
+      named.length === 1 && /^\d+,/.test(text) ? parseClusterMembers(text) : [memberAt(id, text)],
+    );
+    const endpoints = members.flatMap(boundEndpoints);
+    const shared = endpoints.find((endpoint, index) => endpoints.indexOf(endpoint) < index);
+    if (shared !== undefined) {
+      throw new AeronError('INVALID_ARGUMENT', `two members have the same endpoint: endpoint=${shared}`);
+    }
+    return foundersOf(members);
+  }
+  if (configuration === undefined) {
+    const problem = `the backup does not know its members, as with one that the reference has made: path=${directory}`;
+    throw new AeronError('INVALID_ARGUMENT', `${problem}. Name the address of each member after the two directories`);
+  }
+  return configuration;
+}
+
+/** Each machine computes it for itself. The time of the last term tells the logs of different clusters apart. */
+function sourceIdOf({ logPosition, terms }: PointReader, { changeTermId, members }: MemberConfiguration): number {
+  const { leadershipTermId, timestamp } = terms.at(-1) ?? {};
+  const voters = members.map(({ id, role }) => [id, role]);
+  return crc32(JSON.stringify([logPosition, leadershipTermId, timestamp, changeTermId, voters])) + 1;
+}
+
+/** The root of a new file system counts as empty. */
+function contentsOf({ files, archiveDirectory, clusterDirectory }: PointTarget): string[] {
+  return [archiveDirectory, clusterDirectory].flatMap((directory) =>
+    (files.kind(directory) === 'none' ? [] : files.list(directory))
+      .filter((name) => name !== 'lost+found')
+      .map((name) => `${directory}/${name}`),
+  );
+}

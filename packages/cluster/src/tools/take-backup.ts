@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The command `backup`: the attempts to take a point, and what a following backup does after its first one. */
+import { findOwnAddress } from '@aeron/archive/internal';
+import { delay } from '@aeron/client/internal';
+import {
+  EXIT_SUCCESS,
+  isAeronError,
+  NS_PER_MS,
+  polling,
+  type Task,
+  toError,
+  until,
+  within,
+} from '@aeron/core/internal';
+import { type BackupPlan, isLocalEndpoint, planBackup } from '../backup/backup-options.ts';
+import { withToolDriver } from '../launcher/tool-driver.ts';
+import { BackupDirectory } from '../points/backup-directory.ts';
+import { positionsText, type RestorePoint } from '../points/manifest.ts';
+import { BackupDiskError } from '../points/part-store.ts';
+import { PointTaker, type TakerDependencies } from '../points/take-point.ts';
+import { restoredLength } from '../points/write-point.ts';
+import { ownDriverOptions } from './own-archive.ts';
+import { progressOf, prune, runPointTask } from './point-commands.ts';
+import { type ClusterToolCall, fail } from './tool-call.ts';
+
+/** An attempt that has added parts before it failed counts a quarter, because the next one has less to do. */
+const MAX_ATTEMPTS = 3;
+const USEFUL_ATTEMPT = 0.25;
+/** A following backup stores the log each second. That time grows with the parts since the snapshot, to bound them. */
+const MIN_STORE_INTERVAL_NS = 1e9;
+const STORE_INTERVAL_PER_PART_NS = 10e6;
+const LAST_STORE_LIMIT_NS = 2e9;
+
+const DEFAULTS = {
+  'aeron.cluster.backup.cool.down.interval': '2s',
+  'aeron.cluster.backup.interval': '60s',
+  // Only the leader is sure to have every entry that was answered.
+  'aeron.cluster.backup.source.type': 'LEADER',
+};
+
+export async function takeBackup(call: ClusterToolCall, [endpoints = '']: readonly string[]): Promise<number> {
+  const { directory, platform, print, settings } = call;
+  const plan = await planOf(call, endpoints);
+  const backup = new BackupDirectory(platform.files, directory);
+  backup.parts.isQuick = settings.isQuick;
+  backup.parts.onDamage = (problem) => print(`${problem}. The new point does not rely on that copy`);
+  try {
+    backup.lockToWrite();
+    return await withToolDriver({ ...ownDriverOptions(call), notice: print }, async (aeron) => {
+      const subscription = await aeron.addSubscription(plan.config.consensusChannel, plan.config.consensusStreamId);
+      const choices = { follows: settings.follow, readsLocalFiles: settings.readsLocalFiles };
+      return new BackupRun(call, {
+        ...plan,
+        ...choices,
+        aeron,
+        subscription,
+        backup,
+        progress: progressOf(call),
+      }).run();
+    });
+  } finally {
+    backup.close();
+  }
+}
+
+async function planOf(call: ClusterToolCall, endpoints: string): Promise<BackupPlan> {
+  const { credentials, platform, print, properties, settings, signal } = call;
+  let catchupEndpoint = settings.catchupEndpoint ?? properties['aeron.cluster.backup.catchup.endpoint'];
+  for (const endpoint of endpoints.split(',').filter((each) => !isLocalEndpoint(each))) {
+    // The name of a member that is down may be unknown. `planBackup` says so if no address is found.
+    catchupEndpoint ??= await findOwnAddress(platform, endpoint, signal).then(
+      (host) => host && `${host}:0`,
+      () => undefined,
+    );
+  }
+  const options = { platform, catchupEndpoint, clusterConsensusEndpoints: endpoints, notice: print };
+  return planBackup({ ...options, ...credentials, properties: { ...DEFAULTS, ...properties } });
+}
+
+class BackupRun {
+  readonly #call: ClusterToolCall;
+  readonly #dependencies: TakerDependencies;
+  /** The failures since the last point. */
+  #outage: { readonly sinceNs: number; attempts: number } | undefined;
+  #hasPoint = false;
+
+  constructor(call: ClusterToolCall, dependencies: TakerDependencies) {
+    this.#call = call;
+    this.#dependencies = dependencies;
+  }
+
+  async run(): Promise<number> {
+    const call = this.#call;
+    const { backup, config, platform } = this.#dependencies;
+    for (let count = 0; !call.signal.aborted; count++) {
+      const { addedLength } = backup.parts;
+      try {
+        await this.#attempt(count);
+        return EXIT_SUCCESS;
+      } catch (error) {
+        if (error instanceof BackupDiskError) {
+          return fail(call, `backup is incomplete: ${error.message}. The earlier points are unharmed`);
+        }
+        await runPointTask(unstoppable(call), backup.parts.flush());
+        backup.storeUnfinished(backup.unfinished);
+        if (call.signal.aborted) {
+          break;
+        }
+        if (this.#givesUp(backup.parts.addedLength > addedLength)) {
+          return fail(call, `backup is incomplete: ${toError(error).message}. ${adviceFor(error)}`);
+        }
+        call.print(`the backup tries again: ${toError(error).message}`);
+        await delay(platform.scheduler, config.coolDownIntervalNs / NS_PER_MS, call.signal);
+      }
+    }
+    return this.#hasPoint && this.#outage === undefined
+      ? EXIT_SUCCESS
+      : fail(call, 'backup is incomplete: run the command again to continue it');
+  }
+
+  #givesUp(wasUseful: boolean): boolean {
+    const { aeron, follows, platform } = this.#dependencies;
+    const nowNs = platform.clock.nanoTime();
+    this.#outage ??= { sinceNs: nowNs, attempts: 0 };
+    this.#outage.attempts += wasUseful ? USEFUL_ATTEMPT : 1;
+    const mayWait = follows && nowNs - this.#outage.sinceNs < this.#call.settings.giveUpAfterMs * NS_PER_MS;
+    return aeron.isClosed || (this.#outage.attempts >= MAX_ATTEMPTS && !mayWait);
+  }
+
+  /** Each attempt begins with another member, so that one which answers but can't deliver does not block the backup. */
+  async #attempt(count: number): Promise<void> {
+    const call = this.#call;
+    const { backup, config, follows } = this.#dependencies;
+    const endpoints = config.clusterConsensusEndpoints;
+    const first = count % endpoints.length;
+    const before = backup.points.at(-1);
+    const taker = new PointTaker(this.#dependencies);
+    try {
+      const point = await this.#run(taker, taker.takeFirst([...endpoints.slice(first), ...endpoints.slice(0, first)]));
+      [this.#hasPoint, this.#outage] = [true, undefined];
+      if (before !== undefined && before.history !== point.history) {
+        const facts = `history=${point.history} earlierHistory=${before.history}`;
+        call.print(`the earlier points are from another cluster, or from before a restore: ${facts}`);
+      }
+      if (follows) {
+        return await this.#follow(taker, point);
+      }
+      const lengths = `length=${restoredLength(point)} addedLength=${backup.parts.addedLength}`;
+      call.print(`backup is complete: ${positionsText(point)} point=${point.id} ${lengths}`);
+    } finally {
+      taker.close();
+    }
+    await runPointTask(call, prune(call, backup));
+  }
+
+  /** It asks for snapshots after the interval, and sooner if the log has grown by a segment. */
+  async #follow(taker: PointTaker, first: RestorePoint): Promise<void> {
+    const call = this.#call;
+    const { backup, config, platform } = this.#dependencies;
+    const { clock } = platform;
+    for (let point = first; ; point = await this.#run(taker, taker.takeNext(true))) {
+      call.print(`backup is up to date: logPosition=${point.log.stopPosition} point=${point.id}`);
+      await this.#run(taker, prune(call, backup, taker.isInUse));
+      const askAtNs = clock.nanoTime() + config.intervalNs;
+      const askAtPosition = point.log.stopPosition + point.log.stream.segmentFileLength;
+      while (clock.nanoTime() < askAtNs && point.log.stopPosition < askAtPosition) {
+        const waitNs = Math.max(MIN_STORE_INTERVAL_NS, STORE_INTERVAL_PER_PART_NS * point.log.parts.length);
+        const dueNs = Math.min(askAtNs, clock.nanoTime() + waitNs);
+        const waiting = until('IDLE', () => clock.nanoTime() >= dueNs || call.signal.aborted || undefined);
+        await this.#run(taker, waiting, unstoppable(call));
+        if (call.signal.aborted) {
+          const storing = within(clock, LAST_STORE_LIMIT_NS, 'the member is silent:', taker.takeNext(false));
+          point = await this.#run(taker, storing, unstoppable(call));
+          return call.print(`backup has stopped: logPosition=${point.log.stopPosition} point=${point.id}`);
+        }
+        point = await this.#run(taker, taker.takeNext(false));
+      }
+    }
+  }
+
+  #run<Result>(taker: PointTaker, task: Task<Result>, call = this.#call): Promise<Result> {
+    return runPointTask(call, polling(taker, task), this.#dependencies.progress);
+  }
+}
+
+/** For the short steps that save the work when the command is stopped. */
+function unstoppable(call: ClusterToolCall): ClusterToolCall {
+  return { ...call, signal: new AbortController().signal };
+}
+
+function adviceFor(error: unknown): string {
+  if (isAeronError(error, 'SNAPSHOT_UNUSABLE')) {
+    const topics = 'For topics, aeron-topics verify names the damage, and aeron-topics accept-loss gives it up';
+    return `Start the members that are down. ${topics}. Then take a snapshot, and run the command again`;
+  }
+  return isAeronError(error, 'LOG_GAP')
+    ? 'The members delete faster than this backup copies. Use a faster link, or raise aeron.cluster.retention.snapshots'
+    : 'Remove that cause, and run the command again to continue';
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Restore points. See ADR 257. */
+import { crc32 } from 'node:zlib';
+import { BackupDirectory, backupFileSources } from '@aeron/cluster/points/backup-directory';
+import { FileSite, PURGING, pathOf, writeAndPurge } from '../file-site.ts';
+import { BACKUP, PROPERTIES, VAULT } from './backup-stage.ts';
+import { inVault, Vault } from './vault.ts';
+
+const RESTORE = 'restore /new/cluster /new/archive';
+const OFTEN = { ...PROPERTIES, 'aeron.cluster.backup.interval': '1s' };
+
+it('a run goes on after a purge, copies only what is new, and each point restores by itself', () =>
+  inVault(PURGING, async (vault, site) => {
+    await site.append('z', 500);
+    const first = await vault.backUp();
+    expect(first.text).toContain('snapshotPosition=none');
+    await writeAndPurge(site);
+    const second = await vault.backUp();
+    expect((await vault.backUp()).addedLength).toBe(0);
+    await site.append('a', 500);
+    await site.delete('a1');
+    await site.cluster.snapshot();
+    await site.append('a', 27);
+    const reads = site.watch(site.leader, 'read');
+    const last = await vault.backUp();
+    expect(last.addedLength).toBeLessThan(5000);
+    expect(reads.filter((name) => name === 'a.dat')).toHaveLength(1);
+    expect(await vault.run('list-points')).toMatch(/^0 (point=\d time=.*\n {2}covers .*\n?){4}$/);
+    for (const { pointId, lengths } of [first, second]) {
+      await vault.expectRestore({ pointId }, lengths);
+    }
+    expect(await vault.run('prune-points', { keepLast: 1, isDryRun: true })).toContain('ids=[1,2,3]');
+    expect(await vault.run('prune-points', { keepLast: 1, keepWithinMs: '1d' })).toBe('0 kept points: count=4');
+    expect(await vault.run('prune-points', { keepWithinMs: 0 })).toMatch(/ids=\[1,2,3\] freedLength=7\d{4}\n/);
+    await vault.expectRestore({}, last.lengths);
+  }));
+
+it('a restore ends at a time or a position, also between the snapshots of two points', () =>
+  inVault({}, async (vault, site) => {
+    const { cluster, leader } = site;
+    await site.append('a', 100);
+    await cluster.snapshot();
+    await vault.backUp();
+    await site.append('a', 200);
+    await cluster.advance(50);
+    const lengths = new Map(site.lengths);
+    const targets = [new Date(leader.host.epochMs()).toISOString(), String(leader.counter('COMMIT_POSITION')?.get())];
+    await cluster.advance(50);
+    await site.delete('a');
+    await cluster.snapshot();
+    await vault.backUp();
+    for (const to of targets) {
+      await vault.expectRestore({ to }, lengths);
+    }
+    for (const to of ['32', '99999999', '1999-01-01T00:00Z', '2999-01-01T00:00Z']) {
+      expect(await vault.run(RESTORE, { to })).toMatch(/^INVALID_ARGUMENT .*does not cover.*point \d covers/);
+    }
+    expect(await vault.run(RESTORE, { to: '2030-01-01T00:00' })).toContain('a time with its zone');
+    expect(await vault.run(RESTORE, { pointId: 9 })).toContain('no such point');
+  }));
+
+it('a directory takes points of a new history, whose files have the same names and other bytes', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 100);
+    const first = await vault.backUp();
+    await site.append('a', 300);
+    await site.cluster.snapshot();
+    const old = await vault.backUp();
+    await vault.expectRestore({ pointId: 1 }, first.lengths);
+    const restored = new FileSite(site.cluster, await site.cluster.connect(), []);
+    restored.lengths.set('a', 100);
+    expect((await vault.backUp()).text).toContain('from before a restore');
+    await restored.append('a', 150);
+    await restored.append('a', 150);
+    await site.cluster.snapshot();
+    const young = await new Vault(restored).backUp();
+    expect(await vault.run(RESTORE, { to: '256' })).toMatch(/different histories .* --point 1 or --point 3/);
+    expect(backupFileSources(vault.files, BACKUP).map(({ label }) => label.at(-1))).toEqual(['4', '2']);
+    for (const [{ pointId, lengths }, pieceCount] of [
+      [old, 2],
+      [young, 3],
+    ] as const) {
+      await vault.expectRestore({ pointId }, lengths);
+      expect(site.leader.service.cluster?.files.scan('a', 0, 400)).toHaveLength(pieceCount);
+    }
+  }));
+
+it('a run finds the damage in the parts that it would share, and mends the older points', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 7000, 2);
+    await site.cluster.snapshot();
+    await site.append('a', 30);
+    await vault.backUp();
+    await site.append('a', 30);
+    const { lengths } = await vault.backUp();
+    const [point] = vault.points;
+    const filePart = point?.files[0]?.parts[0]?.name;
+    [filePart, point?.log.parts[0]?.name, point?.snapshots[1]?.parts[0]?.name].map((name) => vault.flip(name));
+    vault.files.deleteFile(`${BACKUP}/${point?.files[1]?.parts[0]?.name}`);
+    expect(await vault.run('prune-points', { keepLast: 1 })).toMatch(/^1 .*nothing was deleted/s);
+    expect((await vault.backUp()).text.match(/is damaged/g)).toHaveLength(4);
+    expect(await vault.run('verify-backup')).toMatch(/^0 .*points=3/);
+
+    vault.flip(filePart);
+    expect((await vault.backUp({ isQuick: true })).addedLength).toBe(0);
+    expect(await vault.run(RESTORE)).toMatch(/checksum is wrong.*verify-backup/);
+    expect(vault.host.disk.filesBelow('/new')).toEqual([]);
+    expect(await vault.run('verify-backup')).toMatch(/^1 .*damagedPoints=\[1,2,3,4\]/s);
+    expect(await vault.run('list-points')).toContain('DAMAGED');
+    expect((await vault.backUp({ isQuick: true })).addedLength).toBe(7000);
+
+    vault.flip('points/00000005.point');
+    expect(await vault.run(RESTORE)).toContain('manifest of the point is damaged');
+    await vault.expectRestore({ pointId: 2 }, lengths);
+    vault.files.write(`${BACKUP}/points/00000005.point`, Buffer.from(`aeron-restore-point 2 ${crc32('2{}')}\n{}\n`));
+    expect(await vault.run('backup')).toMatch(/newer release .* version=2/);
+  }));
+
+it('a run goes on from a newer snapshot if the member deletes what it is copying', () =>
+  inVault(PURGING, async (vault, site) => {
+    const { cluster, leader } = site;
+    const { faults } = vault.host.disk;
+    await writeAndPurge(site);
+    faults.syncMs = Number.POSITIVE_INFINITY;
+    const running = vault.backUp();
+    await cluster.until(() => vault.host.disk.filesBelow(BACKUP).filter((path) => path.endsWith('.new')).length >= 2);
+    await site.delete('a1');
+    await site.fillLog();
+    await cluster.snapshot();
+    await cluster.until(() => !site.has(leader, 'a1'));
+    faults.syncMs = 1;
+    const { text, lengths } = await running;
+    expect(text).toContain('tries again: the member has purged the snapshot');
+    await vault.expectRestore({}, lengths);
+  }));
+
+it('a run finds the leader, takes each piece from a member that has it, and takes no uncommitted log', () =>
+  inVault({ nodes: 3 }, async (vault, site) => {
+    const { cluster, followers, leader } = site;
+    const backUpFrom = (directory: string, id: number) =>
+      vault.stage.tool(VAULT, directory, ['backup', `${vault.stage.endpoints.split(',')[id]}`]);
+    await site.append('a', 1000, 2);
+    await cluster.snapshot();
+    leader.disk.flip(pathOf('a'), 99);
+    expect(await backUpFrom(BACKUP, followers[0].id)).toMatch(/^0 /);
+    cluster.nodes.map(({ disk }) => disk.flip(pathOf('a1'), 99));
+    expect(await backUpFrom('/other', leader.id)).toMatch(/^1 .*incomplete: no intact copy.*name=a1.*accept-loss/s);
+    followers.map((node) => node.kill());
+    site.call('append a 50 1').catch(() => undefined);
+    expect(await backUpFrom(BACKUP, leader.id)).toMatch(/^1 /);
+    expect(vault.points).toHaveLength(1);
+  }));
+
+it('a following backup goes on after a failover, prunes, and can be read meanwhile', () =>
+  inVault({ ...PURGING, nodes: 3 }, async (vault, site) => {
+    const { cluster } = site;
+    const stop = new AbortController();
+    const untilLevel = () =>
+      cluster.until(
+        () => vault.points.at(-1)?.log.stopPosition === (cluster.leader?.counter('COMMIT_POSITION')?.get() ?? -1),
+      );
+    const following = vault.run('backup', { follow: true, keepLast: 1, properties: OFTEN, signal: stop.signal });
+    await untilLevel();
+    const [first] = vault.points;
+    await site.append('z', 100);
+    await untilLevel();
+    expect(await vault.run(RESTORE, { pointId: 1 })).toContain(`logPosition=${first?.log.stopPosition} point=1`);
+    expect(await vault.run('backup')).toContain('another command is changing');
+    const reader = new BackupDirectory(vault.files, BACKUP).lockToRead();
+    const hasFirstPart = () => vault.files.kind(`${BACKUP}/${first?.log.parts[0]?.name}`) === 'file';
+    await writeAndPurge(site);
+    await cluster.until(() => vault.points[0]?.snapshots.length === 2);
+    await cluster.advance(200);
+    expect(hasFirstPart()).toBe(true);
+    reader.close();
+    site.leader.kill();
+    await cluster.until(() => cluster.leader !== undefined);
+    await site.delete('z');
+    await untilLevel();
+    await cluster.until(() => !hasFirstPart());
+    stop.abort();
+    expect(await following).toMatch(/^0 .*tries again.*up to date/s);
+    await vault.expectRestore({}, new Map(site.lengths));
+  }));
+
+it('a following backup ends with an error if the cluster stays away', () =>
+  inVault({}, async (vault, site) => {
+    site.leader.kill();
+    expect(await vault.run('backup', { follow: true, giveUpAfterMs: '4s' })).toMatch(/^1 .*incomplete: no member/s);
+  }));
+
+it('a full disk ends a backup without harm, and a restore checks its room first', () =>
+  inVault({}, async (vault, site) => {
+    await site.append('a', 70_000, 4);
+    await site.cluster.snapshot();
+    await vault.backUp();
+    await site.append('a', 100);
+    vault.host.disk.faults.failNext({ operation: 'write', pathIncludes: '.part' }, 'ENOSPC');
+    expect(await vault.run('backup', { follow: true })).toMatch(/^1 .*ENOSPC.*prune-points/);
+    const platform = site.cluster.world.platform(VAULT);
+    platform.files.usableSpace = () => 250_000;
+    expect(await vault.run(RESTORE, { platform })).toMatch(/^STORAGE_SPACE .*nothing was written/);
+    platform.files.usableSpace = () => 450_000;
+    expect(await vault.run(RESTORE, { platform })).toMatch(/^0 .*Grants and limits/s);
+  }));
